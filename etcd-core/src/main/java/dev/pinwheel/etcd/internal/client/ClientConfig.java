@@ -3,7 +3,7 @@ package dev.pinwheel.etcd.internal.client;
 import dev.pinwheel.etcd.internal.cluster.ClusterSettings;
 import dev.pinwheel.etcd.internal.engine.Engine;
 import dev.pinwheel.etcd.internal.engine.Settings;
-import dev.pinwheel.etcd.internal.failover.Rings;
+import dev.pinwheel.etcd.internal.failover.RingHolder;
 import dev.pinwheel.etcd.internal.health.HealthChecks;
 import dev.pinwheel.etcd.internal.protocol.Protocol;
 import dev.pinwheel.etcd.internal.runtime.Timer;
@@ -16,13 +16,17 @@ import dev.pinwheel.etcd.spi.UnsupportedOptionException;
 /**
  * The checked configuration of one client.
  *
- * @param rings holds the endpoints
+ * @param ringHolder holds the endpoints
  * @param factory the HTTP stack
  * @param transport the options of the transport
  * @param cluster the settings for syncs
  */
 record ClientConfig(
-        Rings rings, TransportFactory factory, TransportConfig transport, Settings settings, ClusterSettings cluster) {
+        RingHolder ringHolder,
+        TransportFactory factory,
+        TransportConfig transport,
+        Settings settings,
+        ClusterSettings cluster) {
 
     Transport newTransport() {
         if (transport.serverName().isPresent() && !factory.capabilities().contains(Capability.SERVER_NAME)) {
@@ -36,6 +40,6 @@ record ClientConfig(
     }
 
     Engine newEngine(Transport over, Protocol protocol) {
-        return new Engine(over, protocol, settings, rings, new Timer(settings.runtime()), HealthChecks::new);
+        return new Engine(over, protocol, settings, ringHolder, new Timer(settings.runtime()), HealthChecks::new);
     }
 }

@@ -40,7 +40,7 @@ record V2Parts(
                         .build())
                 .build();
         MembersOperations members = new MembersOperations(json);
-        Redirects redirects = new Redirects(policy, config.rings());
+        Redirects redirects = new Redirects(policy, config.ringHolder());
         V2Protocol protocol = new V2Protocol(json, members, redirects);
         Engine engine = config.newEngine(transport, protocol);
         Calls calls = new Calls(engine);

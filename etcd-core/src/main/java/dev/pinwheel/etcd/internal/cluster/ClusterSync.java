@@ -11,11 +11,11 @@ import dev.pinwheel.etcd.internal.engine.Lookups;
 import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.failover.EndpointRing;
 import dev.pinwheel.etcd.internal.failover.Probe;
-import dev.pinwheel.etcd.internal.failover.Rings;
+import dev.pinwheel.etcd.internal.failover.RingHolder;
 import dev.pinwheel.etcd.internal.failover.Targets;
 import dev.pinwheel.etcd.internal.health.Probes;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
-import dev.pinwheel.etcd.internal.runtime.SharedWork;
+import dev.pinwheel.etcd.internal.runtime.SingleFlight;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,9 +35,9 @@ public final class ClusterSync {
     private final ClusterProtocol protocol;
     private final Probes probes;
     private final Lookups lookups;
-    private final Rings rings;
+    private final RingHolder ringHolder;
     private final ClusterSettings settings;
-    private final SharedWork<List<URI>> syncs = new SharedWork<>();
+    private final SingleFlight<List<URI>> syncs = new SingleFlight<>();
     private volatile List<URI> bootstrap;
 
     ClusterSync(Calls calls, ClusterProtocol protocol, Probes probes, Lookups lookups, ClusterSettings settings) {
@@ -45,7 +45,7 @@ public final class ClusterSync {
         this.protocol = protocol;
         this.probes = probes;
         this.lookups = lookups;
-        this.rings = calls.options().rings();
+        this.ringHolder = calls.options().ringHolder();
         this.settings = settings;
         this.bootstrap = settings.bootstrap();
     }
@@ -58,7 +58,7 @@ public final class ClusterSync {
     }
 
     private List<URI> endpoints() {
-        return Targets.endpointsOf(rings.current().fromPin());
+        return Targets.endpointsOf(ringHolder.current().fromPin());
     }
 
     /**
@@ -78,13 +78,13 @@ public final class ClusterSync {
         if (plan.endpoints().isEmpty()) {
             throw useless("members without one usable URL" + lines(plan.skipped()));
         }
-        boolean areKnown = rings.current().hasEndpointsOf(new EndpointRing(plan.endpoints(), 0, Set.of()));
+        boolean areKnown = ringHolder.current().hasEndpointsOf(new EndpointRing(plan.endpoints(), 0, Set.of()));
         return areKnown ? findLeader(members).map(this::pin) : probe(members, plan);
     }
 
     private List<URI> pin(Optional<URI> leader) {
         String call = protocol.leaderId().request().toString();
-        leader.flatMap(rings::pin)
+        leader.flatMap(ringHolder::pin)
                 .ifPresent(change ->
                         change.recovered().forEach(one -> calls.events().recovered(one, call)));
         return endpoints();
@@ -103,13 +103,13 @@ public final class ClusterSync {
                 EndpointRing found = EndpointRing.shuffled(plan.endpoints(), calls.random())
                         .suspecting(silent)
                         .fallingBackTo(bootstrap);
-                boolean isNew = rings.replace(leader.map(found::pinnedTo).orElse(found));
+                boolean isNew = ringHolder.replace(leader.map(found::pinnedTo).orElse(found));
                 if (isNew) {
                     calls.events().endpointsChanged(endpoints());
                     Duration waited = Duration.ofNanos(calls.runtime().nanoTime() - askedAt);
                     String call = protocol.probe(Probe.LIVENESS).toString();
                     silent.stream()
-                            .flatMap(endpoint -> rings.current().targetsOf(endpoint).stream())
+                            .flatMap(endpoint -> ringHolder.current().targetsOf(endpoint).stream())
                             .forEach(
                                     target -> calls.events().suspected(target, call, waited, "did not answer " + call));
                     var unused = lookups.lookUp();
@@ -152,7 +152,7 @@ public final class ClusterSync {
     /** Returns which endpoints a sync with these members would lead to. */
     SyncPlan plan(List<MemberAddress> members) {
         List<URI> known = new ArrayList<>(bootstrap);
-        known.addAll(Targets.endpointsOf(rings.current().all()));
+        known.addAll(Targets.endpointsOf(ringHolder.current().all()));
         // A client with https endpoints must not send its password in clear text because a member advertises that (C9).
         Predicate<URI> isHttps = endpoint -> endpoint.getScheme().equals("https");
         boolean takesHttp = settings.isHttpAllowed() || known.stream().noneMatch(isHttps);

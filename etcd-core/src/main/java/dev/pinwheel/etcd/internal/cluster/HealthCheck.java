@@ -39,7 +39,7 @@ record HealthCheck(Calls calls, ClusterProtocol protocol, Probes probes) {
 
     /** Checks an endpoint, which is healthy as soon as one of its addresses is. Otherwise one that responds counts. */
     private CompletableFuture<EndpointHealth> check(URI endpoint, Optional<Deadline> until) {
-        List<URI> targets = calls.options().rings().current().targetsOf(endpoint);
+        List<URI> targets = calls.options().ringHolder().current().targetsOf(endpoint);
         CompletableFuture<EndpointHealth> best = new CompletableFuture<>();
         CompletableFuture<List<EndpointHealth>> asked = Futures.forAll(
                 targets,

@@ -58,7 +58,7 @@ public final class QuorumWait {
                 .filter(usual -> usual.allowed().compareTo(deadline.left()) < 0)
                 .orElse(deadline);
         try {
-            EndpointHealth health = calls.await(options -> probe.start(options.until(Optional.of(until))));
+            EndpointHealth health = calls.await(options -> probe.start(options.withDeadline(Optional.of(until))));
             reason = health.endpoint() + ": " + health.description();
             return health.isHealthy();
         } catch (CallCancelledException cancelled) {

@@ -60,7 +60,7 @@ public record ApiCall<T>(Request request, ResponseReader<T> reader) implements S
         try {
             future.succeed(reader.read(request, response));
         } catch (UnreadableResponseException unreadable) {
-            options.rings().moveOnFrom(response.endpoint()); // Later calls start at another endpoint (F8).
+            options.ringHolder().moveOnFrom(response.endpoint()); // Later calls start at another endpoint (F8).
             Futures.whenDone(
                     ResponseDiagnosis.of(response, unreadable, options),
                     (invalid, failure) -> {

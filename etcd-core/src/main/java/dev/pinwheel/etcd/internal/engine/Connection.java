@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.internal.engine;
 
-import dev.pinwheel.etcd.internal.failover.Evidence;
+import dev.pinwheel.etcd.internal.failover.ConnectionStats;
 import dev.pinwheel.etcd.internal.failover.Targets;
 import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.Route;
@@ -13,11 +13,11 @@ import java.util.Optional;
  * The requests that share a {@link Route} to one target, and so usually one connection. The transport has the socket,
  * and opens another one by itself if that is closed. Thread-safe.
  *
- * @param evidence belongs to this connection alone, so that no two connections are equal
+ * @param stats belongs to this connection alone, so that no two connections are equal
  */
-public record Connection(Connections owner, URI target, URI endpoint, Route route, Evidence evidence) {
-    Connection(Connections owner, URI target, long generation, Evidence evidence) {
-        this(owner, target, Targets.endpointOf(target), routeTo(target, generation), evidence);
+public record Connection(Connections owner, URI target, URI endpoint, Route route, ConnectionStats stats) {
+    Connection(Connections owner, URI target, long generation, ConnectionStats stats) {
+        this(owner, target, Targets.endpointOf(target), routeTo(target, generation), stats);
     }
 
     private static Route routeTo(URI target, long generation) {

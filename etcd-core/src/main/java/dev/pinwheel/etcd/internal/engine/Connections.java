@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.internal.engine;
 
-import dev.pinwheel.etcd.internal.failover.Evidence;
-import dev.pinwheel.etcd.internal.failover.Rings;
+import dev.pinwheel.etcd.internal.failover.ConnectionStats;
+import dev.pinwheel.etcd.internal.failover.RingHolder;
 import dev.pinwheel.etcd.internal.runtime.Caller;
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import dev.pinwheel.etcd.internal.runtime.Futures;
@@ -22,15 +22,15 @@ public final class Connections {
 
     private final Transport transport;
     private final Settings settings;
-    private final Rings rings;
+    private final RingHolder ringHolder;
     private final ClientRuntime runtime;
     private final Map<URI, Connection> current = new ConcurrentHashMap<>();
     private final AtomicLong generations = new AtomicLong();
 
-    Connections(Transport transport, Settings settings, Rings rings) {
+    Connections(Transport transport, Settings settings, RingHolder ringHolder) {
         this.transport = transport;
         this.settings = settings;
-        this.rings = rings;
+        this.ringHolder = ringHolder;
         this.runtime = settings.runtime();
     }
 
@@ -40,12 +40,13 @@ public final class Connections {
         if (known != null) {
             return known;
         }
-        List<URI> used = rings.current().all();
+        List<URI> used = ringHolder.current().all();
         if (current.size() > used.size() + MAX_UNUSED) { // Members and addresses come and go.
             current.keySet().retainAll(used);
         }
         return current.computeIfAbsent(
-                target, absent -> new Connection(this, target, generations.get(), new Evidence(runtime.nanoTime())));
+                target,
+                absent -> new Connection(this, target, generations.get(), new ConnectionStats(runtime.nanoTime())));
     }
 
     /**
@@ -74,7 +75,7 @@ public final class Connections {
     /** Lets later requests take a new connection, unless they do already. Those on the old one go on. */
     public void replace(Connection old) {
         if (settings.hasRoutes() && isCurrent(old)) {
-            Evidence next = old.evidence().next(runtime.nanoTime());
+            ConnectionStats next = old.stats().next(runtime.nanoTime());
             long generation = generations.incrementAndGet();
             current.replace(old.target(), old, new Connection(this, old.target(), generation, next));
         }
@@ -87,7 +88,7 @@ public final class Connections {
 
     /** Returns the targets of the ring to which this engine has sent requests. */
     public List<URI> used() {
-        return rings.current().all().stream().filter(current::containsKey).toList();
+        return ringHolder.current().all().stream().filter(current::containsKey).toList();
     }
 
     boolean isCurrent(Connection connection) {

@@ -71,7 +71,7 @@ public final class Readiness {
     }
 
     /** A call that had waited has reached etcd. */
-    void gotThrough() {
+    void onEtcdReady() {
         withTimeToTry().forEach(waiter -> waiter.mayTry().complete(true));
     }
 

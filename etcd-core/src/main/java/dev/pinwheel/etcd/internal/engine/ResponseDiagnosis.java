@@ -30,7 +30,7 @@ final class ResponseDiagnosis {
                     InvalidResponse.of(response, unreadable.fault() + hint, unreadable.getCause()));
         }
         Optional<Deadline> deadline = options.deadline().or(() -> Optional.of(Deadline.in(options.runtime(), TIMEOUT)));
-        CallOptions toServer = options.probing(response.endpoint()).until(deadline);
+        CallOptions toServer = options.probing(response.endpoint()).withDeadline(deadline);
         return Futures.forAll(
                         diagnosis.requests(),
                         request -> new Call(toServer, request).start().thenApply(ResponseDiagnosis::text))

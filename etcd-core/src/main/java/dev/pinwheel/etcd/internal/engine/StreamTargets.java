@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.internal.engine;
 
-import dev.pinwheel.etcd.internal.failover.Rings;
+import dev.pinwheel.etcd.internal.failover.RingHolder;
 import java.net.URI;
 import java.util.Comparator;
 import java.util.List;
@@ -12,16 +12,17 @@ import java.util.concurrent.ConcurrentHashMap;
  * failures of earlier streams count. The endpoints given at build time are the last resort here, too (C3). Thread-safe.
  */
 public final class StreamTargets {
-    private final Rings rings;
+    private final RingHolder ringHolder;
     private final Set<URI> failed = ConcurrentHashMap.newKeySet();
 
-    StreamTargets(Rings rings) {
-        this.rings = rings;
+    StreamTargets(RingHolder ringHolder) {
+        this.ringHolder = ringHolder;
     }
 
     /** Returns all targets, the best one first. */
     public List<URI> inOrder() {
-        return rings.current()
+        return ringHolder
+                .current()
                 .inOrder()
                 .sorted(Comparator.comparing(failed::contains))
                 .toList();
@@ -29,8 +30,8 @@ public final class StreamTargets {
 
     /** A stream has ended without a valid response. The next ones begin elsewhere. */
     public void failed(URI target) {
-        rings.moveOnFrom(target);
-        List<URI> all = rings.current().all();
+        ringHolder.moveOnFrom(target);
+        List<URI> all = ringHolder.current().all();
         failed.add(target);
         failed.retainAll(all);
         if (failed.containsAll(all)) {
@@ -43,7 +44,7 @@ public final class StreamTargets {
         if (failed.isEmpty()) {
             return;
         }
-        if (rings.current().endpoints().contains(target)) {
+        if (ringHolder.current().endpoints().contains(target)) {
             failed.clear();
         } else {
             failed.remove(target);

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * The endpoints of a client in the order in which calls try them, the one from which calls start (the pin), and the
  * suspects.
  *
- * <p>Immutable. {@link Rings} holds the current ring, and replaces it when a call has learned something about the
+ * <p>Immutable. {@link RingHolder} holds the current ring, and replaces it when a call has learned something about the
  * endpoints. What a call has learned about an older ring does not count (F7).
  *
  * <p>An endpoint whose name has several addresses stands in the ring once for each: see {@link Targets}.

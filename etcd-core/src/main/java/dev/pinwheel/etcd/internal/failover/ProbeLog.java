@@ -8,7 +8,7 @@ import java.time.Duration;
  */
 public final class ProbeLog {
     private final Probe probe;
-    private final Evidence evidence;
+    private final ConnectionStats stats;
     private boolean isAsked;
     private long askedAt;
     private long countsFrom;
@@ -18,10 +18,10 @@ public final class ProbeLog {
     private long passedAt;
 
     /** Creates a log without probes. */
-    public ProbeLog(Probe probe, Evidence evidence, long now) {
+    public ProbeLog(Probe probe, ConnectionStats stats, long now) {
         long longAgo = now - Duration.ofDays(1).toNanos();
         this.probe = probe;
-        this.evidence = evidence;
+        this.stats = stats;
         this.sentAt = longAgo;
         this.endedAt = longAgo;
         this.passedAt = longAgo;
@@ -32,19 +32,19 @@ public final class ProbeLog {
         if (!isUnanswered()) {
             isAsked = true;
             askedAt = now;
-            countsFrom = now + evidence.uploadTime();
+            countsFrom = now + stats.uploadTime();
         }
     }
 
     /**
      * A probe of this kind was sent.
      *
-     * @param holdsBackNext whether the next probe has to wait for the end of this one
+     * @param delaysNext whether the next probe has to wait for the end of this one
      */
-    public void sent(long now, boolean holdsBackNext) {
+    public void sent(long now, boolean delaysNext) {
         expectAnswer(now);
         sentAt = now;
-        isOpen = holdsBackNext;
+        isOpen = delaysNext;
     }
 
     /** A probe has ended, however late. */
@@ -55,11 +55,11 @@ public final class ProbeLog {
         }
         if (result == Probe.Result.HEALTHY || result == Probe.Result.INCONCLUSIVE) {
             isAsked = false;
-            answers().arrived(now);
+            responseStats().arrived(now);
         }
         if (result == Probe.Result.HEALTHY) {
             passedAt = now;
-            answers().probePassed(whenSent, now);
+            responseStats().probePassed(whenSent, now);
         }
     }
 
@@ -110,14 +110,14 @@ public final class ProbeLog {
     }
 
     long answeredAt() {
-        return answers().lastAt();
+        return responseStats().lastAt();
     }
 
     long took() {
-        return answers().took();
+        return responseStats().took();
     }
 
-    Answers answers() {
-        return evidence.of(probe);
+    ResponseStats responseStats() {
+        return stats.of(probe);
     }
 }

@@ -4,7 +4,7 @@ import dev.pinwheel.etcd.internal.engine.Environment;
 import dev.pinwheel.etcd.internal.engine.Health;
 import dev.pinwheel.etcd.internal.engine.Lookups;
 import dev.pinwheel.etcd.internal.failover.Probe;
-import dev.pinwheel.etcd.internal.failover.Rings;
+import dev.pinwheel.etcd.internal.failover.RingHolder;
 import dev.pinwheel.etcd.internal.observe.ClientEvents;
 import dev.pinwheel.etcd.internal.protocol.Request;
 import dev.pinwheel.etcd.internal.runtime.Futures;
@@ -27,7 +27,11 @@ import org.jspecify.annotations.Nullable;
  * @param outage the current one, which both engines of a client share. The engine that has begun it sends its probes
  */
 record Availability(
-        Environment environment, Rings rings, Probes probes, Lookups lookups, AtomicReference<@Nullable Outage> outage)
+        Environment environment,
+        RingHolder ringHolder,
+        Probes probes,
+        Lookups lookups,
+        AtomicReference<@Nullable Outage> outage)
         implements Health.Outages {
     private static final Duration MIN_OUTAGE = Duration.ofSeconds(5);
     private static final Duration INTERVAL = Duration.ofSeconds(2);
@@ -75,7 +79,7 @@ record Availability(
             reasons.put(endpoint, reason);
             lastFailure = length();
             isAnsweredSince = false;
-            if (reasons.keySet().containsAll(rings.current().all())) {
+            if (reasons.keySet().containsAll(ringHolder.current().all())) {
                 lookups.allFailed();
             } else {
                 lookups.oneFailed();
@@ -87,7 +91,7 @@ record Availability(
             if (outage.get() == this && isReported && isTried) {
                 environment.timer().after(INTERVAL, this::probe); // A call has just shown what probes would.
             } else if (outage.get() == this) {
-                List<URI> endpoints = rings.current().all();
+                List<URI> endpoints = ringHolder.current().all();
                 reasons.keySet().retainAll(endpoints);
                 Futures.onSuccess(
                         probes.checkCluster(endpoints),

@@ -4,7 +4,7 @@ import dev.pinwheel.etcd.internal.engine.ClusterIdentity;
 import dev.pinwheel.etcd.internal.engine.ClusterIdentity.Known;
 import dev.pinwheel.etcd.internal.engine.Environment;
 import dev.pinwheel.etcd.internal.engine.Health;
-import dev.pinwheel.etcd.internal.failover.Rings;
+import dev.pinwheel.etcd.internal.failover.RingHolder;
 import dev.pinwheel.etcd.internal.failover.Targets;
 import dev.pinwheel.etcd.internal.protocol.Origin;
 import java.net.URI;
@@ -22,7 +22,7 @@ import java.util.function.Predicate;
  */
 final class ForeignMembers implements Health.Membership {
     private final Environment environment;
-    private final Rings rings;
+    private final RingHolder ringHolder;
     private final Probes probes;
     private final ClusterIdentity identity;
     private final Map<URI, Mark> marks = new ConcurrentHashMap<>();
@@ -33,12 +33,12 @@ final class ForeignMembers implements Health.Membership {
     /** A foreign id, which counts only while the client's identity is the same. */
     private record Mark(long cluster, Known known) {}
 
-    ForeignMembers(Environment environment, Rings rings, Probes probes, ClusterIdentity identity) {
+    ForeignMembers(Environment environment, RingHolder ringHolder, Probes probes, ClusterIdentity identity) {
         this.environment = environment;
-        this.rings = rings;
+        this.ringHolder = ringHolder;
         this.probes = probes;
         this.identity = identity;
-        this.rounds = new ClusterProbes(environment, rings, probes, identity, this);
+        this.rounds = new ClusterProbes(environment, ringHolder, probes, identity, this);
     }
 
     /** Connects the checks of a client's two engines. */
@@ -57,7 +57,7 @@ final class ForeignMembers implements Health.Membership {
             return Optional.empty();
         }
         if (identity.accepts(origin)) {
-            if (origin.cluster() != 0 && identity.addWitness(target, rings.current()) && isChecked(target)) {
+            if (origin.cluster() != 0 && identity.addWitness(target, ringHolder.current()) && isChecked(target)) {
                 rounds.probeIfUnconfirmed();
             }
             return Optional.empty();
@@ -89,7 +89,7 @@ final class ForeignMembers implements Health.Membership {
 
     @Override
     public CompletableFuture<Boolean> askTargets() {
-        List<URI> targets = rings.current().fromPin();
+        List<URI> targets = ringHolder.current().fromPin();
         FirstProbes vote = new FirstProbes(environment.timer(), probes, identity, this, targets);
         isInDoubt = vote::isInDoubt;
         return vote.send(environment.pauses());
@@ -103,7 +103,7 @@ final class ForeignMembers implements Health.Membership {
     @Override
     public boolean isChecked(URI target) {
         return probes.checksIdentity()
-                && Targets.endpointsOf(rings.current().all()).contains(Targets.endpointOf(target));
+                && Targets.endpointsOf(ringHolder.current().all()).contains(Targets.endpointOf(target));
     }
 
     private static String describe(Mark mark) {
@@ -114,8 +114,9 @@ final class ForeignMembers implements Health.Membership {
     private void report(URI target, String why) {
         environment.events().foreignMember(target, why);
         // Streams leave the target, too. It could refuse their login, and a refusal does not name its cluster.
-        sibling.ifPresent(other -> other.rings.moveOnFrom(target));
-        if (rings.current().endpointCount() > 1 && rings.suspect(target).isPresent()) {
+        sibling.ifPresent(other -> other.ringHolder.moveOnFrom(target));
+        if (ringHolder.current().endpointCount() > 1
+                && ringHolder.suspect(target).isPresent()) {
             environment.events().suspected(target, "a response", Duration.ZERO, why);
         }
     }

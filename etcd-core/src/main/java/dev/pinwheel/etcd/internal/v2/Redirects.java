@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.internal.v2;
 
-import dev.pinwheel.etcd.internal.failover.Rings;
+import dev.pinwheel.etcd.internal.failover.RingHolder;
 import dev.pinwheel.etcd.internal.protocol.InvalidResponse;
 import dev.pinwheel.etcd.internal.protocol.Response;
 import dev.pinwheel.etcd.internal.protocol.Verdict;
@@ -15,9 +15,9 @@ import java.util.Locale;
 /**
  * Decides whether and where to follow a redirect (F9).
  *
- * @param rings the only servers that may receive the credentials (F10)
+ * @param ringHolder the only servers that may receive the credentials (F10)
  */
-public record Redirects(RedirectPolicy policy, Rings rings) {
+public record Redirects(RedirectPolicy policy, RingHolder ringHolder) {
 
     private static final int MAX_REDIRECTS = 10;
 
@@ -79,7 +79,7 @@ public record Redirects(RedirectPolicy policy, Rings rings) {
     }
 
     private Headers headersFor(URI to, Headers headers) {
-        if (rings.current().all().stream().anyMatch(endpoint -> isOneOrigin(endpoint, to))) {
+        if (ringHolder.current().all().stream().anyMatch(endpoint -> isOneOrigin(endpoint, to))) {
             return headers;
         }
         return new Headers(headers.fields().stream()

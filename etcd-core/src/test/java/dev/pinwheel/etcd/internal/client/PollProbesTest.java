@@ -17,7 +17,7 @@ import dev.pinwheel.etcd.internal.engine.MessageStream;
 import dev.pinwheel.etcd.internal.engine.Settings;
 import dev.pinwheel.etcd.internal.failover.EndpointRing;
 import dev.pinwheel.etcd.internal.failover.ProbeSettings;
-import dev.pinwheel.etcd.internal.failover.Rings;
+import dev.pinwheel.etcd.internal.failover.RingHolder;
 import dev.pinwheel.etcd.internal.health.HealthChecks;
 import dev.pinwheel.etcd.internal.protocol.AttemptResult;
 import dev.pinwheel.etcd.internal.protocol.FailedAttempt;
@@ -51,7 +51,7 @@ class PollProbesTest {
     private static final Duration SOON = Duration.ofMillis(20);
     private static final Duration LONG = Duration.ofSeconds(20); // No poll waits so long for its head.
 
-    private final Rings rings = new Rings(new EndpointRing(List.of(uri("a"), uri("b")), 0, Set.of()));
+    private final RingHolder ringHolder = new RingHolder(new EndpointRing(List.of(uri("a"), uri("b")), 0, Set.of()));
     private final ScriptedTransport transport =
             new ScriptedTransport().onPath("a", "/v2/keys/foo", OPEN).onPath("b", "/version", VERSION);
 
@@ -62,7 +62,7 @@ class PollProbesTest {
             poll(engine).awaitSuspect();
 
             assertThat(transport.count("b", "/health")).isEqualTo(3);
-            assertThat(rings.current().fromPin()).containsExactly(uri("b"), uri("a"));
+            assertThat(ringHolder.current().fromPin()).containsExactly(uri("b"), uri("a"));
         }
     }
 
@@ -76,7 +76,7 @@ class PollProbesTest {
 
             assertThat(transport.count("a", "/version")).isEqualTo(1);
             assertThat(transport.count("b", "/health")).isEqualTo(1);
-            assertThat(rings.current().fromPin()).containsExactly(uri("b"), uri("a"));
+            assertThat(ringHolder.current().fromPin()).containsExactly(uri("b"), uri("a"));
         }
     }
 
@@ -85,7 +85,7 @@ class PollProbesTest {
         transport.onPath("a", "/version", silence()).onPath("b", "/health", UNHEALTHY, HEALTHY);
         try (Engine engine = engine(SOON, SOON)) {
             Poll poll = poll(engine);
-            await().until(() -> rings.current().first().equals(uri("b")));
+            await().until(() -> ringHolder.current().first().equals(uri("b")));
 
             poll.awaitSuspect();
         }
@@ -113,7 +113,7 @@ class PollProbesTest {
             otherResponds.complete(null);
 
             await().until(() -> transport.count("a", "/version") > 1
-                    && rings.current().suspects().isEmpty());
+                    && ringHolder.current().suspects().isEmpty());
             assertThat(poll.end).isNotDone();
             poll.close();
         }
@@ -127,8 +127,8 @@ class PollProbesTest {
             poll(engine).awaitSuspect();
             Poll elsewhere = poll(engine);
 
-            await().until(() -> rings.current().suspects().isEmpty());
-            assertThat(rings.current().first()).as("the pin stays").isEqualTo(uri("b"));
+            await().until(() -> ringHolder.current().suspects().isEmpty());
+            assertThat(ringHolder.current().first()).as("the pin stays").isEqualTo(uri("b"));
             elsewhere.close();
         }
     }
@@ -168,8 +168,8 @@ class PollProbesTest {
 
     private Poll poll(Engine engine) {
         Poll poll = new Poll();
-        MessageStream stream =
-                new MessageStream(CallOptions.of(engine), rings.current().first(), Request.read("/v2/keys/foo"), poll);
+        MessageStream stream = new MessageStream(
+                CallOptions.of(engine), ringHolder.current().first(), Request.read("/v2/keys/foo"), poll);
         poll.stream = stream;
         stream.open();
         stream.fetch(Long.MAX_VALUE);
@@ -221,8 +221,8 @@ class PollProbesTest {
                 List.of());
         JsonFactory json = new JsonFactory();
         Protocol protocol =
-                new V2Protocol(json, new MembersOperations(json), new Redirects(RedirectPolicy.always(), rings));
-        return new Engine(transport, protocol, settings, rings, new Timer(runtime()), HealthChecks::new);
+                new V2Protocol(json, new MembersOperations(json), new Redirects(RedirectPolicy.always(), ringHolder));
+        return new Engine(transport, protocol, settings, ringHolder, new Timer(runtime()), HealthChecks::new);
     }
 
     private static URI uri(String host) {

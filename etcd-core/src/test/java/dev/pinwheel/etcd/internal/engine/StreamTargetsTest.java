@@ -3,7 +3,7 @@ package dev.pinwheel.etcd.internal.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.internal.failover.EndpointRing;
-import dev.pinwheel.etcd.internal.failover.Rings;
+import dev.pinwheel.etcd.internal.failover.RingHolder;
 import java.net.URI;
 import java.util.List;
 import java.util.Set;
@@ -17,7 +17,7 @@ class StreamTargetsTest {
     private static final URI GIVEN = URI.create("http://given:1");
 
     private final StreamTargets targets =
-            new StreamTargets(new Rings(new EndpointRing(List.of(A, B), 1, Set.of(A), List.of(GIVEN))));
+            new StreamTargets(new RingHolder(new EndpointRing(List.of(A, B), 1, Set.of(A), List.of(GIVEN))));
 
     private URI fail() {
         URI first = targets.inOrder().get(0);

@@ -99,7 +99,7 @@ class FailoverCallProperties {
         }
         if (!run.hasResponse()
                 && run.last().reason().isEmpty()
-                && run.call().giveUp().equals(Optional.of(Reason.EXHAUSTED))) {
+                && run.call().reasonToGiveUp().equals(Optional.of(Reason.EXHAUSTED))) {
             assertThat(run.tried())
                     .as("it gave up only when all had failed")
                     .hasSameSizeAs(script.ring().endpoints());
@@ -121,23 +121,23 @@ class FailoverCallProperties {
     @Property(tries = 5_000) // F7, F8, F12, F14
     void nextCall_startsWhereTheModelSays(@ForAll("scripts") Script script) {
         Run run = drive(script);
-        Rings rings = new Rings(script.ring());
+        RingHolder ringHolder = new RingHolder(script.ring());
 
-        rings.report(script.ring(), run.change());
+        ringHolder.report(script.ring(), run.change());
 
-        assertThat(rings.current().fromPin()).isEqualTo(plainOrderAfter(script, run));
+        assertThat(ringHolder.current().fromPin()).isEqualTo(plainOrderAfter(script, run));
     }
 
     @Property(tries = 2_000) // F7
     void replacedRing_isNotChangedByEarlierCalls(@ForAll("scripts") Script script) {
         EndpointRing next = new EndpointRing(List.of(URI.create("http://new:2379")), 0, Set.of());
-        Rings rings = new Rings(script.ring());
+        RingHolder ringHolder = new RingHolder(script.ring());
         Run run = drive(script);
-        rings.replace(next);
+        ringHolder.replace(next);
 
-        rings.report(script.ring(), run.change());
+        ringHolder.report(script.ring(), run.change());
 
-        assertThat(rings.current()).isEqualTo(next);
+        assertThat(ringHolder.current()).isEqualTo(next);
     }
 
     private static Run drive(Script script) {
@@ -156,7 +156,7 @@ class FailoverCallProperties {
                 return new Run(tried, how, call, call.changeAfterInvalidResponse());
             }
             call = ends.at(endpoint).of(call);
-            Optional<Reason> end = ends.reason().or(call::giveUp);
+            Optional<Reason> end = ends.reason().or(call::reasonToGiveUp);
             if (end.isPresent()) {
                 return new Run(tried, how, call, call.changeAfter(end.get()));
             }
@@ -209,14 +209,14 @@ class FailoverCallProperties {
 
     @Provide
     Arbitrary<Script> scripts() {
-        Arbitrary<EndpointRing> rings = Combinators.combine(
+        Arbitrary<EndpointRing> ringHolder = Combinators.combine(
                         Arbitraries.integers().between(1, 6),
                         Arbitraries.integers().between(0, 5),
                         Arbitraries.integers().between(0, 5).set().ofMaxSize(6))
                 .as(Results::ring);
         Arbitrary<List<Ends>> attempts =
                 Arbitraries.of(Ends.class).list().ofMinSize(1).ofMaxSize(6);
-        return Combinators.combine(rings, Arbitraries.of(CallKind.class), attempts)
+        return Combinators.combine(ringHolder, Arbitraries.of(CallKind.class), attempts)
                 .as(Script::new);
     }
 }

@@ -38,7 +38,7 @@ class FailoverCallTest {
 
         assertThat(List.of(first.endpoint(), second.endpoint(), third.endpoint()))
                 .containsExactly(C, A, B);
-        assertThat(notSent(B).of(third).giveUp()).contains(Reason.EXHAUSTED);
+        assertThat(notSent(B).of(third).reasonToGiveUp()).contains(Reason.EXHAUSTED);
     }
 
     @Test // F5
@@ -57,7 +57,7 @@ class FailoverCallTest {
         for (Failed failed : List.of(interrupted(A), serverFailure(A), silent(A))) {
             FailoverCall end = failed.of(call(abc(), WRITE));
 
-            assertThat(end.giveUp()).contains(Reason.NOT_REPEATABLE);
+            assertThat(end.reasonToGiveUp()).contains(Reason.NOT_REPEATABLE);
             assertThat(end.outcome()).isEqualTo(Outcome.UNKNOWN);
             assertThat(end.failures()).hasSize(1);
             assertThat(ringAfter(end).first()).isEqualTo(B);
@@ -79,7 +79,7 @@ class FailoverCallTest {
 
         FailoverCall end = notSent(C).of(third);
 
-        assertThat(end.giveUp()).contains(Reason.EXHAUSTED);
+        assertThat(end.reasonToGiveUp()).contains(Reason.EXHAUSTED);
         assertThat(end.outcome()).isEqualTo(Outcome.UNKNOWN);
     }
 
@@ -96,7 +96,7 @@ class FailoverCallTest {
 
         FailoverCall end = interrupted(C).of(third);
 
-        assertThat(end.giveUp()).contains(Reason.EXHAUSTED);
+        assertThat(end.reasonToGiveUp()).contains(Reason.EXHAUSTED);
         assertThat(end.failures()).extracting(EndpointFailure::endpoint).containsExactly(A, B, C);
         assertThat(end.failures().get(0)).isInstanceOf(EndpointFailure.ServerFailure.class);
         assertThat(end.failures().get(1)).isInstanceOf(EndpointFailure.NotSent.class);
@@ -190,11 +190,11 @@ class FailoverCallTest {
 
     private static FailoverCall next(FailoverCall call, Failed failed) {
         FailoverCall next = failed.of(call);
-        assertThat(next.giveUp()).as("after %s", failed).isEmpty();
+        assertThat(next.reasonToGiveUp()).as("after %s", failed).isEmpty();
         return next;
     }
 
     private static EndpointRing ringAfter(FailoverCall end) {
-        return end.changeAfter(end.giveUp().orElseThrow()).apply(end.ring());
+        return end.changeAfter(end.reasonToGiveUp().orElseThrow()).apply(end.ring());
     }
 }

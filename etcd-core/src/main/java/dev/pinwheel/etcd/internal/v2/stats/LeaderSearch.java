@@ -22,7 +22,7 @@ record LeaderSearch(ApiCall<Optional<LeaderStats>> call, Iterator<URI> untried, 
 
     static Steps<LeaderStats> of(ApiCall<Optional<LeaderStats>> call) {
         return options -> {
-            Iterator<URI> all = options.rings().current().fromPin().iterator();
+            Iterator<URI> all = options.ringHolder().current().fromPin().iterator();
             return new LeaderSearch(call, all, new ArrayList<>())
                     .askNext(List.of())
                     .start(options);

@@ -19,7 +19,8 @@ public record BlockingAuth(Calls calls) implements Auth {
 
     @Override
     public boolean isEnabled() {
-        return calls.observe(V3Names.AUTH_STATUS, "ask whether authentication is enabled", on -> isEnabled(on.asOne()));
+        return calls.observe(
+                V3Names.AUTH_STATUS, "ask whether authentication is enabled", on -> isEnabled(on.withSharedDeadline()));
     }
 
     private static boolean isEnabled(Calls together) {

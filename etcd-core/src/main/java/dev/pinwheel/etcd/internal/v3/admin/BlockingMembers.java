@@ -33,7 +33,7 @@ public record BlockingMembers(Calls calls, Cluster cluster) implements Members {
 
     @Override
     public Member leader() {
-        return calls.observe(V3Names.CLUSTER_LEADER, "find the leader", on -> leader(on.asOne()));
+        return calls.observe(V3Names.CLUSTER_LEADER, "find the leader", on -> leader(on.withSharedDeadline()));
     }
 
     private static Member leader(Calls together) {
@@ -98,7 +98,8 @@ public record BlockingMembers(Calls calls, Cluster cluster) implements Members {
                 CallKind.REPEATABLE_WRITE, // If the member is the leader already, nothing happens.
                 "make member " + id + " the leader",
                 message -> message);
-        calls.observeAction(V3Names.MAINTENANCE_MOVE_LEADER, move.request(), on -> moveLeader(move, on.asOne()));
+        calls.observeAction(
+                V3Names.MAINTENANCE_MOVE_LEADER, move.request(), on -> moveLeader(move, on.withSharedDeadline()));
     }
 
     private void moveLeader(ApiCall<byte[]> move, Calls together) {

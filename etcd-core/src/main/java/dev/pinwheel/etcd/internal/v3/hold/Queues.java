@@ -106,7 +106,7 @@ public record Queues(LockServices services, Calls calls, String namespace, KvOpe
     }
 
     WatchedRange watched(KeyRange range) {
-        return operations.watched(range, calls.onEngine());
+        return operations.watched(range, calls.withDirectExecutor());
     }
 
     /**

@@ -81,7 +81,7 @@ final class SharedRequest {
         calls.forEach(call -> call.options.observed().forEach(observed::add));
         CompletableFuture<Results> response = new Calls(calls.get(0).options, () -> deadline, false)
                 .withoutWaiting() // A caller could not take its put out of a transaction that waits for etcd.
-                .onEngine()
+                .withDirectExecutor()
                 .observedAs(observed)
                 .start(transaction);
         Futures.onSuccess(abandoned, all -> response.cancel(true));

@@ -109,7 +109,8 @@ public record BlockingKv(Calls calls, KvView view) implements Kv {
 
     @Override
     public <T> Transacted<T> transactWithPosition(Function<Transaction, T> work) {
-        return calls.observe(V3Names.KV_TRANSACT, "transact", on -> new Transactions(on.asOne(), view).run(work));
+        return calls.observe(
+                V3Names.KV_TRANSACT, "transact", on -> new Transactions(on.withSharedDeadline(), view).run(work));
     }
 
     @Override

@@ -104,7 +104,7 @@ final class PutAll {
     }
 
     private <T> Steps<T> withOwnDeadline(Steps<T> request) {
-        return options -> request.start(options.until(calls.newDeadline()));
+        return options -> request.start(options.withDeadline(calls.newDeadline()));
     }
 
     private RuntimeException afterClose(IllegalStateException closed) {

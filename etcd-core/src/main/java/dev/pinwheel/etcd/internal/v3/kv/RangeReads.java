@@ -58,7 +58,7 @@ record RangeReads(Calls calls, KvOperations operations, KeyRange range, Optional
     }
 
     private <T> CompletableFuture<T> start(Steps<T> read) {
-        return calls.onEngine().start(read);
+        return calls.withDirectExecutor().start(read);
     }
 
     private static Get.Result sum(Get.Result one, Get.Result other) {
@@ -79,7 +79,7 @@ record RangeReads(Calls calls, KvOperations operations, KeyRange range, Optional
     }
 
     private Steps<RangeRead> pages(Page.Request next, List<KeyValue> entries) {
-        Steps<Page> read = options -> next.steps(operations).start(options.until(calls.newDeadline()));
+        Steps<Page> read = options -> next.steps(operations).start(options.withDeadline(calls.newDeadline()));
         return read.then(page -> {
             entries.addAll(page.entries());
             return page.next()

@@ -34,8 +34,8 @@ record OnceWork(
         if (options.isInterrupted()) {
             return CompletableFuture.failedFuture(CallExceptions.interruptedBefore(subject));
         }
-        CompletableFuture<?> granted = grants.start(options.on(Runnable::run, Optional.empty())
-                .until(options.deadline().map(until -> forGrants(until, options))));
+        CompletableFuture<?> granted = grants.start(options.withThreads(Runnable::run, Optional.empty())
+                .withDeadline(options.deadline().map(until -> forGrants(until, options))));
         PendingWrite write = newWrite.apply(options);
         // Code that depends on the future runs while it is being cancelled. A write that it starts has to wait.
         CallFuture<Txn.Result> future =

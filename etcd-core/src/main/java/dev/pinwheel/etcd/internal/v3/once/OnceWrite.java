@@ -101,7 +101,7 @@ final class OnceWrite implements PendingWrite {
     }
 
     private void begin(Optional<GuardKey> taken) {
-        if (!hasEnded && limits.forWriting().filter(overload()::holdsBack).isEmpty()) {
+        if (!hasEnded && limits.forWriting().filter(overload()::shouldShed).isEmpty()) {
             hasBegun = true;
             beganAt = calls.runtime().nanoTime();
             state = guard.take(taken);
@@ -148,7 +148,7 @@ final class OnceWrite implements PendingWrite {
             case WRITE -> {
                 Steps<RequestResult> write = requests.write(guard.name(), state.guard(), guard.version());
                 isUnderWay = true;
-                yield limited.start(options -> write.start(options.on(work, caller)));
+                yield limited.start(options -> write.start(options.withThreads(work, caller)));
             }
             case RESET_GUARD, FENCE -> limited.start(requests.fence(guard.name(), state.guard(), guard.version()));
             case DELETE_GUARD -> limited.start(requests.delete(guard.name(), state.guard(), guard.version()));
@@ -157,7 +157,7 @@ final class OnceWrite implements PendingWrite {
     }
 
     private Calls callsFor(Request request) {
-        return limits.calls(calls.onEngine().observedAs(observed), request, repetitions);
+        return limits.calls(calls.withDirectExecutor().observedAs(observed), request, repetitions);
     }
 
     private void findLease() {

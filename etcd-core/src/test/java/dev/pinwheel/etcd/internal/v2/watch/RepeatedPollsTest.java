@@ -240,7 +240,7 @@ class RepeatedPollsTest {
     }
 
     @Test
-    void repeatedReadsOfWatches_takeTurns() {
+    void repeatedReadsOfWatches_needRetryPermits() {
         WatchOptions ahead = WatchOptions.from(new WatchPosition(ApiVersion.V2, "", 100)); // Each poll leads to a read.
         try (EtcdV2Client etcd = warm(withPassword("a"))) {
             for (int i = 0; i < 20; i++) {
@@ -257,9 +257,9 @@ class RepeatedPollsTest {
     }
 
     @Test // F23
-    void watchesThatWaitForTurns_doNotDelayCalls() {
+    void watchesThatWaitForRetryPermits_doNotDelayCalls() {
         try (EtcdV2Client etcd = warm(withPassword("a"))) {
-            watchInTurns(etcd);
+            watchWithRetryPermits(etcd);
             cluster.set(HEALTHY, "a");
 
             assertTakes(70, () -> etcd.keys().get("/foo"));
@@ -267,30 +267,30 @@ class RepeatedPollsTest {
     }
 
     @Test // F23
-    void closedWatchers_sendNothingAndLoseNoTurn() {
+    void closedWatchers_sendNothingAndLoseNoPermit() {
         try (EtcdV2Client etcd = warm(withPassword("a"))) {
-            List<Watcher> watchers = watchInTurns(etcd);
+            List<Watcher> watchers = watchWithRetryPermits(etcd);
 
             watchers.subList(8, 20).forEach(Watcher::close);
             watchers.subList(0, 8).forEach(Watcher::close);
 
             assertThat(pollsWithoutHead()).isEqualTo(20 + 8);
             cluster.set(HEALTHY, "a");
-            watchInTurns(etcd);
+            watchWithRetryPermits(etcd);
         }
     }
 
     @Test // F23
     void closedClient_sendsNoPollThatWaits() {
         try (EtcdV2Client etcd = warm(withPassword("a"))) {
-            watchInTurns(etcd);
+            watchWithRetryPermits(etcd);
         }
 
         assertThat(pollsWithoutHead()).isEqualTo(20 + 8);
     }
 
     /** Returns 20 watches whose heads have timed out, while another poll has its head. Eight have polled again. */
-    private List<Watcher> watchInTurns(EtcdV2Client etcd) {
+    private List<Watcher> watchWithRetryPermits(EtcdV2Client etcd) {
         int before = pollsWithoutHead();
         firstEvents.add(inBackground(etcd.keys().watcher("/withHead", FROM_7)::next));
         pass(Duration.ofMillis(100));

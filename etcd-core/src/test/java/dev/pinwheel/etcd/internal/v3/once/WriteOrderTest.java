@@ -110,7 +110,7 @@ class WriteOrderTest {
 
     @ParameterizedTest // TC6
     @CsvSource({"orTimeout, false", "orTimeout, true", "completeOnTimeout, false", "derived, true"})
-    void earlyEndOfFuture_givesTheWriteUp(String end, boolean isJoined) {
+    void cancellationOfFuture_givesTheWriteUp(String end, boolean isJoined) {
         AsyncKv once = isJoined ? joined : client.async().kv().exactlyOnce();
         CompletableFuture<HttpRequest> late = nextIsLate();
         CompletableFuture<Put.Result> old = once.put("a", "old");

@@ -214,7 +214,7 @@ class KeyListenerTest {
     }
 
     @Test
-    void earlyEndOfDerivedFuture_removesOnlyItsListener() {
+    void cancellationOfDerivedFuture_removesOnlyItsListener() {
         List<Mirror.Changes> removed = new ArrayList<>();
         CompletableFuture<Void> end = listen(removed::add);
         var unused = listen(heard::add);

@@ -3,7 +3,7 @@ package dev.pinwheel.etcd.benchmarks.micro;
 import dev.pinwheel.etcd.internal.failover.CallKind;
 import dev.pinwheel.etcd.internal.failover.EndpointRing;
 import dev.pinwheel.etcd.internal.failover.FailoverCall;
-import dev.pinwheel.etcd.internal.failover.Rings;
+import dev.pinwheel.etcd.internal.failover.RingHolder;
 import java.net.URI;
 import java.util.List;
 import java.util.Set;
@@ -21,7 +21,7 @@ import org.openjdk.jmh.infra.Blackhole;
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 public class FailoverBenchmark {
-    private final Rings rings = new Rings(new EndpointRing(
+    private final RingHolder rings = new RingHolder(new EndpointRing(
             List.of(
                     URI.create("http://10.0.0.1:2379"),
                     URI.create("http://10.0.0.2:2379"),

@@ -85,7 +85,7 @@ class OverloadTest {
     }
 
     @Test
-    void close_endsTheGrantsThatAreHeldBack() {
+    void close_endsTheGrantsThatWereShed() {
         World.run(ONE, world -> {
             EtcdClient client = connect(world, 4);
             List<CompletableFuture<Put.Result>> puts = new ArrayList<>();
@@ -203,7 +203,7 @@ class OverloadTest {
     }
 
     @Test
-    void burst_thatJustFitsItsDeadline_isNotHeldBack() {
+    void burst_thatJustFitsItsDeadline_isNotShed() {
         World.run(ONE, world -> {
             AsyncKv kv = connect(world, 4).async().kv();
 
@@ -216,7 +216,7 @@ class OverloadTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void close_endsThePutsThatAreHeldBack(boolean isJoined) {
+    void close_endsThePutsThatWereShed(boolean isJoined) {
         World.run(ONE, world -> {
             EtcdClient client = connect(world, 4);
             AsyncKv kv =

@@ -101,7 +101,7 @@ class PutOrderTest {
     }
 
     @Test
-    void limitOfOne_putThatWasHeldBack_failsUnsent() {
+    void limitOfOne_putThatWasShed_failsUnsent() {
         World.run(ONE_MEMBER, world -> {
             EtcdClient client = warm(world.client("a", builder -> builder.maxConcurrentCalls(1)));
 

@@ -8,17 +8,17 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** Each wait of a call ends exactly once. */
-class EarlyEndRacesTest {
+class CancellationRacesTest {
 
     @Test
     void cancelRacesWithTwoWaits_callEndsOnce() {
         explore(() -> {
             AtomicInteger ends = new AtomicInteger();
-            EarlyEnd earlyEnd = new EarlyEnd(why -> {});
-            Runnable secondWait = () -> earlyEnd.beginWait(() -> {}, why -> ends.incrementAndGet());
-            Runnable endFirstWait = earlyEnd.beginWait(secondWait, why -> ends.incrementAndGet());
+            Cancellation cancellation = new Cancellation(why -> {});
+            Runnable secondWait = () -> cancellation.beginWait(() -> {}, why -> ends.incrementAndGet());
+            Runnable endFirstWait = cancellation.beginWait(secondWait, why -> ends.incrementAndGet());
 
-            atOnce(endFirstWait, () -> earlyEnd.cancel("the test wants it"));
+            atOnce(endFirstWait, () -> cancellation.cancel("the test wants it"));
 
             expect(ends.get(), 1, "ends of the call");
         });

@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.internal.failover;
 
 /** What waits for a connection: which answers it needs, and where else it could go. */
-public enum Waiting {
+public enum WaiterKind {
     /** A request that needs a leader. */
     CALL,
     /** A request that any running member can answer. */

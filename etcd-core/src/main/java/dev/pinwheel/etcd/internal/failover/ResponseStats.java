@@ -9,7 +9,7 @@ import java.time.Duration;
  * <p>Every call reports here. So a field changes only if the difference matters, because a read costs less than a write
  * when many threads do it.
  */
-public final class Answers {
+public final class ResponseStats {
     /** Far below the shortest step, so that no decision depends on it. */
     private static final long RESOLUTION = Duration.ofMillis(1).toNanos();
 
@@ -20,15 +20,15 @@ public final class Answers {
     private volatile long overtakenUntil;
 
     /** Creates the answers of a new connection, after so many in a row that have never answered. */
-    Answers(long now, int predecessors) {
+    ResponseStats(long now, int predecessors) {
         this.predecessors = predecessors;
         this.lastAt = now;
         this.overtakenUntil = now - RESOLUTION;
     }
 
     /** Returns the answers of the connection that replaces this one. */
-    Answers next(long now) {
-        Answers next = new Answers(now, isAny ? 0 : predecessors + 1);
+    ResponseStats next(long now) {
+        ResponseStats next = new ResponseStats(now, isAny ? 0 : predecessors + 1);
         next.took = took;
         return next;
     }

@@ -6,32 +6,32 @@ import java.util.concurrent.atomic.AtomicLong;
  * What calls and streams have seen of one connection. {@link FailoverPolicy} judges it. Times are readings of one
  * monotonic clock, in nanoseconds. Thread-safe; a race can lose a measurement.
  */
-public final class Evidence {
-    private final Answers life;
-    private final Answers service;
+public final class ConnectionStats {
+    private final ResponseStats life;
+    private final ResponseStats service;
     private final AtomicLong uploading = new AtomicLong();
     private volatile boolean hasRefused;
     private volatile long refusingSince;
     private volatile long readAt;
 
     /** Creates the evidence for the first connection to a target. */
-    public Evidence(long now) {
-        this(new Answers(now, 0), new Answers(now, 0), now);
+    public ConnectionStats(long now) {
+        this(new ResponseStats(now, 0), new ResponseStats(now, 0), now);
     }
 
-    private Evidence(Answers life, Answers service, long now) {
+    private ConnectionStats(ResponseStats life, ResponseStats service, long now) {
         this.life = life;
         this.service = service;
         this.readAt = now;
     }
 
     /** Returns the evidence for the connection that replaces this one. */
-    public Evidence next(long now) {
-        return new Evidence(life.next(now), service.next(now), now);
+    public ConnectionStats next(long now) {
+        return new ConnectionStats(life.next(now), service.next(now), now);
     }
 
     /** Returns the answers that show what this probe would: all of them, or those that need a leader. */
-    public Answers of(Probe probe) {
+    public ResponseStats of(Probe probe) {
         return probe == Probe.LIVENESS ? life : service;
     }
 

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-class RingsTest {
+class RingHolderTest {
 
     @Test // F2
     void sameSeed_sameOrder() {
@@ -36,66 +36,66 @@ class RingsTest {
 
     @Test // F7
     void resultFromTheCurrentRing_isApplied() {
-        Rings rings = new Rings(abc());
+        RingHolder ringHolder = new RingHolder(abc());
 
-        rings.report(abc(), ring -> ring.pinnedTo(B));
+        ringHolder.report(abc(), ring -> ring.pinnedTo(B));
 
-        assertThat(rings.current().first()).isEqualTo(B);
+        assertThat(ringHolder.current().first()).isEqualTo(B);
     }
 
     @Test // F7
     void resultFromAReplacedRing_isDropped() {
-        Rings rings = new Rings(abc());
-        EndpointRing startedFrom = rings.current();
+        RingHolder ringHolder = new RingHolder(abc());
+        EndpointRing startedFrom = ringHolder.current();
         URI d = URI.create("http://d:2379");
         EndpointRing next = new EndpointRing(List.of(d, A, B), 0, Set.of());
-        rings.replace(next);
+        ringHolder.replace(next);
 
-        rings.report(startedFrom, ring -> ring.pinnedTo(B));
+        ringHolder.report(startedFrom, ring -> ring.pinnedTo(B));
 
-        assertThat(rings.current()).isEqualTo(next);
+        assertThat(ringHolder.current()).isEqualTo(next);
     }
 
     @Test // F7
     void concurrentFailedWrites_moveThePinOnce() {
-        Rings rings = new Rings(abc());
-        EndpointRing startedFrom = rings.current();
+        RingHolder ringHolder = new RingHolder(abc());
+        EndpointRing startedFrom = ringHolder.current();
 
-        rings.report(startedFrom, ring -> ring.movedOnFrom(A));
-        rings.report(startedFrom, ring -> ring.movedOnFrom(A));
+        ringHolder.report(startedFrom, ring -> ring.movedOnFrom(A));
+        ringHolder.report(startedFrom, ring -> ring.movedOnFrom(A));
 
-        assertThat(rings.current().first()).isEqualTo(B);
+        assertThat(ringHolder.current().first()).isEqualTo(B);
     }
 
     @Test // F7
     void concurrentFailovers_keepAHealthyPin() {
-        Rings rings = new Rings(abc());
-        EndpointRing startedFrom = rings.current();
+        RingHolder ringHolder = new RingHolder(abc());
+        EndpointRing startedFrom = ringHolder.current();
 
-        rings.report(startedFrom, ring -> ring.pinnedTo(B));
-        rings.report(startedFrom, ring -> ring.pinnedTo(C));
+        ringHolder.report(startedFrom, ring -> ring.pinnedTo(B));
+        ringHolder.report(startedFrom, ring -> ring.pinnedTo(C));
 
-        assertThat(rings.current().first()).isEqualTo(B);
+        assertThat(ringHolder.current().first()).isEqualTo(B);
     }
 
     @Test // F14
     void newSuspect_otherCallsStillChangeTheRing() {
-        Rings rings = new Rings(abc());
-        EndpointRing startedFrom = rings.current();
-        rings.report(startedFrom, ring -> ring.suspecting(Set.of(C)));
+        RingHolder ringHolder = new RingHolder(abc());
+        EndpointRing startedFrom = ringHolder.current();
+        ringHolder.report(startedFrom, ring -> ring.suspecting(Set.of(C)));
 
-        rings.report(startedFrom, ring -> ring.pinnedTo(B));
+        ringHolder.report(startedFrom, ring -> ring.pinnedTo(B));
 
-        assertThat(rings.current().fromPin()).containsExactly(B, A, C);
+        assertThat(ringHolder.current().fromPin()).containsExactly(B, A, C);
     }
 
     @Test // C1
     void sameEndpoints_keepOrderAndPin() {
-        Rings rings = new Rings(abc().pinnedTo(B));
+        RingHolder ringHolder = new RingHolder(abc().pinnedTo(B));
 
-        rings.replace(new EndpointRing(List.of(C, B, A), 0, Set.of()));
+        ringHolder.replace(new EndpointRing(List.of(C, B, A), 0, Set.of()));
 
-        assertThat(rings.current()).isEqualTo(abc().pinnedTo(B));
+        assertThat(ringHolder.current()).isEqualTo(abc().pinnedTo(B));
     }
 
     @Test // F14

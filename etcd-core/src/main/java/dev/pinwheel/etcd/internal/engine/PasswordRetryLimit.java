@@ -10,40 +10,40 @@ import java.util.concurrent.CompletableFuture;
  * <p>etcd hashes the password for each request, which takes a core 70 ms, also if the client has given the request up.
  * So a burst that was too much for one member would be too much for the next one as well.
  */
-public final class PasswordTurns {
+public final class PasswordRetryLimit {
     /** One core hashes that many passwords well within the default response timeout. */
     private static final int AT_A_TIME = 8;
 
     /** How long a request without a response holds up others. That is the default response timeout. */
-    private static final Duration MAX_TURN = Duration.ofSeconds(2);
+    private static final Duration MAX_HOLD_TIME = Duration.ofSeconds(2);
 
     private final CallLimit limit = new CallLimit(AT_A_TIME);
     private final Environment environment;
     private volatile long answeredAt;
 
     /** Creates turns that are all free. */
-    public PasswordTurns(Environment environment) {
+    public PasswordRetryLimit(Environment environment) {
         this.environment = environment;
         this.answeredAt = environment.nanoTime();
     }
 
     /** Joins the queue. The caller has to end the turn, also if it has not begun. */
-    public Turn take() {
-        Turn turn = new Turn();
-        turn.permit.acquire(turn::begin, turn::begin);
-        return turn;
+    public RetryPermit take() {
+        RetryPermit retryPermit = new RetryPermit();
+        retryPermit.permit.acquire(retryPermit::begin, retryPermit::begin);
+        return retryPermit;
     }
 
     /** The turn of one request, and the wait for it. */
-    public final class Turn {
+    public final class RetryPermit {
         private final CallLimit.Permit permit = limit.permit();
         private final CompletableFuture<Boolean> maySend = new CompletableFuture<>();
         private final CompletableFuture<Boolean> over = new CompletableFuture<>();
 
-        private Turn() {}
+        private RetryPermit() {}
 
         private void begin() {
-            Futures.onSuccess(environment.pauses().completeAfter(MAX_TURN, over, true), yes -> permit.release());
+            Futures.onSuccess(environment.pauses().completeAfter(MAX_HOLD_TIME, over, true), yes -> permit.release());
             maySend.complete(true);
         }
 
@@ -57,7 +57,7 @@ public final class PasswordTurns {
          * calls of an outage would fail eight at a time, and the last ones only after minutes.
          */
         void skipInOutage() {
-            checkAfter(MAX_TURN);
+            checkAfter(MAX_HOLD_TIME);
         }
 
         private void checkAfter(Duration delay) {
@@ -65,7 +65,7 @@ public final class PasswordTurns {
         }
 
         private void check() {
-            Duration left = MAX_TURN.minusNanos(environment.nanoTime() - answeredAt);
+            Duration left = MAX_HOLD_TIME.minusNanos(environment.nanoTime() - answeredAt);
             if (left.compareTo(Duration.ZERO) > 0) {
                 checkAfter(left);
             } else {

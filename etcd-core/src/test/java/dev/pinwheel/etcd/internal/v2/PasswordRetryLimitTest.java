@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** With a password, calls take turns when they repeat their requests (F23). */
-class PasswordTurnsTest {
+class PasswordRetryLimitTest {
     private final HashingCluster cluster = new HashingCluster();
 
     @Test
@@ -78,7 +78,7 @@ class PasswordTurnsTest {
     @Test
     void withoutPassword_allAreRepeatedAtOnce() {
         try (EtcdV2Client etcd = warm(cluster.builder("a", "b", "c"))) {
-            occupyTurns(etcd);
+            occupyPermits(etcd);
 
             read(etcd, 24);
 
@@ -103,7 +103,7 @@ class PasswordTurnsTest {
     }
 
     @Test
-    void membersAnswerOnlyProbes_readsFailOneTurnLater() {
+    void membersAnswerOnlyProbes_readsFailOneHoldTimeLater() {
         try (EtcdV2Client etcd = warm(withPassword())) {
             cluster.set(WITHHOLDING, "a", "b", "c"); // As for quorum reads without a quorum.
             List<CompletableFuture<KeysResponse>> reads = read(etcd, 256);
@@ -128,7 +128,7 @@ class PasswordTurnsTest {
 
     /** Without a quorum, the last member answers plain reads, but no write. */
     @Test
-    void refusedConnections_needNoTurn() {
+    void refusedConnections_needNoRetryPermit() {
         try (EtcdV2Client etcd = warm(withPassword())) {
             cluster.set(DOWN, "a", "b");
             cluster.set(WITHHOLDING, "c");
@@ -147,7 +147,7 @@ class PasswordTurnsTest {
     @Test
     void deadlineInWait_countsAgainstNoEndpoint() {
         try (EtcdV2Client etcd = warm(withPassword())) {
-            occupyTurns(etcd);
+            occupyPermits(etcd);
             EtcdV2Client hurried = etcd.withDeadline(Duration.ofSeconds(1));
 
             assertTakes(
@@ -163,9 +163,9 @@ class PasswordTurnsTest {
     }
 
     @Test
-    void cancelledWaits_sendNothingAndLoseNoTurn() {
+    void cancelledWaits_sendNothingAndLoseNoPermit() {
         try (EtcdV2Client etcd = warm(withPassword())) {
-            List<CompletableFuture<KeysResponse>> holders = occupyTurns(etcd);
+            List<CompletableFuture<KeysResponse>> holders = occupyPermits(etcd);
             List<CompletableFuture<KeysResponse>> waiting = read(etcd, 24);
             settle();
 
@@ -182,7 +182,7 @@ class PasswordTurnsTest {
     @Test
     void interruptInWait_endsTheCallAtOnce() {
         try (EtcdV2Client etcd = warm(withPassword())) {
-            occupyTurns(etcd);
+            occupyPermits(etcd);
             CompletableFuture<KeysResponse> get = new CompletableFuture<>();
             Thread caller =
                     VirtualTime.start(() -> get.completeAsync(() -> etcd.keys().get("/foo"), Runnable::run));
@@ -200,7 +200,7 @@ class PasswordTurnsTest {
     void closeInWait_endsTheCallsAtOnce() {
         List<CompletableFuture<KeysResponse>> waiting;
         try (EtcdV2Client etcd = warm(withPassword())) {
-            occupyTurns(etcd);
+            occupyPermits(etcd);
             waiting = read(etcd, 200);
             settle();
         }
@@ -212,9 +212,9 @@ class PasswordTurnsTest {
     }
 
     @Test
-    void requestsThatHang_giveUpTheirTurns() {
+    void requestsThatHang_giveUpTheirRetryPermits() {
         try (EtcdV2Client etcd = warm(withPassword().responseTimeout(Duration.ZERO))) {
-            occupyTurns(etcd);
+            occupyPermits(etcd);
             pass(Duration.ofMillis(2_001));
             cluster.set(HEALTHY, "b");
 
@@ -227,7 +227,7 @@ class PasswordTurnsTest {
     }
 
     /** Lets eight reads fail at a, and then wait for b. */
-    private List<CompletableFuture<KeysResponse>> occupyTurns(EtcdV2Client etcd) {
+    private List<CompletableFuture<KeysResponse>> occupyPermits(EtcdV2Client etcd) {
         cluster.set(RESETTING, "a");
         cluster.set(WITHHOLDING, "b");
         List<CompletableFuture<KeysResponse>> reads = read(etcd, 8);

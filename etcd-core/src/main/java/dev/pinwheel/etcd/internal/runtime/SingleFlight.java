@@ -6,7 +6,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Work that runs once for all who need it at the same time, such as a login. Thread-safe. */
-public final class SharedWork<T> {
+public final class SingleFlight<T> {
     private final AtomicReference<@Nullable CompletableFuture<T>> running = new AtomicReference<>();
 
     /** Starts the work, unless it is running. Cancelling or completing the returned future does not end it. */

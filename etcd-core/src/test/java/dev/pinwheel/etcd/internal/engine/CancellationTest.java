@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Any early end of a future, or of one derived from it, is a cancellation (TC6). */
 @SuppressWarnings("FutureReturnValueIgnored") // The tests watch the work, not its result.
-class EarlyEndTest {
+class CancellationTest {
     private static final Duration SOON = Duration.ofSeconds(10);
     private static final String PUT = "/etcdserverpb.KV/Put";
 
@@ -67,7 +67,7 @@ class EarlyEndTest {
 
     @ParameterizedTest
     @MethodSource("ends")
-    void earlyEnd_abortsTheExchange(End end, boolean isObserved) {
+    void cancellation_abortsTheExchange(End end, boolean isObserved) {
         List<Function<EtcdClient, CompletableFuture<?>>> calls = List.of(
                 client -> client.async().kv().put("a", "1"),
                 client -> client.async().kv().put(Put.of("a", "1").withTtl(Duration.ofMinutes(1))),
@@ -84,7 +84,7 @@ class EarlyEndTest {
 
     @ParameterizedTest
     @MethodSource("ends")
-    void earlyEndOfAComposition_abortsItsSecondCall(End end, boolean isObserved) {
+    void cancellationOfAComposition_abortsItsSecondCall(End end, boolean isObserved) {
         try (EtcdClient client = client(isObserved)) {
             etcd.then(etcd::answer).then(request -> ScriptedTransport.silence());
             CompletableFuture<?> both = client.async()
@@ -115,7 +115,7 @@ class EarlyEndTest {
     }
 
     @Test
-    void stageAfterAnEarlyEnd_findsTheCallAborted() {
+    void stageAfterACancellation_findsTheCallAborted() {
         etcd.then(request -> ScriptedTransport.silence());
         try (EtcdClient client = etcd.client()) {
             CompletableFuture<?> put = client.async().kv().put("a", "1");

@@ -13,14 +13,14 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Holds the current ring of a client. Thread-safe. */
-public final class Rings {
+public final class RingHolder {
     private final AtomicReference<EndpointRing> current;
-    private volatile Optional<Rings> follower = Optional.empty();
+    private volatile Optional<RingHolder> follower = Optional.empty();
 
     private volatile Map<String, Addresses> addresses = Map.of();
     private volatile Runnable whenChanged = () -> {};
 
-    public Rings(EndpointRing first) {
+    public RingHolder(EndpointRing first) {
         current = new AtomicReference<>(first);
     }
 
@@ -33,8 +33,8 @@ public final class Rings {
      * Returns the one holder that always has the same endpoints, but a pin and suspects of its own. For other
      * connections: one may work while another to the same endpoint is dead.
      */
-    public Rings newFollower() {
-        follower = Optional.of(new Rings(current()));
+    public RingHolder newFollower() {
+        follower = Optional.of(new RingHolder(current()));
         return follower.get();
     }
 

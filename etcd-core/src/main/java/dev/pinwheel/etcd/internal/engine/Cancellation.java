@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Ends one call at its deadline, or when it is cancelled (F12). Only the first cause counts. If the call is waiting,
  * this class decides whether the wait or the call has ended first. Thread-safe.
  */
-final class EarlyEnd {
+final class Cancellation {
     /** Follows "was cancelled, because ". */
     static final String CLOSED = "the client was closed";
 
@@ -27,7 +27,7 @@ final class EarlyEnd {
     private final AtomicReference<@Nullable Consumer<Cause>> leaveWait = new AtomicReference<>();
 
     /** The thread that ends the call runs {@code stopCall}. */
-    EarlyEnd(Consumer<Cause> stopCall) {
+    Cancellation(Consumer<Cause> stopCall) {
         this.stopCall = stopCall;
     }
 
