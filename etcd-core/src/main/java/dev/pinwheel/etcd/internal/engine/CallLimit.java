@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class CallLimit {
     private final AtomicInteger free;
 
-    // Guarded by this object. No call starts while its lock is held.
+    // Guarded by this object's lock. No call is started while the lock is held.
     private final Set<Permit> queue = new LinkedHashSet<>();
     private volatile int waiting;
 
@@ -27,7 +27,7 @@ public final class CallLimit {
         this.free = new AtomicInteger(max);
     }
 
-    /** Returns the permit of a new call, which has yet to acquire it. */
+    /** Returns the permit object for a new call. The call holds no permit until {@link Permit#acquire} succeeds. */
     Permit permit() {
         return new Permit();
     }
@@ -70,13 +70,17 @@ public final class CallLimit {
         return wasWaiting;
     }
 
-    /** The permit of one call. */
+    /** One call's claim to a permit. The call waits for the permit, holds it, or has released it. */
     final class Permit {
         private final AtomicBoolean isHeld = new AtomicBoolean();
         private volatile boolean isStarting;
-        private @Nullable Runnable later; // Written before the call joins the queue, and read after it has left.
+        // Starts the call once it has the permit. Written before the call joins the queue, and read after it has left.
+        private @Nullable Runnable later;
 
-        /** Runs {@code now} if a permit is free. Otherwise, the thread that releases one runs {@code whenAcquired}. */
+        /**
+         * Runs {@code now} if a permit is free and no call waits. Otherwise queues the call, and the thread that later
+         * hands it a permit runs {@code whenAcquired}.
+         */
         void acquire(Runnable now, Runnable whenAcquired) {
             if (waiting == 0 && takeFree()) {
                 isHeld.set(true);
@@ -84,14 +88,16 @@ public final class CallLimit {
             } else {
                 later = whenAcquired;
                 add(this);
-                startWaiting(); // A call that ended in the meantime did not see this one.
+                // Another call may have released its permit just before this call joined the queue.
+                startWaiting();
             }
         }
 
         private void acquired() {
             isHeld.set(true);
             isStarting = true;
-            // This thread is ending another call, which has nothing to do with a failure of this one.
+            // This thread is usually releasing the permit of another call. An exception from starting this call must
+            // not reach that other call, so it is only logged.
             Futures.guard(() -> start(requireNonNull(later, "acquired from outside the queue")), Futures::log);
             isStarting = false;
         }
@@ -106,7 +112,7 @@ public final class CallLimit {
             }
         }
 
-        /** Stops waiting. Returns false if the call is not waiting for a permit. */
+        /** Takes the call out of the queue. Returns false if the call was not waiting for a permit. */
         boolean stopWaiting() {
             return waiting > 0 && remove(this);
         }
@@ -115,7 +121,9 @@ public final class CallLimit {
         void release() {
             if (isHeld.getAndSet(false)) {
                 free.incrementAndGet();
-                if (waiting > 0 && !isStarting) { // The loop that started it starts the next one.
+                // If the call ends while startWaiting() is still starting it, that loop hands the permit on, without
+                // recursion.
+                if (waiting > 0 && !isStarting) {
                     startWaiting();
                 }
             }

@@ -8,14 +8,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends one call at its deadline, or when it is cancelled (F12). Only the first cause counts. If the call is waiting,
- * this class decides whether the wait or the call has ended first. Thread-safe.
+ * The cancellation of one call, either by request or because its deadline has passed (F12). Only the first cause
+ * counts. If a wait of the call ends just as the call is cancelled, this class lets exactly one of the two events take
+ * effect. Thread-safe.
  */
 final class Cancellation {
-    /** Follows "was cancelled, because ". */
+    /** The reason if the client is closed. It completes the message "... was cancelled, because ". */
     static final String CLOSED = "the client was closed";
 
-    /** Why the call has to end. In messages, the description follows the name of the request. */
+    /** Why the call is cancelled. The message of the exception is the name of the request, plus the description. */
     record Cause(Reason reason, String description) {
         boolean isDeadline() {
             return reason == Reason.DEADLINE;
@@ -26,7 +27,7 @@ final class Cancellation {
     private final AtomicReference<@Nullable Cause> cause = new AtomicReference<>();
     private final AtomicReference<@Nullable Consumer<Cause>> leaveWait = new AtomicReference<>();
 
-    /** The thread that ends the call runs {@code stopCall}. */
+    /** Creates the cancellation of a new call. The first thread that cancels the call runs {@code stopCall}. */
     Cancellation(Consumer<Cause> stopCall) {
         this.stopCall = stopCall;
     }
@@ -50,15 +51,16 @@ final class Cancellation {
         return cause.get() != null;
     }
 
-    /** Returns null while the call may go on. */
+    /** Returns why the call was cancelled; null if it was not. */
     @Nullable
     Cause cause() {
         return cause.get();
     }
 
     /**
-     * Begins a wait, and returns the action that ends it and runs {@code next}. If the call has to end before that,
-     * {@code ifEnded} runs instead. A call has one wait at a time.
+     * Registers a wait of the call, and returns the action that ends the wait and runs {@code next}. If the call is
+     * cancelled first, {@code ifEnded} runs instead, and the returned action does nothing. A call has only one wait at
+     * a time.
      */
     Runnable beginWait(Runnable next, Consumer<Cause> ifEnded) {
         waitForEnd(ifEnded);
@@ -69,7 +71,7 @@ final class Cancellation {
         };
     }
 
-    /** Begins a wait that lasts until the call has to end. */
+    /** Arranges for {@code then} to run when the call is cancelled. Runs it now if that has already happened. */
     private void waitForEnd(Consumer<Cause> then) {
         leaveWait.set(then);
         leaveWaitIfRequested();

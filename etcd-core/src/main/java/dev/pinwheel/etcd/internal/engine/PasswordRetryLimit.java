@@ -5,36 +5,38 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Lets requests with a v2 password take turns when they are sent again after a failure (F23). Thread-safe.
+ * Limits how many requests with a v2 password are retried at the same time. Further retries wait in a queue for a retry
+ * permit (F23). Thread-safe.
  *
- * <p>etcd hashes the password for each request, which takes a core 70 ms, also if the client has given the request up.
- * So a burst that was too much for one member would be too much for the next one as well.
+ * <p>etcd hashes the password for each request, even if the client has already given the request up. A hash takes one
+ * core 70 ms. So a burst that has overloaded one member would overload the next member, too, if all its requests failed
+ * over at once.
  */
 public final class PasswordRetryLimit {
-    /** One core hashes that many passwords well within the default response timeout. */
+    /** The number of retry permits. One core hashes this many passwords well within the default response timeout. */
     private static final int AT_A_TIME = 8;
 
-    /** How long a request without a response holds up others. That is the default response timeout. */
+    /** The longest time for which a request keeps its retry permit. Equals the default response timeout. */
     private static final Duration MAX_HOLD_TIME = Duration.ofSeconds(2);
 
     private final CallLimit limit = new CallLimit(AT_A_TIME);
     private final Environment environment;
     private volatile long answeredAt;
 
-    /** Creates turns that are all free. */
+    /** Creates a limit whose retry permits are all free. */
     public PasswordRetryLimit(Environment environment) {
         this.environment = environment;
         this.answeredAt = environment.nanoTime();
     }
 
-    /** Joins the queue. The caller has to end the turn, also if it has not begun. */
+    /** Queues for a retry permit. The caller has to call {@link RetryPermit#end}, even if it never gets the permit. */
     public RetryPermit take() {
         RetryPermit retryPermit = new RetryPermit();
         retryPermit.permit.acquire(retryPermit::begin, retryPermit::begin);
         return retryPermit;
     }
 
-    /** The turn of one request, and the wait for it. */
+    /** One request's claim to a retry permit, from the wait in the queue until the release. */
     public final class RetryPermit {
         private final CallLimit.Permit permit = limit.permit();
         private final CompletableFuture<Boolean> maySend = new CompletableFuture<>();
@@ -53,8 +55,8 @@ public final class PasswordRetryLimit {
         }
 
         /**
-         * Ends the wait once a whole turn has passed in which no request of these turns had a response. Otherwise the
-         * calls of an outage would fail eight at a time, and the last ones only after minutes.
+         * Lets the request go without a permit once it has waited 2 s in which no holder of a retry permit has had a
+         * response. Otherwise the calls would fail only eight at a time in an outage, and the last ones after minutes.
          */
         void skipInOutage() {
             checkAfter(MAX_HOLD_TIME);
@@ -74,12 +76,12 @@ public final class PasswordRetryLimit {
             }
         }
 
-        /** Notes that the request has had a response, so that the others go on waiting. */
+        /** Notes that the request has had a response. So there is no outage, and queued retries keep waiting. */
         void answered() {
             answeredAt = environment.nanoTime();
         }
 
-        /** Ends the turn, or the wait for it. May be called more than once. */
+        /** Releases the retry permit, or leaves the queue for it. May be called more than once. */
         public void end() {
             permit.stopWaiting();
             maySend.cancel(false);

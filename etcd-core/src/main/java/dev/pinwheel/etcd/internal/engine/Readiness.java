@@ -16,19 +16,24 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The calls that wait for etcd because of {@code waitForReady}. <b>After each pause one of them tries again, and all
- * others follow when one has got through</b> (F21). So a thousand waiting calls cost as few connections as one.
+ * Holds the calls that wait for etcd because of {@code waitForReady}. <b>After each pause, only one waiting call
+ * retries. When that call finds etcd ready, all other waiting calls retry, too</b> (F21). So a thousand waiting calls
+ * cost no more connection attempts than one.
  *
- * <p>Chance decides which call tries, because a call may go on failing for a reason of its own. Thread-safe.
+ * <p>The call that retries is chosen at random, because one particular call may keep failing for a reason of its own.
+ * Thread-safe.
  */
 public final class Readiness {
-    /** Calls go on within half a second of etcd's return. */
+    /** The longest pause between two retries, so that waiting calls continue within half a second of etcd's return. */
     public static final Duration MAX_PAUSE = Duration.ofMillis(500);
 
     private static final BackOff PAUSES = BackOff.RECONNECTS.upTo(MAX_PAUSE);
 
     private record Waiter(Deadline deadline, EndpointFailure failure, CompletableFuture<Boolean> mayTry) {
-        /** An attempt that the deadline cuts off would leave a write in doubt, and hide the real failure. */
+        /**
+         * Whether the call has enough time left for another attempt. If the deadline cut the attempt off, the outcome
+         * of a write would be unknown, and the timeout would hide the real failure.
+         */
         boolean hasTimeToTry() {
             Duration step = Duration.ofNanos(FailoverPolicy.MIN_STEP);
             return deadline.left()
@@ -39,15 +44,19 @@ public final class Readiness {
 
     private final Environment environment;
 
-    // The monitor guards the fields below. No call goes on while it is held.
+    // This object's lock guards the fields below. No call is resumed while the lock is held.
     private final Set<Waiter> waiters = new LinkedHashSet<>();
-    private int pauses; // Since the first of the waiters came; 0 while no pause runs.
+    // The number of pauses since calls began to wait, which makes the pauses grow; 0 while no pause is running.
+    private int pauses;
 
     Readiness(Environment environment) {
         this.environment = environment;
     }
 
-    /** Returns whether a failure can end without a change of the client's options, as when etcd restarts. */
+    /**
+     * Returns whether a failure can go away by itself, as when etcd restarts. A failure that points to a wrong
+     * configuration, such as a rejected certificate, cannot.
+     */
     static boolean isRetryable(EndpointFailure failure) {
         if (failure instanceof EndpointFailure.NotSent unsent) {
             Kind kind = unsent.error().kind();
@@ -60,7 +69,10 @@ public final class Readiness {
         return !(failure instanceof EndpointFailure.Invalid);
     }
 
-    /** Returns a future that completes when the call may try again. A call that ends before has to cancel it. */
+    /**
+     * Adds a waiting call, and returns a future that completes when the call may retry. If the call ends earlier, it
+     * has to cancel that future.
+     */
     CompletableFuture<Boolean> waitAfter(EndpointFailure failure, Deadline deadline) {
         Waiter waiter = new Waiter(deadline, failure, new CompletableFuture<>());
         Futures.whenDone(waiter.mayTry(), (yes, cancelled) -> remove(waiter));
@@ -70,12 +82,12 @@ public final class Readiness {
         return waiter.mayTry();
     }
 
-    /** A call that had waited has reached etcd. */
+    /** Lets all waiting calls retry that have enough time left, because a call that had waited has reached etcd. */
     void onEtcdReady() {
         withTimeToTry().forEach(waiter -> waiter.mayTry().complete(true));
     }
 
-    /** Returns why a call waits; empty if none does. */
+    /** Returns the last failure of the call that is first in the queue; empty if no call waits. */
     synchronized Optional<EndpointFailure> failure() {
         return waiters.stream().findFirst().map(Waiter::failure);
     }
@@ -95,7 +107,7 @@ public final class Readiness {
         }
     }
 
-    /** Returns whether the first pause has to begin. */
+    /** Adds a waiting call. Returns true if no pause was running, so that the caller has to start the first pause. */
     private synchronized boolean add(Waiter waiter) {
         waiters.add(waiter);
         boolean isFirst = pauses == 0;

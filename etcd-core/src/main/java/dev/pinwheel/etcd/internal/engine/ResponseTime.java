@@ -3,11 +3,14 @@ package dev.pinwheel.etcd.internal.engine;
 import java.time.Duration;
 
 /**
- * How long etcd needs for a response. Keeps the slowest response of each of the last three seconds that had any, and
- * takes the middle one. So a stall does not count, because its responses arrive together. The estimate is never more
- * than the last response took, so a few slow calls do not count for the quick ones. Times are in nanoseconds.
+ * Estimates how long etcd needs for a response, in nanoseconds.
  *
- * <p>Thread-safe; a race can lose a measurement. Every call reports here, so most reports take no lock.
+ * <p>The estimate is the median of three values: the slowest response time in each of the last three seconds that had
+ * responses. So a single stall does not raise the estimate, because its delayed responses all arrive in the same
+ * second. The estimate also never exceeds the latest response time, so a few slow calls do not make quick calls look
+ * slow.
+ *
+ * <p>Thread-safe, but concurrent updates can lose a measurement. Every call reports here, so most updates take no lock.
  */
 final class ResponseTime {
     private static final long PERIOD = Duration.ofSeconds(1).toNanos();
@@ -41,7 +44,7 @@ final class ResponseTime {
         }
     }
 
-    /** Returns 0 until two periods have had responses. */
+    /** Returns the estimated response time in nanoseconds; 0 until two periods of a second have had responses. */
     synchronized long estimate() {
         long lower = Math.min(oldest, previous);
         long upper = Math.max(oldest, previous);
