@@ -6,10 +6,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the body of a response. Checks the limit before it allocates memory (TC5). Not thread-safe.
+ * Collects the body of a response. Checks the size limit before it allocates memory (TC5). Not thread-safe.
  *
- * <p>Transports do not reuse chunks (T3.6), so large ones are kept without a copy until the end. Small ones are joined
- * at once, because a server may send a body byte by byte.
+ * <p>Transports never reuse a chunk (T3.6), so the buffer keeps large chunks without copying them until
+ * {@link #toArray}. It copies small chunks into larger blocks at once, because a server may send a body byte by byte.
  */
 final class BodyBuffer {
     private static final int LARGE = 1024;
@@ -25,7 +25,7 @@ final class BodyBuffer {
         this.limit = limit;
     }
 
-    /** Returns false if the body would exceed the limit. */
+    /** Adds a chunk to the body. Returns false, and adds nothing, if the body would exceed the limit. */
     boolean append(ByteBuffer chunk) {
         if (chunk.remaining() > limit - length) {
             return false;
@@ -40,7 +40,7 @@ final class BodyBuffer {
                 last = own;
                 used = own.length;
             } else {
-                // The first block is just as large as its chunk, because most bodies have only one.
+                // The first block gets no spare room, because most bodies arrive in a single chunk.
                 int more = isFirst ? 0 : Math.min(MAX_BLOCK, length);
                 last = new byte[Math.max(chunk.remaining(), more)];
                 used = 0;

@@ -13,14 +13,17 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Finds out what sent a response that cannot be read as one of the API: it may be a server without the API. */
+/** Explains a response that the client cannot decode. For example, the server may not offer this version of the API. */
 final class ResponseDiagnosis {
     private static final int MAX_BODY_BYTES = 64 * 1024;
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private ResponseDiagnosis() {}
 
-    /** Describes the response, after further questions to its server if it looks as if it lacked the API. */
+    /**
+     * Describes the invalid response. If the response suggests that the server lacks the API, this first sends the
+     * server further requests to find out why.
+     */
     static CompletableFuture<InvalidResponse> of(
             Response response, UnreadableResponseException unreadable, CallOptions options) {
         Protocol.Diagnosis diagnosis = options.protocol().diagnosis(response).orElse(null);
