@@ -19,7 +19,7 @@ public record ApiCall<T>(Request request, ResponseReader<T> reader) implements S
         return new ApiCall<>(request, (sent, response) -> conversion.apply(reader.read(sent, response)));
     }
 
-    /** Returns the same call with a result that also depends on the response, such as whether the call was repeated. */
+    /** Like {@link #map}, but the conversion also gets the response, for example to see if the call was retried. */
     public <R> ApiCall<R> mapWithResponse(BiFunction<T, Response, R> conversion) {
         return new ApiCall<>(request, (sent, response) -> conversion.apply(reader.read(sent, response), response));
     }
@@ -38,7 +38,10 @@ public record ApiCall<T>(Request request, ResponseReader<T> reader) implements S
         return future;
     }
 
-    /** Completes the future with the result of a {@link Call} of this request. */
+    /**
+     * Completes the future with the result of a {@link Call} that has sent this request. Decodes the response on the
+     * executor {@link CallOptions#callbacks}.
+     */
     public void deliver(CallFuture<T> future, CallResult result, CallOptions options) {
         options.callbacks().execute(() -> {
             try {
@@ -60,7 +63,8 @@ public record ApiCall<T>(Request request, ResponseReader<T> reader) implements S
         try {
             future.succeed(reader.read(request, response));
         } catch (UnreadableResponseException unreadable) {
-            options.ringHolder().moveOnFrom(response.endpoint()); // Later calls start at another endpoint (F8).
+            // The endpoint has sent an invalid response, so later calls start at the next endpoint (F5.2).
+            options.ringHolder().moveOnFrom(response.endpoint());
             Futures.whenDone(
                     ResponseDiagnosis.of(response, unreadable, options),
                     (invalid, failure) -> {

@@ -16,27 +16,30 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The future that users get for a call. Any early end of it, or of a future derived from it, aborts the work (TC6).
+ * The future that the application gets for a call. If the application cancels or completes this future, or a future
+ * derived from it, the work behind the future is aborted (TC6).
  *
- * <p>The work ends it with {@link #succeed} or {@link #fail}. All inherited ways to end it belong to the application.
- * {@code orTimeout} and {@code completeOnTimeout} use those.
+ * <p>The client delivers the result with {@link #succeed} or {@link #fail}. All inherited methods that complete a
+ * future count as a cancellation by the application. That includes {@code orTimeout} and {@code completeOnTimeout}.
  */
 public sealed class CallFuture<T> extends CompletableFuture<T> permits ObservedFuture {
     private volatile Work work;
 
     /**
-     * An incomplete future.
+     * Creates an incomplete future.
      *
-     * @param abort must not block. It can run several times, and after the work has ended
+     * @param abort stops the work after a cancellation. Must not block. It can run several times, and after the work
+     *     has ended
      */
     public CallFuture(Runnable abort) {
         this(() -> {}, abort);
     }
 
     /**
-     * An incomplete future.
+     * Creates an incomplete future with an action that precedes its cancellation.
      *
-     * @param beforeCancel runs before any thread can see the early end, and so before it can start other calls
+     * @param beforeCancel runs before any thread can see that the future is cancelled, and so before the application
+     *     can react by starting other calls
      */
     public CallFuture(Runnable beforeCancel, Runnable abort) {
         this(new Work(beforeCancel, abort));
@@ -50,17 +53,17 @@ public sealed class CallFuture<T> extends CompletableFuture<T> permits ObservedF
         return work;
     }
 
-    /** Delivers the result of the work. Returns false if the future has ended before. */
+    /** Delivers the result of the work. Returns false if the future was already complete. */
     public boolean succeed(T value) {
         return super.complete(value);
     }
 
-    /** Delivers the failure of the work. Returns false if the future has ended before. */
+    /** Delivers the failure of the work. Returns false if the future was already complete. */
     public boolean fail(Throwable failure) {
         return super.completeExceptionally(failure);
     }
 
-    /** Delivers the failure of the work, or its result if there is none. */
+    /** Delivers {@code failure}, or {@code value} if the failure is null. Returns false if already complete. */
     public boolean finish(T value, @Nullable Throwable failure) {
         return failure == null ? succeed(value) : fail(failure);
     }
@@ -83,9 +86,11 @@ public sealed class CallFuture<T> extends CompletableFuture<T> permits ObservedF
 
     @Override
     public CompletableFuture<T> completeAsync(Supplier<? extends T> value, Executor executor) {
-        CompletableFuture<T> supplied = new CompletableFuture<>(); // The inherited method would bypass complete().
+        // The inherited completeAsync would bypass complete(), and so would not abort the work.
+        CompletableFuture<T> supplied = new CompletableFuture<>();
         Futures.forward(supplied, this);
-        Futures.whenDone(this, (result, failure) -> supplied.cancel(false)); // The supplier is no longer needed.
+        // If this future completes in another way first, the supplier does not have to run.
+        Futures.whenDone(this, (result, failure) -> supplied.cancel(false));
         var unused = supplied.completeAsync(value, executor);
         return this;
     }
@@ -112,14 +117,16 @@ public sealed class CallFuture<T> extends CompletableFuture<T> permits ObservedF
             return end.getAsBoolean();
         }
         work.beforeCancel();
-        // The stage that was added last runs first. So a stage of the application that blocks cannot delay the abort.
+        // CompletableFuture runs the most recently added stage first. So this stage aborts the work before any stage of
+        // the application can block the thread.
         Futures.whenDone(this, (value, failure) -> work.abort());
         boolean wasFirst = end.getAsBoolean();
-        work.abort(); // A thread that waits for this future may have taken that stage, and not have run it yet.
+        // Abort here as well: a thread that waits for this future may have taken the stage above, and not run it yet.
+        work.abort();
         return wasFirst;
     }
 
-    /** Prepares for an early end of a future that depends on this one. */
+    /** Runs the {@code beforeCancel} action, because a future that depends on this one is about to be cancelled. */
     void beforeCancel() {
         if (!isDone()) {
             work.beforeCancel();
@@ -187,7 +194,10 @@ public sealed class CallFuture<T> extends CompletableFuture<T> permits ObservedF
         return compose(next, linked -> super.exceptionallyComposeAsync(linked, executor));
     }
 
-    /** Makes a future that is also derived from the one that {@code next} returns. */
+    /**
+     * Implements {@code thenCompose} and its variants. Cancelling the returned future aborts whichever work is running:
+     * first that of this future, and later that of the future that {@code next} returns.
+     */
     private <A, U> CompletableFuture<U> compose(
             Function<? super A, ? extends CompletionStage<U>> next,
             Function<Function<A, CompletionStage<U>>, CompletableFuture<U>> inherited) {

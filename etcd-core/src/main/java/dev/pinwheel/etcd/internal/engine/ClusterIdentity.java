@@ -15,24 +15,33 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** The cluster that a client belongs to (C10). The first response names it. Thread-safe. */
+/**
+ * Holds the id of the cluster that the client belongs to, so that it can reject responses from other clusters (C10).
+ * The client adopts the id of the first response that has one. Thread-safe.
+ */
 public final class ClusterIdentity {
     private final ClientRuntime runtime;
     private final ClientEvents events;
     private final List<Runnable> onNewCluster = new CopyOnWriteArrayList<>();
     private final AtomicReference<Known> known = new AtomicReference<>(new Known(0, 0, 0));
-    private final Set<URI> shownBy = ConcurrentHashMap.newKeySet(); // The targets that have shown the present id.
-    private volatile boolean isConfirmed; // By most targets. That lasts, although their addresses may change.
-    private volatile boolean hasAnswered; // Since the last call of listen().
-    private volatile long answeredAt; // Not before the last answer that came before that call.
+    // The endpoints or addresses that have responded with the current cluster id.
+    private final Set<URI> shownBy = ConcurrentHashMap.newKeySet();
+    // Whether at least half of the servers, of three or more, have responded with the current cluster id. Stays true
+    // even if their addresses change.
+    private volatile boolean isConfirmed;
+    // Whether the client's cluster has answered since the last call of listen().
+    private volatile boolean hasAnswered;
+    // When listen() last cleared hasAnswered. No answer before that call is later than this time.
+    private volatile long answeredAt;
     private volatile long term;
 
     /**
-     * What the client knows.
+     * What the client knows about its cluster.
      *
-     * @param id 0 if no response has named a cluster since the last reset
-     * @param before the id before that reset
-     * @param changes counts the resets and the changes of the id, so that results of older probes can be ignored
+     * @param id the cluster id; 0 if no response has had one since the start or the last {@link ClusterIdentity#reset}
+     * @param before the id that the client had before that reset; 0 once it has a new id
+     * @param changes counts the resets and the switches to another cluster, so that the results of probes from before a
+     *     change can be ignored
      */
     public record Known(long id, long before, int changes) {}
 
@@ -51,7 +60,10 @@ public final class ClusterIdentity {
         return term;
     }
 
-    /** Returns whether a response comes from the client's cluster, or does not say. */
+    /**
+     * Returns whether a response comes from the client's cluster, or has no cluster id. If the client has no id yet, it
+     * adopts the id of this response.
+     */
     public boolean accepts(Origin origin) {
         if (origin.cluster() == 0) {
             return true;
@@ -68,20 +80,25 @@ public final class ClusterIdentity {
         if (now.id() != origin.cluster()) {
             return false;
         }
-        if (!hasAnswered || term != origin.term()) { // A read costs less than a write when many threads do it.
+        // Write only after a change, because fields that many threads write are slow.
+        if (!hasAnswered || term != origin.term()) {
             hasAnswered = true;
             term = origin.term();
         }
         return true;
     }
 
-    /** Returns whether a response comes from the cluster before a reset, and no other has been named since. */
+    /** Returns whether the client has no cluster id, and the response has the id that {@link #reset} has dropped. */
     boolean isForgotten(Origin origin) {
         Known now = known();
         return now.id() == 0 && now.before() == origin.cluster();
     }
 
-    /** Notes that a target has shown the client's id. Returns whether that is new, and others have yet to show it. */
+    /**
+     * Notes that an endpoint or address has responded with the client's cluster id. Returns true if this is its first
+     * such response, and the id is still not confirmed. The id is confirmed once there are three or more servers, and
+     * at least half of them have responded with it.
+     */
     public boolean addWitness(URI target, EndpointRing ring) {
         if (isConfirmed || shownBy.contains(target)) {
             return false;
@@ -93,7 +110,10 @@ public final class ClusterIdentity {
         return !isConfirmed;
     }
 
-    /** Whether most of three or more servers have never shown the client's id, which may be that of a stray member. */
+    /**
+     * Whether there are three or more servers, and most of them have never responded with the client's cluster id. The
+     * client may then have adopted the id from a stray member of another cluster.
+     */
     public boolean isUnconfirmed(List<URI> targets) {
         long all = Targets.serverCount(targets);
         long witnesses =
@@ -101,12 +121,15 @@ public final class ClusterIdentity {
         return !isConfirmed && known().id() != 0 && all > 2 && 2 * witnesses < all;
     }
 
-    /** Returns whether a member of the client's cluster has answered since the given time. */
+    /** Returns whether the client's cluster has answered since the given time, which {@link #listen} has returned. */
     public boolean hasAnsweredSince(long nanoTime) {
         return hasAnswered || answeredAt - nanoTime > 0;
     }
 
-    /** Begins to wait for an answer of the client's cluster. Returns the time for {@link #hasAnsweredSince}. */
+    /**
+     * Starts a period in which to watch for answers from the client's cluster. Returns the start time, to be passed to
+     * {@link #hasAnsweredSince}.
+     */
     public long listen() {
         if (hasAnswered) {
             answeredAt = runtime.nanoTime();
@@ -115,17 +138,19 @@ public final class ClusterIdentity {
         return runtime.nanoTime();
     }
 
-    /** Lets the client belong to another cluster, unless the identity has changed since {@code seen}. */
+    /** Switches the client to the cluster with this id, unless the client's identity has changed since {@code seen}. */
     public void follow(Known seen, long id, String why) {
         if (known().equals(seen)) {
-            changed(); // First, so that nothing of the old cluster is sent to the new one.
+            // Run the actions before the switch, so that no request that is meant for the old cluster reaches the new
+            // one.
+            changed();
             if (known.compareAndSet(seen, new Known(id, 0, seen.changes() + 1))) {
                 events.clusterReplaced(seen.id(), id, why);
             }
         }
     }
 
-    /** Lets the next response name the cluster. */
+    /** Forgets the cluster id, so that the client adopts the id of the next response. */
     void reset() {
         known.updateAndGet(now -> new Known(0, now.id() == 0 ? now.before() : now.id(), now.changes() + 1));
         forgetWitnesses();

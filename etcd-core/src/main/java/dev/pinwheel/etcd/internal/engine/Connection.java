@@ -10,10 +10,11 @@ import java.net.UnknownHostException;
 import java.util.Optional;
 
 /**
- * The requests that share a {@link Route} to one target, and so usually one connection. The transport has the socket,
- * and opens another one by itself if that is closed. Thread-safe.
+ * A logical connection to one endpoint or address. It has no socket, only a {@link Route}: the transport usually sends
+ * all requests with that route over one socket, and opens another by itself if the socket is closed. Thread-safe.
  *
- * @param stats belongs to this connection alone, so that no two connections are equal
+ * @param target the endpoint, plus one of its IP addresses if its name has several
+ * @param stats the measurements of this connection. Each connection has its own object, so no two connections are equal
  */
 public record Connection(Connections owner, URI target, URI endpoint, Route route, ConnectionStats stats) {
     Connection(Connections owner, URI target, long generation, ConnectionStats stats) {
@@ -24,20 +25,23 @@ public record Connection(Connections owner, URI target, URI endpoint, Route rout
         return new Route(Targets.addressOf(target).flatMap(Connection::parse), generation);
     }
 
-    /** Asks no name server, because the text is an IP address. */
-    @SuppressWarnings("AddressSelection") // It is only one.
+    /** Parses the text of an IP address, which needs no DNS lookup. */
+    @SuppressWarnings("AddressSelection") // The text is an IP address, so there is only one to select.
     private static Optional<InetAddress> parse(String address) {
         try {
             return Optional.of(InetAddress.getByName(address));
         } catch (UnknownHostException scopeIsGone) {
-            return Optional.empty(); // The transport looks the name up.
+            // The network interface in the scope of an IPv6 address is gone. Without an address in the route, the
+            // transport looks up the endpoint's name itself.
+            return Optional.empty();
         }
     }
 
     /**
-     * Returns the HTTP request that takes this connection.
+     * Returns the HTTP request with this connection's route, so that the transport sends it over this connection.
      *
-     * @param isMarked whether it says that it is a probe, so that the embedded cluster's counted faults spare it
+     * @param isMarked whether to add a header that marks the request as a probe. A test can tell the embedded cluster
+     *     to fail a number of requests, and marked requests do not use up those faults
      */
     HttpRequest carry(HttpRequest http, boolean isMarked) {
         if (route.equals(Route.DEFAULT) && !isMarked) {
@@ -49,7 +53,7 @@ public record Connection(Connections owner, URI target, URI endpoint, Route rout
                 .build();
     }
 
-    /** Whether new requests for the target take this connection. */
+    /** Whether new requests to the target use this connection, which they stop doing once it is replaced. */
     public boolean isCurrent() {
         return owner.isCurrent(this);
     }

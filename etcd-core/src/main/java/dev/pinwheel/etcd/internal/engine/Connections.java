@@ -16,7 +16,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
-/** Holds the connection that takes the requests for each target of one engine, and replaces it (F19). Thread-safe. */
+/**
+ * Holds an engine's current {@link Connection} to each target, which is an endpoint or one of its addresses. Replaces a
+ * connection when asked to, for example because it has stopped answering (F19). Thread-safe.
+ */
 public final class Connections {
     private static final int MAX_UNUSED = 100;
 
@@ -34,14 +37,15 @@ public final class Connections {
         this.runtime = settings.runtime();
     }
 
-    /** Returns the connection for the next request. */
+    /** Returns the current connection to an endpoint or address, and creates one if there is none. */
     public Connection to(URI target) {
         Connection known = current.get(target);
         if (known != null) {
             return known;
         }
         List<URI> used = ringHolder.current().all();
-        if (current.size() > used.size() + MAX_UNUSED) { // Members and addresses come and go.
+        // Members and addresses come and go, so drop the connections to former ones before the map grows large.
+        if (current.size() > used.size() + MAX_UNUSED) {
             current.keySet().retainAll(used);
         }
         return current.computeIfAbsent(
@@ -50,9 +54,10 @@ public final class Connections {
     }
 
     /**
-     * Runs an exchange on the thread that waits for it, if that is free, or else on the threads of the transport.
+     * Runs an HTTP exchange. If this is the thread of a blocking call and the thread is still waiting, it runs the
+     * exchange itself. Otherwise the transport's threads do.
      *
-     * @param onInternalError gets what the transport throws, although it must not
+     * @param onInternalError gets any exception that the transport throws, which a correct transport never does
      */
     void execute(
             HttpRequest request,
@@ -65,14 +70,18 @@ public final class Connections {
                                 Futures.guard(() -> transport.executeOnCaller(request, listener), onInternalError))) {
             return;
         }
-        boolean isInterrupted = Thread.interrupted(); // Or else some HTTP stacks refuse to connect.
+        // Clear the interrupt flag for a moment, because some HTTP stacks refuse to connect on an interrupted thread.
+        boolean isInterrupted = Thread.interrupted();
         Futures.guard(() -> transport.execute(request, listener), onInternalError);
         if (isInterrupted) {
             Thread.currentThread().interrupt();
         }
     }
 
-    /** Lets later requests take a new connection, unless they do already. Those on the old one go on. */
+    /**
+     * Makes later requests use a new connection instead of {@code old}, unless it was already replaced or the transport
+     * does not support routes. Requests that are in flight on the old connection continue.
+     */
     public void replace(Connection old) {
         if (settings.hasRoutes() && isCurrent(old)) {
             ConnectionStats next = old.stats().next(runtime.nanoTime());
@@ -81,12 +90,12 @@ public final class Connections {
         }
     }
 
-    /** Lets later requests to a target take a new connection. */
+    /** Makes later requests to this endpoint or address use a new connection. */
     public void replace(URI target) {
         replace(to(target));
     }
 
-    /** Returns the targets of the ring to which this engine has sent requests. */
+    /** Returns those of the client's current endpoints and addresses to which this engine has sent requests. */
     public List<URI> used() {
         return ringHolder.current().all().stream().filter(current::containsKey).toList();
     }

@@ -17,7 +17,8 @@ public interface CredentialsSource {
     /**
      * Asks for the current credentials, without blocking.
      *
-     * @param pauses limits the wait. The future ends at the latest when they are closed
+     * @param pauses the client's timed waits, with which the source limits the wait for the credentials. The future
+     *     completes at the latest when the client closes them
      */
     CompletableFuture<Secret> ask(Pauses pauses);
 }

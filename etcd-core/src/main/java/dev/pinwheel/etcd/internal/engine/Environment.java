@@ -7,9 +7,9 @@ import dev.pinwheel.etcd.internal.runtime.Timer;
 import java.util.random.RandomGenerator;
 
 /**
- * The time, the random numbers and the events of one client, which most of its parts need.
+ * The clock, the timer, the random numbers and the event reporting of one client, which most of its parts need.
  *
- * @param random for jitter; unlike that of the runtime, the builder can replace it
+ * @param random the generator for jitter. Unlike the runtime's generator, it can be set in the client's builder
  */
 public record Environment(
         ClientRuntime runtime, Timer timer, Pauses pauses, RandomGenerator random, ClientEvents events) {

@@ -17,16 +17,17 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 
 /**
- * The highest index that a client has seen of its cluster, so that a read never returns an older state than an earlier
- * one (F16). Thread-safe.
+ * Holds the highest index (a v3 revision or a v2 index) that a client has seen in its cluster, so that a read never
+ * returns an older state than an earlier read (F16). Thread-safe.
  *
- * <p>A read with a quorum sees all earlier changes. If its index is lower even so, the cluster was restored from a
- * backup, and the lower index counts.
+ * <p>A quorum read sees all earlier changes. So if a quorum read has a lower index, the cluster was restored from a
+ * backup, and the lower index replaces the highest one.
  */
 final class HighestRevision {
 
     /**
-     * A larger step counts only if a second response confirms it, because one wrong index would block all later reads.
+     * An index that exceeds the highest one by more than this counts only after a second response confirms it.
+     * Otherwise a single wrong index would make all later reads fail.
      */
     private static final long MAX_STEP = 1_000_000;
 
@@ -44,12 +45,12 @@ final class HighestRevision {
     }
 
     /**
-     * What responses have said.
+     * The indexes that responses have reported so far.
      *
-     * @param cluster the cluster that the indexes belong to
-     * @param highest the highest index that counts
+     * @param cluster the id of the cluster that the indexes belong to
+     * @param highest the highest accepted index
      * @param since when the client first saw that index
-     * @param doubtful an index that is too high to count before another response confirms it; 0 for none
+     * @param doubtful an index that is so high that another response has to confirm it first; 0 for none
      */
     private record Seen(String cluster, long highest, long since, long doubtful) {
 
@@ -66,7 +67,10 @@ final class HighestRevision {
                     : new Seen(cluster, highest, since, index);
         }
 
-        /** Returns the state after a read with a quorum. */
+        /**
+         * Returns the state after a quorum read. If the read was sent after the client saw the highest index, and still
+         * has a lower index, the cluster was restored, and the lower index becomes the highest.
+         */
         Seen unlessRestored(String from, long index, long sentAt, long now) {
             boolean isRestored = from.equals(cluster) && index > 0 && index < highest && sentAt - since > 0;
             return isRestored ? new Seen(cluster, index, now, 0) : this;
@@ -78,10 +82,13 @@ final class HighestRevision {
     }
 
     /**
-     * Records the index of a response. A read fails if the client had seen a higher index when it sent the read. The
-     * responses of concurrent calls do not count: they arrive in any order, and would overtake a large read each time.
+     * Records the index of a response. Returns the response, or a failure if it answers a read with a lower index than
+     * the client had seen when it sent the read.
      *
-     * @param seenBefore the {@link #index} when the request was sent
+     * <p>Indexes that arrived while the read was in flight do not count. Concurrent responses arrive in any order, so a
+     * large, slow read would otherwise fail every time.
+     *
+     * @param seenBefore the value of {@link #index} when the request was sent
      */
     AttemptResult check(Request request, Response answer, long seenBefore) {
         long index = protocol.revision(answer);
@@ -108,7 +115,10 @@ final class HighestRevision {
         seen.updateAndGet(before -> before.unlessRestored(cluster, index, ofQuorum.sentAt(), now));
     }
 
-    /** Lets a client that only reads without a quorum notice a restore, too. */
+    /**
+     * Sends a quorum read after a member has seemed to lag, to find out whether the cluster was restored. Otherwise a
+     * client that sends no quorum reads of its own would reject every response after a restore.
+     */
     void probe(Request lagging, Function<Request, CompletableFuture<CallResult>> send) {
         if (!settings.probes().isOff() && isProbing.compareAndSet(false, true)) {
             Futures.onSuccess(send.apply(protocol.quorumRead(lagging)), result -> {

@@ -7,10 +7,11 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The future of an observed call, which ends after the observation.
+ * The future of a call that has observers. It completes only after the observers have learned of the call's end.
  *
- * <p>It passes every attempt to end it on to the future of the work, which alone decides. Otherwise a cancellation
- * could succeed here after the work has acquired a lock, and the lock would never be released.
+ * <p>This future forwards {@code cancel} and {@code complete} to the future of the work, which alone decides the
+ * result. Otherwise a cancellation could succeed here after the work has acquired a lock, and the lock would never be
+ * released.
  */
 final class ObservedFuture<T> extends CallFuture<T> {
     private final CompletableFuture<T> work;
@@ -29,7 +30,9 @@ final class ObservedFuture<T> extends CallFuture<T> {
     }
 
     /**
-     * A future has to be done after an attempt to end it, also if another thread was first and is still in an observer.
+     * Copies the result of the work to this future, and returns {@code wasFirst}. A future has to be done when
+     * {@code cancel} or {@code complete} returns, even if another thread has completed the work first and is still
+     * running an observer.
      */
     private boolean ended(boolean wasFirst) {
         Futures.whenDone(work, this::end);

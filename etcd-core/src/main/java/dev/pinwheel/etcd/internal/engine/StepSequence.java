@@ -6,10 +6,13 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Runs {@link Steps} in a row as one future. The thread that ends a step starts the next one. */
+/**
+ * Runs the {@link Steps} of an operation one after the other, and gives them one future. The thread that completes a
+ * step starts the next step.
+ */
 final class StepSequence<T> {
 
-    /** A step, and what follows its success or its failure. */
+    /** A step, with the functions that choose the next steps after its success and after its failure. */
     record Link<A, T>(Steps<A> first, Function<A, Steps<T>> next, Function<EtcdException, Steps<T>> orElse)
             implements Steps<T> {
         @Override
@@ -46,7 +49,9 @@ final class StepSequence<T> {
 
     private void goOn(Steps<T> rest) {
         if (rest instanceof Link<?, T> link) {
-            run(link); // Not as a sequence of its own: the ends of thousands of them would overflow the stack.
+            // Continue in this sequence instead of nesting a new one. Completing thousands of nested sequences would
+            // overflow the stack.
+            run(link);
         } else {
             Futures.whenDone(start(rest), result::finish);
         }
@@ -59,7 +64,7 @@ final class StepSequence<T> {
         CompletableFuture<A> started = step.start(options);
         running = started;
         if (isGivenUp) {
-            started.cancel(true); // The sequence has ended early while the step began.
+            started.cancel(true); // The sequence was cancelled while the step was starting.
         }
         return started;
     }

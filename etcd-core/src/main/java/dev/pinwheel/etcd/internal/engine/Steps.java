@@ -5,33 +5,39 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * An operation that has not started: one {@link ApiCall}, or several steps in a row. The blocking API and the one with
- * futures pass the same steps to {@link Calls}.
+ * An operation that has not started: one {@link ApiCall}, or several steps in a row. The blocking API and the
+ * asynchronous API pass the same steps to {@link Calls}, so each operation is written only once.
  */
 @FunctionalInterface
 public interface Steps<T> {
 
-    /** Starts the work. {@link CallOptions#callbacks} completes the future, and cancelling it ends the work. */
+    /**
+     * Starts the operation. The executor {@link CallOptions#callbacks} completes the returned future. Cancelling the
+     * future aborts the operation.
+     */
     CompletableFuture<T> start(CallOptions options);
 
-    /** Returns a last step, which only has the result. */
+    /** Returns a final step, which sends nothing and yields this result. */
     static <T> Steps<T> done(T result) {
         return options -> CompletableFuture.completedFuture(result);
     }
 
-    /** Returns the same steps with a converted result. */
+    /** Returns steps that run these steps, and then convert their result. */
     default <R> Steps<R> map(Function<T, R> conversion) {
         return then(value -> done(conversion.apply(value)));
     }
 
-    /** Returns steps that go on after a success. */
+    /** Returns steps that run these steps and, if they succeed, the steps that {@code next} makes from the result. */
     default <R> Steps<R> then(Function<T, Steps<R>> next) {
         return then(next, failure -> {
             throw failure;
         });
     }
 
-    /** Returns steps that also go on after a failure, unless {@code orElse} throws. */
+    /**
+     * Like {@link #then(Function)}, but after an {@link EtcdException} the operation continues with the steps that
+     * {@code orElse} returns. {@code orElse} can throw to fail the operation.
+     */
     default <R> Steps<R> then(Function<T, Steps<R>> next, Function<EtcdException, Steps<R>> orElse) {
         return new StepSequence.Link<>(this, next, orElse);
     }

@@ -8,8 +8,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Chooses where streams begin. A call goes through all targets by itself, but a stream has only one attempt, so the
- * failures of earlier streams count. The endpoints given at build time are the last resort here, too (C3). Thread-safe.
+ * Chooses the endpoint or address at which the next stream begins. A call fails over by itself, but a stream makes only
+ * one attempt. So this class remembers where earlier streams have failed, and puts those places last. As for calls, the
+ * builder's endpoints remain a last resort after a sync has replaced them (C3). Thread-safe.
  */
 public final class StreamTargets {
     private final RingHolder ringHolder;
@@ -19,7 +20,7 @@ public final class StreamTargets {
         this.ringHolder = ringHolder;
     }
 
-    /** Returns all targets, the best one first. */
+    /** Returns all endpoints and addresses, in the order in which a new stream should try them. */
     public List<URI> inOrder() {
         return ringHolder
                 .current()
@@ -28,7 +29,7 @@ public final class StreamTargets {
                 .toList();
     }
 
-    /** A stream has ended without a valid response. The next ones begin elsewhere. */
+    /** Notes that a stream to this endpoint has ended without a valid response, so the next streams begin elsewhere. */
     public void failed(URI target) {
         ringHolder.moveOnFrom(target);
         List<URI> all = ringHolder.current().all();
@@ -39,7 +40,11 @@ public final class StreamTargets {
         }
     }
 
-    /** A stream has delivered a message. If it is in the ring, the pin and the suspects decide again. */
+    /**
+     * Notes that a stream has delivered a message. If its endpoint is one of the client's current endpoints, this
+     * forgets all failures, so that streams use the client's normal order again. If it is only a last resort from the
+     * builder, the failures of the other endpoints still count, so that streams stay with it.
+     */
     public void served(URI target) {
         if (failed.isEmpty()) {
             return;
