@@ -10,13 +10,13 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
 /**
- * The addresses of a name that has several, in the order in which calls try them (F18).
+ * The IP addresses of a host name that has several, in the order in which calls try them (F18).
  *
- * @param all empty if the transport chooses the address
+ * @param all the addresses; empty if the transport chooses the address
  */
 public record Addresses(List<String> all) {
 
-    /** For a name with one address. */
+    /** No addresses, so the transport resolves the host name itself. Used for a name with only one address. */
     public static final Addresses NONE = new Addresses(List.of());
 
     private static final int MAX_PER_VERSION = 16;
@@ -26,8 +26,8 @@ public record Addresses(List<String> all) {
     }
 
     /**
-     * Returns the addresses after a lookup. They are shuffled, as endpoints are, but the IP version that the lookup has
-     * put first stays first.
+     * Returns the addresses to use after a DNS lookup. The addresses are shuffled, as endpoints are, but the IP version
+     * that the lookup has listed first stays first.
      */
     public Addresses update(List<InetAddress> found, RandomGenerator random) {
         Map<Integer, List<String>> byVersion = found.stream()
@@ -47,7 +47,7 @@ public record Addresses(List<String> all) {
         return Set.copyOf(next).equals(Set.copyOf(all)) ? this : new Addresses(next);
     }
 
-    /** Returns the targets of an endpoint that has this name. */
+    /** Returns one target for each address, or the endpoint itself if the transport chooses the address. */
     List<URI> targetsOf(URI endpoint) {
         return all.isEmpty()
                 ? List.of(endpoint)

@@ -3,20 +3,20 @@ package dev.pinwheel.etcd.internal.failover;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 
-/** Pauses that begin with {@code first}, and double with each repetition until they reach {@code max}. */
+/** An exponential back-off: the pauses begin with {@code first}, and double until they reach {@code max}. */
 public record BackOff(Duration first, Duration max) {
-    /** The pauses of streams and calls that connect again. */
+    /** The back-off for streams and calls that reconnect. */
     public static final BackOff RECONNECTS = new BackOff(Duration.ofMillis(50), Duration.ofMillis(6_400));
 
-    /** Any pause has reached its maximum by then, and none overflows. */
+    /** Limits the exponent to prevent an overflow. Every back-off has reached its maximum by then. */
     private static final int MAX_DOUBLINGS = 20;
 
-    /** Returns a back-off with another longest pause. */
+    /** Returns a copy of this back-off with another maximum. */
     public BackOff upTo(Duration other) {
         return new BackOff(first, other);
     }
 
-    /** Returns the pause with this number. The first has the number 1, and there is no pause before it. */
+    /** Returns the pause with this number, counted from 1. Returns zero for a lower number. */
     public Duration pause(int number) {
         if (number < 1) {
             return Duration.ZERO;
@@ -26,7 +26,8 @@ public record BackOff(Duration first, Duration max) {
     }
 
     /**
-     * Returns between half and all of that pause, so that clients which have failed together do not return together.
+     * Returns a random time between half and all of {@link #pause}, so that clients which have failed together do not
+     * retry together.
      */
     public Duration randomPause(int number, RandomGenerator random) {
         long half = pause(number).toNanos() / 2;

@@ -1,26 +1,26 @@
 package dev.pinwheel.etcd.internal.failover;
 
-/** Whether a call may be repeated if the server may have received its request, but no response arrived (F6). */
+/** Says whether a call is safe to retry if the server may have received its request, but no response arrived (F6). */
 public enum CallKind {
-    /** Changes nothing: may be repeated, and can never have been applied. */
+    /** A read. It changes nothing, so it is safe to retry, and its outcome is never unknown. */
     READ,
-    /** A read that a member answers from its own copy, which is old if the member is isolated. */
+    /** A read that a member answers from its own copy of the data, which is stale if the member is isolated. */
     LOCAL_READ,
-    /** Must not reach the cluster twice. */
+    /** A write that must not reach the cluster twice. */
     WRITE,
-    /** Changes only the member that receives it, and must not be repeated. */
+    /** A write that changes only the member that receives it, and is not safe to retry. */
     LOCAL_WRITE,
-    /** A write that the user has allowed to be repeated. */
+    /** A write that is harmless to retry, or that the user has allowed the client to retry. */
     REPEATABLE_WRITE,
-    /** A write that takes effect at most once, however often it is sent. Its sender finds out whether it has. */
+    /** A write that takes effect at most once, however often it is sent. The client finds out whether it has. */
     EXACTLY_ONCE;
 
-    /** Whether another endpoint may be asked after one that has perhaps received the request. */
+    /** Whether the client may retry the request although an endpoint may already have received it. */
     public boolean isRepeatable() {
         return this != WRITE && this != LOCAL_WRITE;
     }
 
-    /** Whether the member needs no others for it, and so no leader. */
+    /** Whether a member can handle the request alone, without a leader. */
     public boolean isLocal() {
         return this == LOCAL_READ || this == LOCAL_WRITE;
     }

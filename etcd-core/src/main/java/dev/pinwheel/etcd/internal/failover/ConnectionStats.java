@@ -3,8 +3,9 @@ package dev.pinwheel.etcd.internal.failover;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * What calls and streams have seen of one connection. {@link FailoverPolicy} judges it. Times are readings of one
- * monotonic clock, in nanoseconds. Thread-safe; a race can lose a measurement.
+ * The measurements of one connection, which calls, streams and probes supply. {@link FailoverPolicy} decides from them
+ * whether the connection works. Times are readings of one monotonic clock, in nanoseconds. Thread-safe, but concurrent
+ * updates can lose a measurement.
  */
 public final class ConnectionStats {
     private final ResponseStats life;
@@ -14,7 +15,7 @@ public final class ConnectionStats {
     private volatile long refusingSince;
     private volatile long readAt;
 
-    /** Creates the evidence for the first connection to a target. */
+    /** Creates the stats for the first connection to a target. */
     public ConnectionStats(long now) {
         this(new ResponseStats(now, 0), new ResponseStats(now, 0), now);
     }
@@ -25,17 +26,24 @@ public final class ConnectionStats {
         this.readAt = now;
     }
 
-    /** Returns the evidence for the connection that replaces this one. */
+    /** Returns the stats for the connection that replaces this one. */
     public ConnectionStats next(long now) {
         return new ConnectionStats(life.next(now), service.next(now), now);
     }
 
-    /** Returns the answers that show what this probe would: all of them, or those that need a leader. */
+    /**
+     * Returns the stats of the responses that prove as much as the probe. Any response proves liveness, but only a
+     * response that needs a leader proves a quorum.
+     */
     public ResponseStats of(Probe probe) {
         return probe == Probe.LIVENESS ? life : service;
     }
 
-    /** A call has its response, which shows as much as this probe would. */
+    /**
+     * Records the response to a call.
+     *
+     * @param shown {@code QUORUM} if the response needed a leader, and otherwise {@code LIVENESS}
+     */
     public void callAnswered(Probe shown, long sentAt, long now) {
         life.callAnswered(sentAt, now);
         if (shown == Probe.QUORUM) {
@@ -43,7 +51,10 @@ public final class ConnectionStats {
         }
     }
 
-    /** The member has not processed a request. Returns for how long it has served nothing since its first refusal. */
+    /**
+     * Records that the member has refused to process a request, as it does without a leader. Returns for how long the
+     * member has been refusing, without a response in between that needed a leader.
+     */
     public long refused(long now) {
         if (!hasRefused || service.lastAt() - refusingSince > 0) {
             refusingSince = now;
@@ -52,7 +63,10 @@ public final class ConnectionStats {
         return now - refusingSince;
     }
 
-    /** The member has answered a read from its own copy. Returns true once in each interval. */
+    /**
+     * Records a read that the member has answered from its own copy of the data. Returns true at most once in each
+     * interval, when the caller should check that the member still reaches a quorum.
+     */
     public boolean readLocally(long now, long interval) {
         boolean isFirst = now - readAt >= interval;
         if (isFirst) {
@@ -61,12 +75,12 @@ public final class ConnectionStats {
         return isFirst;
     }
 
-    /** A large request has begun, or has ended if the number is negative. */
+    /** Adds the size of a large request when the request begins. A negative size removes the request when it ends. */
     public void uploads(long bytes) {
         uploading.addAndGet(bytes);
     }
 
-    /** Returns how long the large requests that are on their way may take. */
+    /** Returns how long the large requests in flight may delay a probe. */
     public long uploadTime() {
         return FailoverPolicy.uploadTime(uploading.get());
     }

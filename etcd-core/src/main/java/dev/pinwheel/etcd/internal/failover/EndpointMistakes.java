@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The common mistakes in endpoints, each with a fix (F1). */
+/** Recognizes common mistakes in the text of an endpoint, and suggests a fix for each (F1). */
 final class EndpointMistakes {
     private static final String IS_SET = "is the variable set?";
 
-    /** The first one that matches explains a text. */
+    /** The order matters: the error message comes from the first mistake that matches. */
     private static final List<Mistake> ALL = List.of(
             mistake("", "is empty", IS_SET),
             mistake(
@@ -25,7 +25,8 @@ final class EndpointMistakes {
                     "(?!https?:)[a-z][a-z0-9+.-]*://+(.*)",
                     "is not an http or https URI",
                     "did you mean http://PART ?"),
-            mistake("(?!https?://).*@.*", "has user info", "leave it out"), // Shown without it.
+            // Endpoints replaces this message with one that hides the password.
+            mistake("(?!https?://).*@.*", "has user info", "leave it out"),
             mistake(
                     "SCHEME\\[[^]]*%(?:25)?(\\w*[^]\\w][^]]*)].*",
                     "has the zone PART, and a zone can only have letters, digits and '_'",
@@ -60,9 +61,9 @@ final class EndpointMistakes {
     private EndpointMistakes() {}
 
     /**
-     * Refuses a text with one of the mistakes.
+     * Checks the text of an endpoint for the known mistakes.
      *
-     * @throws IllegalArgumentException if there is one
+     * @throws IllegalArgumentException if the text has one of them
      */
     static void check(String text) {
         for (Mistake mistake : ALL) {
@@ -77,7 +78,7 @@ final class EndpointMistakes {
         }
     }
 
-    /** Returns the exception for an endpoint with a password, which it does not show (E9). */
+    /** Returns the exception for an endpoint with user info. The message hides the user and the password (E9). */
     static IllegalArgumentException userInfo(String text) {
         int at = text.lastIndexOf('@');
         int scheme = text.lastIndexOf("://", at);
@@ -86,7 +87,7 @@ final class EndpointMistakes {
     }
 
     static IllegalArgumentException refused(String text, String fault, String fix) {
-        // Members and name servers send endpoints, too.
+        // The text is made printable, because it may come from a member list or a DNS record, and not from the user.
         return new IllegalArgumentException("endpoint \"" + ServerText.printable(text) + "\" "
                 + ServerText.printable(fault) + "; " + ServerText.printable(fix));
     }
@@ -97,9 +98,10 @@ final class EndpointMistakes {
     }
 
     /**
-     * One mistake.
+     * A mistake that a pattern recognizes. In both texts, "PART" stands for the first group of the pattern.
      *
-     * @param fault what is wrong; "PART" stands for the first group of the pattern, as in the fix
+     * @param fault what is wrong
+     * @param fix what the user should do
      */
     private record Mistake(Pattern pattern, String fault, String fix) {}
 }

@@ -13,18 +13,19 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The endpoints of a client in the order in which calls try them, the one from which calls start (the pin), and the
- * suspects.
+ * The endpoints of a client in the order in which calls try them. Calls start at the <i>pinned</i> endpoint, and wrap
+ * around at the end of the list.
  *
  * <p>Immutable. {@link RingHolder} holds the current ring, and replaces it when a call has learned something about the
- * endpoints. What a call has learned about an older ring does not count (F7).
+ * endpoints. The holder ignores the result of a call that started from an outdated ring (F7).
  *
- * <p>An endpoint whose name has several addresses stands in the ring once for each: see {@link Targets}.
+ * <p>An endpoint whose host name has several addresses has one entry for each address: see {@link Targets}.
  *
  * @param endpoints distinct, never empty
- * @param pin index of the endpoint that the next call tries first
- * @param suspects the endpoints that did not respond in time: tried last, never removed (F14)
- * @param bootstrap endpoints outside the ring, tried once each when the whole ring has failed, and never pinned (C3)
+ * @param pin the index of the endpoint that the next call tries first
+ * @param suspects the endpoints that did not respond in time. Calls try them last, but they stay in the ring (F14)
+ * @param bootstrap fallback endpoints outside the ring. A call tries each of them once when the whole ring has failed,
+ *     and the pin never moves to them (C3)
  */
 public record EndpointRing(List<URI> endpoints, int pin, Set<URI> suspects, List<URI> bootstrap) {
 
@@ -42,7 +43,7 @@ public record EndpointRing(List<URI> endpoints, int pin, Set<URI> suspects, List
         this(endpoints, pin, suspects, List.of());
     }
 
-    /** The endpoints in random order (F2). */
+    /** Returns a ring with the endpoints in random order (F2). */
     public static EndpointRing shuffled(Collection<URI> endpoints, RandomGenerator random) {
         return new EndpointRing(inRandomOrder(endpoints, random), 0, Set.of());
     }
@@ -60,7 +61,10 @@ public record EndpointRing(List<URI> endpoints, int pin, Set<URI> suspects, List
         return new EndpointRing(List.of(endpoint), 0, Set.of());
     }
 
-    /** This ring, with those of the other endpoints that are not in it as bootstrap endpoints (C3). */
+    /**
+     * Returns this ring with bootstrap endpoints, which calls try as a last resort (C3). Leaves out those of
+     * {@code others} that are already in the ring.
+     */
     public EndpointRing fallingBackTo(Collection<URI> others) {
         List<URI> outside =
                 others.stream().filter(other -> !endpoints.contains(other)).toList();
@@ -68,8 +72,8 @@ public record EndpointRing(List<URI> endpoints, int pin, Set<URI> suspects, List
     }
 
     /**
-     * This ring with other targets for the same endpoints. Targets that stay keep the pin and the suspicion. The same
-     * object if nothing changes.
+     * Returns this ring after the addresses of its endpoints have changed. A target that stays in the ring remains
+     * pinned or suspect if it was before. Returns the same object if nothing changes.
      */
     EndpointRing withTargets(Function<URI, List<URI>> targetsOf) {
         List<URI> next = targets(endpoints, targetsOf);
@@ -92,7 +96,10 @@ public record EndpointRing(List<URI> endpoints, int pin, Set<URI> suspects, List
                 .toList();
     }
 
-    /** The targets of an endpoint in the order in which calls try them; the endpoint itself if it has none here. */
+    /**
+     * Returns the targets of an endpoint in the order in which calls try them, or the endpoint itself if the ring has
+     * no target for it.
+     */
     public List<URI> targetsOf(URI endpoint) {
         List<URI> found = inOrder()
                 .filter(target -> Targets.endpointOf(target).equals(endpoint))
@@ -120,8 +127,9 @@ public record EndpointRing(List<URI> endpoints, int pin, Set<URI> suspects, List
     }
 
     /**
-     * The endpoint that a call tries after this many others: from the pin on (F3), suspects last (F14), and then the
-     * bootstrap endpoints (C3).
+     * Returns the endpoint that a call tries after {@code tried} other endpoints. The order starts at the pinned
+     * endpoint (F3), puts suspects after all other endpoints of the ring (F14), and ends with the bootstrap endpoints
+     * (C3).
      */
     public URI endpointAt(int tried) {
         if (tried >= endpoints.size()) {
@@ -132,7 +140,7 @@ public record EndpointRing(List<URI> endpoints, int pin, Set<URI> suspects, List
                 : fromPin().get(tried);
     }
 
-    /** All endpoints of the ring in the order in which a call tries them. */
+    /** Returns the endpoints without the bootstrap endpoints, in the order in which a call tries them. */
     public List<URI> fromPin() {
         List<URI> trusted = new ArrayList<>(endpoints.size());
         List<URI> doubtful = new ArrayList<>(suspects.size());
@@ -144,7 +152,7 @@ public record EndpointRing(List<URI> endpoints, int pin, Set<URI> suspects, List
         return List.copyOf(trusted);
     }
 
-    /** All endpoints that a call may try, in the order in which it does. */
+    /** Returns all endpoints, including the bootstrap endpoints, in the order in which a call tries them. */
     public Stream<URI> inOrder() {
         return Stream.concat(fromPin().stream(), bootstrap.stream());
     }
@@ -159,20 +167,23 @@ public record EndpointRing(List<URI> endpoints, int pin, Set<URI> suspects, List
         return all;
     }
 
-    /** The endpoint from which calls start, or would if it were not suspect. */
+    /** Returns the pinned endpoint. Calls try this endpoint first, unless it is suspect. */
     URI pinned() {
         return endpoints.get(pin);
     }
 
     /**
-     * This ring after its pinned endpoint has answered, and so is trusted again. The same object if nothing changes
-     * (F7).
+     * Returns this ring after the pinned endpoint has answered, so that this endpoint is no longer suspect (F7).
+     * Returns the same object if nothing changes.
      */
     EndpointRing confirmed() {
         return pinnedTo(pinned());
     }
 
-    /** This ring with the pin at {@code answered}, which is trusted again. The same object if nothing changes (F7). */
+    /**
+     * Returns a ring in which calls start at {@code answered}, and that endpoint is no longer suspect (F7). Returns the
+     * same object if nothing changes.
+     */
     public EndpointRing pinnedTo(URI answered) {
         int index = pinned().equals(answered) ? pin : endpoints.indexOf(answered);
         if (index < 0 || (index == pin && !suspects.contains(answered))) {
@@ -181,13 +192,19 @@ public record EndpointRing(List<URI> endpoints, int pin, Set<URI> suspects, List
         return new EndpointRing(endpoints, index, suspectsWithout(answered), bootstrap);
     }
 
-    /** This ring with the pin after {@code failed}. The same object if {@code failed} is not in it. */
+    /**
+     * Returns a ring in which calls start at the endpoint after {@code failed}. Returns the same object if
+     * {@code failed} is not in the ring.
+     */
     public EndpointRing movedOnFrom(URI failed) {
         int index = endpoints.indexOf(failed);
         return index < 0 ? this : new EndpointRing(endpoints, (index + 1) % endpoints.size(), suspects, bootstrap);
     }
 
-    /** This ring with {@code silent} as suspects. If one of them had the pin, the next trusted endpoint gets it. */
+    /**
+     * Returns a ring in which the {@code silent} endpoints are suspects, which calls try last. If calls started at one
+     * of these endpoints, the pin moves to the next endpoint that is not suspect.
+     */
     public EndpointRing suspecting(Set<URI> silent) {
         Set<URI> more = new HashSet<>(silent);
         more.retainAll(endpoints);
@@ -195,12 +212,12 @@ public record EndpointRing(List<URI> endpoints, int pin, Set<URI> suspects, List
         if (more.size() == suspects.size()) {
             return this;
         }
-        // When none is trusted, the order stays as it was, and so must the pin.
+        // If all endpoints are suspect, none of them is better than the pinned one, so the order and the pin stay.
         URI first = new EndpointRing(endpoints, pin, more).first();
         return new EndpointRing(endpoints, more.contains(first) ? pin : endpoints.indexOf(first), more, bootstrap);
     }
 
-    /** This ring without this suspect. The same object if the endpoint is not suspect. */
+    /** Returns a ring in which the endpoint is no longer suspect, or the same object if it was not suspect. */
     public EndpointRing trusting(URI answering) {
         return suspects.contains(answering)
                 ? new EndpointRing(endpoints, pin, suspectsWithout(answering), bootstrap)
@@ -208,14 +225,14 @@ public record EndpointRing(List<URI> endpoints, int pin, Set<URI> suspects, List
     }
 
     /**
-     * Whether this ring still has the endpoints and the pin of {@code earlier}, so that the results of calls that
-     * started from that one count (F7).
+     * Returns whether this ring still has the endpoints of {@code earlier}, and starts at the same index. Only then may
+     * a call that started from {@code earlier} change this ring (F7).
      */
     public boolean isStill(EndpointRing earlier) {
         return pin == earlier.pin && endpoints.equals(earlier.endpoints);
     }
 
-    /** Whether the other has the same endpoints, in whatever order and with whatever addresses. */
+    /** Returns whether both rings have the same endpoints, ignoring their order and their IP addresses. */
     public boolean hasEndpointsOf(EndpointRing other) {
         return Set.copyOf(Targets.endpointsOf(endpoints)).equals(Set.copyOf(Targets.endpointsOf(other.endpoints)));
     }

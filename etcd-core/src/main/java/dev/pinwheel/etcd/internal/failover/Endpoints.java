@@ -13,12 +13,15 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Reads endpoints, and brings equal ones to one form (F1). */
+/** Parses endpoints and normalizes them, so that different spellings of one endpoint become equal URIs (F1). */
 public final class Endpoints {
-    /** Leaves room for keys in the first line of a request. */
+    /** The longest endpoint, in characters. The limit leaves room for a key in the HTTP request line. */
     private static final int MAX_LENGTH = 1_000;
 
-    /** White space, a byte-order mark, and the quotes that some programs keep when they read a configuration file. */
+    /**
+     * Matches what is trimmed from both ends of an endpoint: white space, a byte-order mark, and the quotes that some
+     * programs keep when they read a configuration file.
+     */
     private static final Pattern AROUND_ITEM = Pattern.compile("^_+|_+$".replace("_", "[\\s\\p{Z}\\x{FEFF}\"']"));
 
     private static final Pattern ENDPOINT = Pattern.compile(
@@ -29,20 +32,20 @@ public final class Endpoints {
     private Endpoints() {}
 
     /**
-     * Reads what a user gives: URLs, or {@code host:port} and {@code host} as etcd's own tools take them. Each text can
-     * be a list with commas.
+     * Parses the endpoints that a user gives: URLs, or {@code host:port} and {@code host} as etcd's own tools take
+     * them. Each text can be a list with commas.
      *
      * @param usesTls whether an endpoint without a scheme is an https endpoint
      * @return the distinct endpoints, in order
-     * @throws IllegalArgumentException if there is none, or one is not usable; the message has its text and a suggested
-     *     fix
+     * @throws IllegalArgumentException if there is no endpoint, or an endpoint is not usable; the message quotes the
+     *     endpoint and suggests a fix
      */
     public static List<URI> parse(Collection<? extends @Nullable String> texts, boolean usesTls) {
         return parse(texts, Endpoints::items, usesTls);
     }
 
     /**
-     * Reads like {@link #parse(Collection, boolean)}, but each URI is one endpoint: its path keeps commas and quotes.
+     * Parses like {@link #parse(Collection, boolean)}, but each URI is one endpoint: its path keeps commas and quotes.
      */
     public static List<URI> parseUris(Collection<? extends @Nullable URI> uris, boolean usesTls) {
         return parse(uris, List::of, usesTls);
@@ -64,9 +67,9 @@ public final class Endpoints {
     }
 
     /**
-     * Reads a URL that a server or a program gives.
+     * Parses a URL that a server or a program gives. Unlike a user's text, the URL must have a scheme.
      *
-     * @throws IllegalArgumentException if it is not usable; the message has its text and a suggested fix
+     * @throws IllegalArgumentException if the URL is not usable; the message quotes the URL and suggests a fix
      */
     public static URI parse(URI url) {
         String text = url.toString();
@@ -81,7 +84,10 @@ public final class Endpoints {
         }
     }
 
-    /** Returns another exception if the message could have a part of a password, which can contain any character. */
+    /**
+     * Returns {@code refused}, or an exception that hides the user info if the text may have a password. A password can
+     * contain any character, so any part of such a text that {@code refused} quotes could belong to the password.
+     */
     private static IllegalArgumentException withoutPassword(String text, IllegalArgumentException refused) {
         return text.contains("@") ? EndpointMistakes.userInfo(text) : refused;
     }
@@ -124,7 +130,9 @@ public final class Endpoints {
     private static String host(String text, Matcher parts) {
         String host = parts.group("host").toLowerCase(Locale.ROOT);
         String zone = parts.group("zone");
-        if (zone != null) { // A URL has %25 for the percent sign. Names of interfaces are case-sensitive.
+        // A URL writes the percent sign before an IPv6 zone as %25. The zone keeps its case, because names of network
+        // interfaces are case-sensitive.
+        if (zone != null) {
             return host.substring(0, host.indexOf('%') + 1) + zone + "]";
         }
         if (host.matches("[\\d.]+\\.[\\d.]+") && !HttpUris.isAddress(host)) {

@@ -2,9 +2,9 @@ package dev.pinwheel.etcd.internal.failover;
 
 /** The requests that find out whether an endpoint works (F13). */
 public enum Probe {
-    /** Every running member answers it, even without a quorum. */
+    /** Shows that a member runs. A running member answers this probe even without a quorum. */
     LIVENESS,
-    /** Only a member that reaches a quorum answers it well. */
+    /** Shows that a member reaches a quorum. Any other member fails this probe. */
     QUORUM;
 
     /** What the end of a probe says about the endpoint. */
@@ -14,7 +14,7 @@ public enum Probe {
         UNHEALTHY,
         /** No response. */
         SILENT,
-        /** Nothing, for example because the client was closed, or because a proxy answered. */
+        /** The probe proves nothing, for example because the client was closed, or because a proxy answered. */
         INCONCLUSIVE
     }
 }

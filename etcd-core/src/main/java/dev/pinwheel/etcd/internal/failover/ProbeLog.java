@@ -3,8 +3,8 @@ package dev.pinwheel.etcd.internal.failover;
 import java.time.Duration;
 
 /**
- * The recent probes of one kind over one connection. {@link FailoverPolicy} judges them. Times are readings of one
- * monotonic clock, in nanoseconds. Not thread-safe.
+ * Records the recent probes of one kind on one connection. {@link FailoverPolicy} reads the log to decide whether the
+ * connection needs a probe, or is late. Times are readings of one monotonic clock, in nanoseconds. Not thread-safe.
  */
 public final class ProbeLog {
     private final Probe probe;
@@ -27,7 +27,10 @@ public final class ProbeLog {
         this.passedAt = longAgo;
     }
 
-    /** An answer is due, because a probe was sent. Each probe has to show life. */
+    /**
+     * Starts the wait for a response, unless an earlier probe is still unanswered. The liveness log also gets this call
+     * for a quorum probe, because a running member has to respond to any probe.
+     */
     public void expectAnswer(long now) {
         if (!isUnanswered()) {
             isAsked = true;
@@ -37,9 +40,9 @@ public final class ProbeLog {
     }
 
     /**
-     * A probe of this kind was sent.
+     * Records that a probe of this log's kind was sent.
      *
-     * @param delaysNext whether the next probe has to wait for the end of this one
+     * @param delaysNext whether the next probe has to wait for the end of this probe
      */
     public void sent(long now, boolean delaysNext) {
         expectAnswer(now);
@@ -47,7 +50,7 @@ public final class ProbeLog {
         isOpen = delaysNext;
     }
 
-    /** A probe has ended, however late. */
+    /** Records the result of a probe. A late result counts too, even if a newer probe has been sent since. */
     public void ended(Probe.Result result, long whenSent, long now) {
         if (whenSent == sentAt) {
             isOpen = false;
@@ -63,12 +66,15 @@ public final class ProbeLog {
         }
     }
 
-    /** The process has stood still, so responses may wait in the socket. The steps count again from now. */
+    /**
+     * Restarts the wait for a probe's response after the process was paused, as by a garbage collection. The response
+     * may already be in the socket, so the pause must not make the probe count as late.
+     */
     public void processWasPaused(long now) {
         countsFrom += Math.max(0, now - countsFrom);
     }
 
-    /** Returns whether no probe is open, and the last one has ended at least this time ago. */
+    /** Returns whether no probe is in flight, and the last probe ended at least {@code time} ago. */
     public boolean isIdleFor(long time, Moment now) {
         return !isOpen && now.hasPassed(time, endedAt);
     }
@@ -77,17 +83,23 @@ public final class ProbeLog {
         return probe;
     }
 
-    /** Returns when the first probe was sent that has had no answer. */
+    /** Returns when the oldest unanswered probe was sent. */
     public long askedAt() {
         return askedAt;
     }
 
-    /** Whether no call, stream or probe has had an answer of this kind since {@link #askedAt}. */
+    /**
+     * Whether the connection still owes a response. Any response to a call or a stream since {@link #askedAt} also
+     * counts, if it shows as much as the probe would.
+     */
     boolean isUnanswered() {
         return isAsked && answeredAt() - askedAt <= 0;
     }
 
-    /** Returns {@link #askedAt}, or a later time after an upload or a pause of the process. */
+    /**
+     * Returns the time from which a probe's delay is measured. This is {@link #askedAt}, or a later time if the probe
+     * waits behind an upload or the process was paused.
+     */
     long countsFrom() {
         return countsFrom;
     }
@@ -104,7 +116,7 @@ public final class ProbeLog {
         return endedAt;
     }
 
-    /** Returns when a probe has last shown that the member is well. */
+    /** Returns when the last successful probe ended. */
     long passedAt() {
         return passedAt;
     }

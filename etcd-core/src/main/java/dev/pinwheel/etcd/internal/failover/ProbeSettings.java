@@ -3,11 +3,11 @@ package dev.pinwheel.etcd.internal.failover;
 import java.time.Duration;
 
 /**
- * When endpoints are probed (F13).
+ * The settings that say when the client probes its endpoints (F13).
  *
- * @param livenessAfter how long to wait for a response before a liveness probe; zero for no such probes, not even for
- *     long-lived exchanges
- * @param quorumInterval the time between two quorum probes of an endpoint; zero for no such probes
+ * @param livenessAfter how long to wait for a response before sending a liveness probe; zero switches these probes off,
+ *     also for streams and long polls
+ * @param quorumInterval the time between two quorum probes of an endpoint; zero switches these probes off
  */
 public record ProbeSettings(Duration livenessAfter, Duration quorumInterval) {
     private static final Duration DEFAULT_INTERVAL = Duration.ofSeconds(2);
@@ -36,7 +36,7 @@ public record ProbeSettings(Duration livenessAfter, Duration quorumInterval) {
         return nanos(livenessAfter);
     }
 
-    /** Returns the time between two quorum probes, or between two probes of a suspect. */
+    /** Returns the time between two quorum probes, which is also the time between two probes of a suspect endpoint. */
     public long intervalNanos() {
         return nanos(hasQuorumProbes() ? quorumInterval : DEFAULT_INTERVAL);
     }

@@ -3,14 +3,18 @@ package dev.pinwheel.etcd.internal.failover;
 import java.time.Duration;
 
 /**
- * When one connection has last given one kind of answer, and how quickly. Times are readings of one monotonic clock, in
- * nanoseconds. Thread-safe; a race can lose a measurement.
+ * Records when one connection last delivered a response, and how quickly it answers. A connection has two instances:
+ * one counts all responses, and one counts only responses that need a leader. Times are readings of one monotonic
+ * clock, in nanoseconds. Thread-safe, but concurrent updates can lose a measurement.
  *
- * <p>Every call reports here. So a field changes only if the difference matters, because a read costs less than a write
- * when many threads do it.
+ * <p>Every call updates these stats, and a volatile read costs less than a write when many threads share a field. So
+ * the methods for calls write a field only if the difference matters.
  */
 public final class ResponseStats {
-    /** Far below the shortest step, so that no decision depends on it. */
+    /**
+     * Smaller differences in time are not recorded. The waits of the failover are far longer, so no decision depends on
+     * such a difference.
+     */
     private static final long RESOLUTION = Duration.ofMillis(1).toNanos();
 
     private final int predecessors;
@@ -19,21 +23,25 @@ public final class ResponseStats {
     private volatile long took;
     private volatile long overtakenUntil;
 
-    /** Creates the answers of a new connection, after so many in a row that have never answered. */
+    /**
+     * Creates the response stats of a new connection.
+     *
+     * @param predecessors how many connections in a row before this one have never answered
+     */
     ResponseStats(long now, int predecessors) {
         this.predecessors = predecessors;
         this.lastAt = now;
         this.overtakenUntil = now - RESOLUTION;
     }
 
-    /** Returns the answers of the connection that replaces this one. */
+    /** Returns the response stats for the connection that replaces this one. */
     ResponseStats next(long now) {
         ResponseStats next = new ResponseStats(now, isAny ? 0 : predecessors + 1);
         next.took = took;
         return next;
     }
 
-    /** A part of a response has arrived. */
+    /** Records that a part of a response has arrived. */
     public void arrived(long now) {
         if (!isAny || now - lastAt > RESOLUTION) {
             lastAt = now;
@@ -41,7 +49,10 @@ public final class ResponseStats {
         }
     }
 
-    /** A call has its response. A slow one says nothing about the connection, because it may have had much to do. */
+    /**
+     * Records the response to a call. A call can lower the recorded response time, but never raises it: a slow call may
+     * have had much to do, and so says nothing about the connection.
+     */
     void callAnswered(long sentAt, long now) {
         if (now - sentAt < took - RESOLUTION) {
             took = now - sentAt;
@@ -56,37 +67,44 @@ public final class ResponseStats {
         overtakenUntil = overtakes(sentAt, now);
     }
 
-    /** Returns the start of the latest request that a response has overtaken by far. */
+    /**
+     * Returns the time up to which earlier requests count as overtaken by the request that was sent at {@code sentAt}
+     * and answered {@code now}. An overtaken request was sent earlier by at least {@link FailoverPolicy#BY_FAR} times
+     * that response time.
+     */
     private static long overtakes(long sentAt, long now) {
         return sentAt - FailoverPolicy.BY_FAR * (now - sentAt);
     }
 
-    /** Returns when the last answer arrived, or else when the connection began. */
+    /** Returns when the last response arrived, or when the connection was created if there was no response. */
     public long lastAt() {
         return lastAt;
     }
 
-    /** Returns how long the last probe took, or a quicker call after it. */
+    /** Returns the connection's response time: that of the last successful probe, or of a quicker call since then. */
     public long took() {
         return took;
     }
 
-    /** Returns how long a probe took on the connections before this one; 0 once this one has answered. */
+    /** Returns the response time of the previous connections to the target; 0 once this connection has answered. */
     long inheritedTime() {
         return isAny ? 0 : took;
     }
 
-    /** Returns whether a later request has overtaken one from that time by far. */
+    /**
+     * Returns whether a request that was sent at {@code sentAt} has been overtaken: the connection has answered a later
+     * request in a small fraction of the time that the earlier request had waited.
+     */
     public boolean hasOvertaken(long sentAt) {
         return overtakenUntil - sentAt >= 0;
     }
 
-    /** Returns whether there was an answer just now, and the connection needs far less than this time for one. */
+    /** Returns whether the connection has answered recently, and its response time is far below {@code time}. */
     public boolean isQuickerByFar(long time, long now) {
         return isAny && now - lastAt < FailoverPolicy.PROBE_MEMORY && FailoverPolicy.BY_FAR * took < time;
     }
 
-    /** Returns how many connections in a row before this one have never answered; 0 if this one has. */
+    /** Returns how many connections in a row before this one have never answered; 0 once this connection answers. */
     int silentPredecessors() {
         return isAny ? 0 : predecessors;
     }

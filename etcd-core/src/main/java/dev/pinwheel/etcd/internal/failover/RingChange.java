@@ -4,7 +4,7 @@ import java.net.URI;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** A change of a client's ring. */
+/** A change of the order in which a client tries its endpoints, or of the endpoints that it suspects. */
 public record RingChange(EndpointRing before, EndpointRing after) {
 
     /** Returns the endpoints that have become suspect. */
@@ -17,7 +17,7 @@ public record RingChange(EndpointRing before, EndpointRing after) {
         return difference(before.suspects(), after.suspects());
     }
 
-    /** Says whether calls start from another endpoint now. */
+    /** Returns whether the change makes calls start at another endpoint. */
     public boolean movesStart() {
         return !before.first().equals(after.first());
     }

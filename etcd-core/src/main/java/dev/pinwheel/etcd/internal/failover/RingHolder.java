@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Holds the current ring of a client. Thread-safe. */
+/** Holds a client's current {@link EndpointRing}, the order in which calls try the endpoints. Thread-safe. */
 public final class RingHolder {
     private final AtomicReference<EndpointRing> current;
     private volatile Optional<RingHolder> follower = Optional.empty();
@@ -24,37 +24,40 @@ public final class RingHolder {
         current = new AtomicReference<>(first);
     }
 
-    /** The current ring. A call keeps the one that it started from (F3). */
+    /** Returns the current ring. A running call keeps using the snapshot that it started from (F3). */
     public EndpointRing current() {
         return requireNonNull(current.get());
     }
 
     /**
-     * Returns the one holder that always has the same endpoints, but a pin and suspects of its own. For other
-     * connections: one may work while another to the same endpoint is dead.
+     * Creates the follower: a second holder that always has the same endpoints as this holder, but decides by itself
+     * which endpoint to try first and which to suspect. The engine for streams uses the follower, because that engine
+     * has its own connections, and one connection may work while another to the same endpoint is dead. A holder has at
+     * most one follower.
      */
     public RingHolder newFollower() {
         follower = Optional.of(new RingHolder(current()));
         return follower.get();
     }
 
-    /** Sets what runs after the targets have changed. */
+    /** Sets the action that runs after the endpoints, their order or their addresses have been replaced. */
     public void whenChanged(Runnable action) {
         whenChanged = action;
     }
 
     /**
-     * Replaces the ring, unless the new one has the same endpoints. Then the order and the pin stay.
+     * Replaces the ring, unless the new ring has the same endpoints. In that case, calls keep their order of endpoints
+     * and their first endpoint.
      *
-     * @return whether there are other endpoints now
+     * @return whether the endpoints have changed
      */
     public boolean replace(EndpointRing next) {
         return changeAll(same -> same, now -> now.hasEndpointsOf(next) ? now : next);
     }
 
     /**
-     * Replaces the ring, also if only the order or the pin differ. Suspects stay, so that calls do not return to an
-     * endpoint that is still silent.
+     * Replaces the ring, even if only the order of the endpoints or the first endpoint differs. Suspects stay suspect,
+     * so that calls do not return to an endpoint that is still silent.
      *
      * @return whether the ring has changed
      */
@@ -70,12 +73,12 @@ public final class RingHolder {
         return addresses.getOrDefault(name, Addresses.NONE);
     }
 
-    /** Gives each address of these names a place of its own in the ring, and in later ones (F18). */
+    /** Gives each IP address of these host names its own entry in the ring, also after later replacements (F18). */
     public void useAddresses(Map<String, Addresses> byName) {
         changeAll(before -> Map.copyOf(byName), now -> now);
     }
 
-    /** Changes this ring and that of the follower. Returns whether the targets have changed. */
+    /** Changes this holder's ring and the follower's ring. Returns whether this holder's ring has changed. */
     private boolean changeAll(UnaryOperator<Map<String, Addresses>> ofAddresses, UnaryOperator<EndpointRing> ofRing) {
         UnaryOperator<EndpointRing> news = now -> ofRing.apply(now).withTargets(this::targetsOf);
         boolean hasChanged;
@@ -94,12 +97,12 @@ public final class RingHolder {
         return addressesOf(HttpUris.host(endpoint)).targetsOf(endpoint);
     }
 
-    /** Lets calls start at a target or an endpoint, if it is in the ring. Returns the change, if there is one. */
+    /** Makes calls start at a target or an endpoint, if it is in the ring. Returns the change, if there is one. */
     public Optional<RingChange> pin(URI endpoint) {
         return change(null, now -> now.pinnedTo(now.targetsOf(endpoint).get(0)));
     }
 
-    /** Whether each target of an endpoint is suspect, here or for the follower. */
+    /** Whether every address of the endpoint is suspect, either for calls or for streams (in the follower's ring). */
     public boolean isSuspectAnywhere(URI endpoint) {
         Set<URI> here = current().suspects();
         Set<URI> there = follower.orElse(this).current().suspects();
@@ -107,37 +110,48 @@ public final class RingHolder {
                 .allMatch(target -> here.contains(target) || there.contains(target));
     }
 
-    /** Tries an endpoint last from now on, if it is in the ring (F13, F14). Returns the change, if there is one. */
+    /** Makes calls try an endpoint last, if it is in the ring (F13, F14). Returns the change, if there is one. */
     public Optional<RingChange> suspect(URI endpoint) {
         return change(null, now -> now.suspecting(Set.of(endpoint)));
     }
 
-    /** Trusts a suspect again. The pin stays (F13). Returns the change, if there is one. */
+    /**
+     * Stops trying an endpoint last (F13). Does not move the pin, which marks the endpoint at which calls start.
+     * Returns the change, if there is one.
+     */
     public Optional<RingChange> trust(URI endpoint) {
         return change(null, now -> now.trusting(endpoint));
     }
 
-    /** Lets calls start at the next target, if they start at this target or endpoint. Returns the change, if any. */
+    /**
+     * Makes calls start at the next target, if they now start at the given target or endpoint. Returns the change, if
+     * there is one.
+     */
     public Optional<RingChange> moveOnFrom(URI endpoint) {
         return change(null, now -> now.targetsOf(endpoint).contains(now.first()) ? now.movedOnFrom(now.first()) : now);
     }
 
     /**
-     * Applies what a call has learned about the endpoints, unless the ring that it started from has been replaced or
-     * pinned elsewhere in the meantime (F7). Returns the change, if there is one.
+     * Applies what a call has learned about the endpoints, and returns the change, if there is one. Does nothing if the
+     * endpoints, or the choice of the endpoint to try first, have changed since the call started, because the call's
+     * result is then outdated (F7).
      */
     public Optional<RingChange> report(EndpointRing startedFrom, UnaryOperator<EndpointRing> news) {
         return change(startedFrom, news);
     }
 
-    /** Changes the ring; if {@code onlyIf} is given, only while the ring still has its endpoints and its pin. */
+    /**
+     * Applies {@code news} to the ring atomically. If {@code onlyIf} is given, does so only while the current ring has
+     * the same endpoints as {@code onlyIf}, and starts at the same one.
+     */
     @SuppressWarnings("ReferenceEquality") // A ring that does not change stays the same object.
     private Optional<RingChange> change(@Nullable EndpointRing onlyIf, UnaryOperator<EndpointRing> news) {
         EndpointRing now = current();
         while (onlyIf == null || now.isStill(onlyIf)) {
             EndpointRing next = news.apply(now);
             if (next == now) {
-                return Optional.empty(); // The usual case. A write would slow down the reads of all other processors.
+                // This is the usual case. A needless write would slow down the reads of all other processors.
+                return Optional.empty();
             }
             if (current.compareAndSet(now, next)) {
                 return Optional.of(new RingChange(now, next));

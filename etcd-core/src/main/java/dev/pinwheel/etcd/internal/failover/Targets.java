@@ -14,10 +14,12 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Converts between endpoints and targets. A target is where an attempt goes: an endpoint, or one address of an endpoint
- * whose name has several (F18). The address is the fragment of the URI, which no endpoint has.
+ * Converts between endpoints and targets. A target is where an attempt goes: an endpoint, or one IP address of an
+ * endpoint whose host name has several (F18). A target's URI has the address as its fragment. An endpoint's URI never
+ * has a fragment.
  *
- * <p>Rings hold targets, so each address is tried, probed and suspected by itself. Users see only endpoints.
+ * <p>An {@link EndpointRing} holds targets, so the client tries, probes and suspects each address separately. Users see
+ * only endpoints.
  */
 public final class Targets {
 
@@ -42,7 +44,10 @@ public final class Targets {
         return targets.stream().map(Targets::endpointOf).distinct().toList();
     }
 
-    /** Counts the servers at the targets. An IPv4 and an IPv6 address of one name usually lead to the same one. */
+    /**
+     * Estimates how many servers are behind the targets. An IPv4 and an IPv6 address of one host name count as one
+     * server, because they usually lead to the same machine.
+     */
     public static long serverCount(Collection<URI> targets) {
         Predicate<URI> isIpv6 = target -> addressOf(target).orElse("").contains(":");
         return targets.stream()
@@ -53,7 +58,7 @@ public final class Targets {
                 .sum();
     }
 
-    /** Returns whether two targets belong to one endpoint. Parses nothing, because each call asks. */
+    /** Returns whether two targets belong to the same endpoint. Parses no URI, because this runs for every call. */
     static boolean haveOneEndpoint(URI one, URI other) {
         return one.getScheme().equals(other.getScheme())
                 && one.getRawAuthority().equals(other.getRawAuthority())

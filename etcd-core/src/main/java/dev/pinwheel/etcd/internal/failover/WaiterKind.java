@@ -1,22 +1,31 @@
 package dev.pinwheel.etcd.internal.failover;
 
-/** What waits for a connection: which answers it needs, and where else it could go. */
+/**
+ * The kind of call or stream that waits on a connection. The kind decides which probes the connection has to pass, and
+ * where the call or stream can go if the connection fails them.
+ */
 public enum WaiterKind {
     /** A request that needs a leader. */
     CALL,
     /** A request that any running member can answer. */
     LOCAL_CALL,
-    /** A request whose deadline is too short for the usual steps. Its race moves nothing else. */
+    /**
+     * A request whose deadline is too short for the usual probe times. If its probe is late, only such requests move to
+     * another target; the client does not suspect the target.
+     */
     SHORT_CALL,
-    /** A request for this very target, which can only take another connection. */
+    /** A request for one specific member. It can move to a new connection, but not to another target. */
     MEMBER_CALL,
     STREAM,
-    /** A stream over HTTP/1.1. A probe takes another socket, and so says nothing about this one. */
+    /** A stream over HTTP/1.1. A probe takes another socket, and so says nothing about the stream's socket. */
     POLL,
-    /** Recent reads that the member has answered from its own copy, as it also does if it is cut off. */
+    /**
+     * Stands for recent reads that the member has answered from its own copy of the data. A member also answers such
+     * reads while it is cut off from the cluster, so only a quorum probe shows whether they are up to date.
+     */
     LOCAL_READS;
 
-    /** Returns whether the connection has to pass this probe, and the settings allow it. */
+    /** Returns whether this kind of waiter needs its connection to pass the probe, and the settings allow the probe. */
     public boolean needs(Probe probe, ProbeSettings settings) {
         boolean isLiveness = probe == Probe.LIVENESS;
         return switch (this) {
@@ -27,22 +36,25 @@ public enum WaiterKind {
         };
     }
 
-    /** Returns the probe that another target has to pass. A stream stays for long, so it moves only to a quorum. */
+    /**
+     * Returns the probe that another target has to pass before the waiter moves there. A stream stays with its target
+     * for a long time, so it moves only to a member that reaches a quorum.
+     */
     public Probe probeForOthers(Probe failed) {
         return isRequest() ? failed : Probe.QUORUM;
     }
 
-    /** Whether a response is overdue. */
+    /** Whether the waiter is a request whose response is overdue. Streams and past reads expect no response now. */
     public boolean isRequest() {
         return this != STREAM && this != POLL && this != LOCAL_READS;
     }
 
-    /** Whether it could go to another target. */
+    /** Whether the waiter could move to another target. */
     public boolean mayLeave() {
         return this != MEMBER_CALL;
     }
 
-    /** Whether it could take a new connection to the same target. */
+    /** Whether the waiter could move to a new connection to the same target. */
     public boolean mayReconnect() {
         return this != POLL && this != LOCAL_READS;
     }
