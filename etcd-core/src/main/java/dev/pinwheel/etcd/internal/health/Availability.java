@@ -19,12 +19,14 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports when the cluster stops serving a client, and when it is back (O3). Thread-safe.
+ * Reports when the cluster becomes unavailable to a client, and when it is available again (O3). Thread-safe.
  *
- * <p>A failed attempt begins a possible outage, and a response that needs a quorum ends it. If none comes, probes
- * decide: a client that makes few calls must neither report one failure as an outage, nor miss the end of one.
+ * <p>A failed attempt begins a possible outage, and a response that needs a quorum ends the outage. If no such response
+ * arrives, probes decide. Without probes, a client that makes few calls would report a single failure as an outage, or
+ * miss the end of an outage.
  *
- * @param outage the current one, which both engines of a client share. The engine that has begun it sends its probes
+ * @param outage the current outage, if any. The client's engines for calls and for streams share it, and the engine
+ *     that has begun an outage sends the probes for it
  */
 record Availability(
         Environment environment,
@@ -67,7 +69,10 @@ record Availability(
                 .map(Outage::length);
     }
 
-    /** Only the timer's thread reports, which keeps the reports in order. */
+    /**
+     * A possible outage, from the first failed attempt on. Only the timer's thread reports its start and its end, which
+     * keeps the reports in order.
+     */
     final class Outage {
         private final long since = environment.nanoTime();
         private final Map<URI, String> reasons = new ConcurrentHashMap<>();
@@ -89,7 +94,8 @@ record Availability(
         void probe() {
             boolean isTried = !isAnsweredSince && length().minus(lastFailure).compareTo(INTERVAL) < 0;
             if (outage.get() == this && isReported && isTried) {
-                environment.timer().after(INTERVAL, this::probe); // A call has just shown what probes would.
+                // A call has just failed, so probes would show nothing new.
+                environment.timer().after(INTERVAL, this::probe);
             } else if (outage.get() == this) {
                 List<URI> endpoints = ringHolder.current().all();
                 reasons.keySet().retainAll(endpoints);
@@ -99,7 +105,10 @@ record Availability(
             }
         }
 
-        /** If probes are off or prove nothing, the attempts of the calls decide. */
+        /**
+         * Ends the outage, or reports it and schedules the next probes. If probes are off or prove nothing, the results
+         * of the recent calls decide instead.
+         */
         private void decide(List<URI> endpoints, Probe.Result probed) {
             boolean isUnknown = probed == Probe.Result.INCONCLUSIVE;
             boolean isForgotten = !isReported && length().minus(lastFailure).compareTo(FORGET_AFTER) > 0;

@@ -17,8 +17,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
 /**
- * The targets at which one engine has met another cluster than the client's (C10). They get no calls, until
- * {@link ClusterProbes} finds that they have returned. Thread-safe.
+ * Remembers the <i>foreign</i> targets of one engine: the targets that have answered with the id of another cluster
+ * than the client's (C10). A foreign target gets no calls until {@link ClusterProbes} finds that it is back in the
+ * client's cluster. Thread-safe.
  */
 final class ForeignMembers implements Health.Membership {
     private final Environment environment;
@@ -28,9 +29,13 @@ final class ForeignMembers implements Health.Membership {
     private final Map<URI, Mark> marks = new ConcurrentHashMap<>();
     private final ClusterProbes rounds;
     private volatile Optional<ForeignMembers> sibling = Optional.empty();
-    private volatile Predicate<URI> isInDoubt = target -> false; // In the latest vote.
+    // True for a target that is alone in its cluster, while the latest vote of FirstProbes waits for other targets.
+    private volatile Predicate<URI> isInDoubt = target -> false;
 
-    /** A foreign id, which counts only while the client's identity is the same. */
+    /**
+     * The id of the other cluster with which a target has answered. The mark is valid only while the client's own
+     * cluster is still {@code known}.
+     */
     private record Mark(long cluster, Known known) {}
 
     ForeignMembers(Environment environment, RingHolder ringHolder, Probes probes, ClusterIdentity identity) {
@@ -41,7 +46,7 @@ final class ForeignMembers implements Health.Membership {
         this.rounds = new ClusterProbes(environment, ringHolder, probes, identity, this);
     }
 
-    /** Connects the checks of a client's two engines. */
+    /** Connects the instances of a client's two engines, the one for calls and the one for streams. */
     void pairWith(ForeignMembers other) {
         sibling = Optional.of(other);
         rounds.confirmWith(other.probes);
@@ -51,7 +56,8 @@ final class ForeignMembers implements Health.Membership {
     @Override
     public Optional<String> check(URI target, Origin origin) {
         Known known = identity.known();
-        // An endpoint that the client has left must not name its cluster. Nor is it a failure if it names another.
+        // A response from an endpoint that is no longer one of the client's endpoints must not set the client's cluster
+        // id. Nor does such a response count as a failure if it has another cluster id.
         boolean isExempt = origin.cluster() != known.id() && (origin.cluster() == 0 || !isChecked(target));
         if (isExempt) {
             return Optional.empty();
@@ -64,7 +70,7 @@ final class ForeignMembers implements Health.Membership {
         }
         Mark mark = new Mark(origin.cluster(), identity.known());
         if (mark.known().id() == 0 || mark.known().id() == mark.cluster()) {
-            return check(target, origin); // The identity has just changed.
+            return check(target, origin); // The client's cluster id has just changed, so compare again.
         }
         if (!mark.equals(marks.put(target, mark))) {
             report(target, describe(mark));
@@ -113,7 +119,8 @@ final class ForeignMembers implements Health.Membership {
 
     private void report(URI target, String why) {
         environment.events().foreignMember(target, why);
-        // Streams leave the target, too. It could refuse their login, and a refusal does not name its cluster.
+        // The other engine's streams leave the target, too. They might not notice the wrong cluster themselves: the
+        // target could refuse their login, and a refusal has no cluster id.
         sibling.ifPresent(other -> other.ringHolder.moveOnFrom(target));
         if (ringHolder.current().endpointCount() > 1
                 && ringHolder.suspect(target).isPresent()) {
@@ -121,17 +128,17 @@ final class ForeignMembers implements Health.Membership {
         }
     }
 
-    /** Returns the foreign id of a target; empty if it has none. */
+    /** Returns the id of the other cluster with which the target has answered; empty if the target is not foreign. */
     Optional<Long> idOf(URI target) {
         return markOf(target).map(Mark::cluster);
     }
 
-    /** Lets a target get calls again. */
+    /** Stops treating a target as a member of another cluster, so that it gets calls again. */
     void forget(URI target) {
         marks.remove(target);
     }
 
-    /** Forgets what is out of date, and returns whether one of the targets is foreign. */
+    /** Drops outdated marks, and returns whether any of the targets still counts as a member of another cluster. */
     boolean hasAnyOf(List<URI> targets) {
         Known known = identity.known();
         marks.keySet().retainAll(targets);

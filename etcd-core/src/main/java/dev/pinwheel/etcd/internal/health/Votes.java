@@ -10,13 +10,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 
-/** Counts the clusters that the targets of a new client have named; see {@link FirstProbes}. Not thread-safe. */
+/** Counts how many targets have answered with each cluster id; see {@link FirstProbes}. Not thread-safe. */
 final class Votes {
     /**
-     * The answer of one target.
+     * The response of one target.
      *
-     * @param origin has the cluster id 0 if the answer names no cluster
-     * @param isLone whether the member has said that it is the only voter of its cluster
+     * @param origin where the response comes from; its cluster id is 0 if the response names no cluster
+     * @param isLone whether the member has said that it is the only voting member of its cluster
      */
     record Vote(Origin origin, boolean isLone) {}
 
@@ -27,7 +27,11 @@ final class Votes {
         this.servers = Targets.serverCount(targets);
     }
 
-    /** Counts an answer if it names a cluster. A target has one vote, and only one of its probes shows the members. */
+    /**
+     * Counts a response if it has a cluster id. A target has one vote, so its later response replaces the earlier one.
+     * But a vote that shows a member to be alone in its cluster stays, because the probe without a token cannot show
+     * that.
+     */
     void add(URI target, Vote vote) {
         if (vote.origin().cluster() != 0) {
             votes.merge(target, vote, (earlier, later) -> earlier.isLone() ? earlier : later);
@@ -42,7 +46,10 @@ final class Votes {
         return winner().filter(most -> 2 * count(most.cluster()) > servers).isPresent();
     }
 
-    /** Returns the cluster with the most votes. A lone member loses a tie, and otherwise the first answer wins it. */
+    /**
+     * Returns the cluster with the most votes. A cluster with only one voting member loses a tie. Any other tie goes to
+     * the cluster that has answered first.
+     */
     Optional<Origin> winner() {
         Comparator<Long> byStrength = Comparator.comparingLong(this::count).thenComparing(id -> !isLone(id));
         return votes.values().stream()
@@ -51,7 +58,9 @@ final class Votes {
     }
 
     /**
-     * Returns whether the client has to leave its present cluster for the winner. One vote only beats a lone member.
+     * Returns whether the client has to leave its present cluster for the winner of the vote. The winner needs at least
+     * two votes, and more than the present cluster. But if the present cluster is known to have only one voting member,
+     * a single vote for a larger cluster is enough.
      */
     boolean outvotes(long winner, long present) {
         return count(winner) > Math.max(1, count(present)) || (isLone(present) && !isLone(winner));
