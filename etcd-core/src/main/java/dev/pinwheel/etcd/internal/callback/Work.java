@@ -45,7 +45,7 @@ public final class Work {
         }
     }
 
-    /** Prepares for an early end, before any thread can see it. */
+    /** Prepares for a cancellation, before any thread can see it. */
     public void beforeCancel() {
         last(work -> work.isGivenUp = true).beforeCancel.run();
     }

@@ -255,7 +255,7 @@ class FailoverTest {
 
             client.health(URI.create("http://" + ScriptedTransport.WARM_UP));
 
-            // The usual timeout begins with the first response.
+            // The usual timeout begins when the cold start ends.
             assertTakes(100, () -> assertThat(join(first).endpoint()).isEqualTo(URI.create("http://b:2379")));
         }
     }

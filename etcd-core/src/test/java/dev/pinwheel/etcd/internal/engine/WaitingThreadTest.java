@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the thread of a blocking v3 call runs, and what it learns if its wait ends early. */
+/** What the thread of a blocking v3 call runs, and what it learns if its wait is cancelled. */
 class WaitingThreadTest {
 
     private final ScriptedEtcd etcd = new ScriptedEtcd();

@@ -38,7 +38,7 @@ class FailoverCallProperties {
             return this != NOT_SENT && this != UNREACHABLE;
         }
 
-        /** Why the call ends early, if it does. */
+        /** The cause of the call's cancellation, if there is one. */
         Optional<Reason> reason() {
             return this == DEADLINE
                     ? Optional.of(Reason.DEADLINE)

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** With a password, calls take turns when they repeat their requests (F23). */
+/** With a password, calls take retry permits when they repeat their requests (F23). */
 class PasswordRetryLimitTest {
     private final HashingCluster cluster = new HashingCluster();
 

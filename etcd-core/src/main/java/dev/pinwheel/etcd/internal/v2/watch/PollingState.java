@@ -56,7 +56,7 @@ record PollingState(
 
     /**
      * How long the open poll may last, counted from its head. With a password, a failure does not shorten it: the first
-     * watches that return would poll again while the last ones still wait for their turns, and overload the member.
+     * watches that return would poll again while the last ones still wait for retry permits, and overload the member.
      */
     Duration pollTime(boolean hasPassword) {
         if (((Waiting) phase).head().index() - next >= URGENT) {

@@ -45,7 +45,7 @@ final class PutAll {
     @SuppressWarnings("NullAway") // Void has no other value.
     CompletableFuture<Void> start() {
         CompletableFuture<Boolean> all = calls.start(Steps.done(true).then(begun -> rest()));
-        CallFuture<Void> end = (CallFuture<Void>) all.<Void>newIncompleteFuture(); // Its early end aborts the steps.
+        CallFuture<Void> end = (CallFuture<Void>) all.<Void>newIncompleteFuture(); // Cancelling it aborts the steps.
         Futures.whenDone(
                 all,
                 (done, failure) -> end.finish(

@@ -61,7 +61,7 @@ record OnceWork(
 
     /**
      * The grants end a little earlier than the write, so that their failure explains what has happened. In an overload,
-     * they get only the time before the fence, because that decides whether they are held back (F22).
+     * they get only the time before the fence, because that decides whether they are shed (F22).
      */
     private static Deadline forGrants(Deadline ofWrite, CallOptions options) {
         return options.shared().overload().isOn()

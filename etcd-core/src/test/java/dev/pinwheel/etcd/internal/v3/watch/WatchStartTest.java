@@ -27,7 +27,7 @@ class WatchStartTest {
 
     private EtcdClient client(Duration responseTimeout) {
         EtcdClient client = etcd.builder().responseTimeout(responseTimeout).build();
-        client.kv().get("a"); // The response timeout is longer until the first response.
+        client.kv().get("a"); // The response timeout is longer during the cold start.
         etcd.then(read -> ScriptedTransport.silence());
         return client;
     }
