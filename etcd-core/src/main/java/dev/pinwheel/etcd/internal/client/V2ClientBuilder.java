@@ -58,7 +58,7 @@ final class V2ClientBuilder extends SharedClientBuilder<EtcdV2Client.Builder, Et
 
     @Override
     public EtcdV2Client.Builder repeatUnconditionalSets() {
-        unconditionalSets = CallKind.REPEATABLE_WRITE;
+        unconditionalSets = CallKind.RETRY_SAFE_WRITE;
         return this;
     }
 

@@ -11,12 +11,12 @@ public enum CallKind {
     /** A write that changes only the member that receives it, and is not safe to retry. */
     LOCAL_WRITE,
     /** A write that is harmless to retry, or that the user has allowed the client to retry. */
-    REPEATABLE_WRITE,
+    RETRY_SAFE_WRITE,
     /** A write that takes effect at most once, however often it is sent. The client finds out whether it has. */
     EXACTLY_ONCE;
 
     /** Whether the client may retry the request although an endpoint may already have received it. */
-    public boolean isRepeatable() {
+    public boolean isRetrySafe() {
         return this != WRITE && this != LOCAL_WRITE;
     }
 

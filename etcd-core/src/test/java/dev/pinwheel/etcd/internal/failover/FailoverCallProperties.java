@@ -94,7 +94,7 @@ class FailoverCallProperties {
         long mayHaveBeenReceived =
                 run.how().stream().filter(Ends::mayHaveBeenReceived).count();
 
-        if (!script.kind().isRepeatable()) {
+        if (!script.kind().isRetrySafe()) {
             assertThat(mayHaveBeenReceived).isLessThanOrEqualTo(1);
         }
         if (!run.hasResponse()
@@ -200,7 +200,7 @@ class FailoverCallProperties {
         } else if (run.last() == Ends.INVALID_RESPONSE || run.last() == Ends.DEADLINE) {
             pin = (last + 1) % endpoints.size();
         } else if (run.last() != Ends.CANCELLED
-                && !script.kind().isRepeatable()
+                && !script.kind().isRetrySafe()
                 && run.last().mayHaveBeenReceived()) {
             pin = (last + 1) % endpoints.size();
         }

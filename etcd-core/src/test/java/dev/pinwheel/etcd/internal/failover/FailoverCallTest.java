@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.internal.failover;
 
 import static dev.pinwheel.etcd.internal.failover.CallKind.READ;
-import static dev.pinwheel.etcd.internal.failover.CallKind.REPEATABLE_WRITE;
+import static dev.pinwheel.etcd.internal.failover.CallKind.RETRY_SAFE_WRITE;
 import static dev.pinwheel.etcd.internal.failover.CallKind.WRITE;
 import static dev.pinwheel.etcd.internal.failover.Results.A;
 import static dev.pinwheel.etcd.internal.failover.Results.B;
@@ -57,7 +57,7 @@ class FailoverCallTest {
         for (Failed failed : List.of(interrupted(A), serverFailure(A), silent(A))) {
             FailoverCall end = failed.of(call(abc(), WRITE));
 
-            assertThat(end.reasonToGiveUp()).contains(Reason.NOT_REPEATABLE);
+            assertThat(end.reasonToGiveUp()).contains(Reason.NOT_RETRY_SAFE);
             assertThat(end.outcome()).isEqualTo(Outcome.UNKNOWN);
             assertThat(end.failures()).hasSize(1);
             assertThat(ringAfter(end).first()).isEqualTo(B);
@@ -74,8 +74,8 @@ class FailoverCallTest {
     }
 
     @Test // F6
-    void repeatableWrite_goesOn_andItsOutcomeStaysUnknown() {
-        FailoverCall third = next(next(call(abc(), REPEATABLE_WRITE), interrupted(A)), notSent(B));
+    void retrySafeWrite_goesOn_andItsOutcomeStaysUnknown() {
+        FailoverCall third = next(next(call(abc(), RETRY_SAFE_WRITE), interrupted(A)), notSent(B));
 
         FailoverCall end = notSent(C).of(third);
 

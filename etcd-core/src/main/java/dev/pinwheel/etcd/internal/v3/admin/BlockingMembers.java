@@ -95,7 +95,7 @@ public record BlockingMembers(Calls calls, Cluster cluster) implements Members {
         ApiCall<byte[]> move = GrpcCalls.of(
                 V3Names.MAINTENANCE_MOVE_LEADER,
                 ClusterMessages.member(Arguments.memberId(id)),
-                CallKind.REPEATABLE_WRITE, // If the member is the leader already, nothing happens.
+                CallKind.RETRY_SAFE_WRITE, // If the member is the leader already, nothing happens.
                 "make member " + id + " the leader",
                 message -> message);
         calls.observeAction(

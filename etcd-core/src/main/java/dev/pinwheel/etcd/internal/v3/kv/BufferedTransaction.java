@@ -145,7 +145,7 @@ final class BufferedTransaction implements Transaction {
      * Returns the transaction as a write that can be repeated. Empty if it does not change any key that it has read.
      * Also empty if it has read a missing key, because that condition can fail and become true again (K3.8).
      */
-    Optional<ConditionalWrite> repeatable() {
+    Optional<ConditionalWrite> retrySafeWrite() {
         if (reads.containsValue(Optional.empty())) {
             return Optional.empty();
         }

@@ -138,7 +138,7 @@ public final class KvOperations {
 
     /** Returns a transaction that the client may send again after an attempt that was perhaps applied. */
     public ApiCall<Txn.Result> commitRepeatably(Txn txn) {
-        return commit(txn, CallKind.REPEATABLE_WRITE);
+        return commit(txn, CallKind.RETRY_SAFE_WRITE);
     }
 
     private ApiCall<Txn.Result> commit(Txn txn, CallKind kind) {

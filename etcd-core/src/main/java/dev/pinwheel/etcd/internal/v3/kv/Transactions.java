@@ -72,7 +72,7 @@ final class Transactions {
         if (transaction.isReadOnly()) {
             return Optional.of(transaction.position()); // All reads belong to one revision.
         }
-        Txn.Result result = view.isOnce() || transaction.repeatable().isEmpty()
+        Txn.Result result = view.isOnce() || transaction.retrySafeWrite().isEmpty()
                 ? calls.await(view.commit(transaction.txn()))
                 : commitRepeatably(transaction);
         return result.succeeded() ? Optional.of(result.position()) : Optional.empty();
@@ -81,7 +81,7 @@ final class Transactions {
     private Txn.Result commitRepeatably(BufferedTransaction transaction) {
         TimedKeys timed = new TimedKeys(view.services());
         transaction.lease(timed);
-        ConditionalWrite write = transaction.repeatable().orElseThrow();
+        ConditionalWrite write = transaction.retrySafeWrite().orElseThrow();
         return calls.await(timed.afterGrants(timed.using(write.steps(view.operations()), Txn.Result::succeeded)));
     }
 

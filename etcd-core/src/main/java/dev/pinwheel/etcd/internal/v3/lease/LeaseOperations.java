@@ -36,7 +36,7 @@ public final class LeaseOperations {
         return GrpcCalls.of(
                 V3Names.LEASE_RPC_GRANT,
                 LeaseMessages.grant(id, Ttl.require(ttl)),
-                CallKind.REPEATABLE_WRITE,
+                CallKind.RETRY_SAFE_WRITE,
                 subject,
                 LeaseMessages::granted);
     }
@@ -98,7 +98,7 @@ public final class LeaseOperations {
         ApiCall<End> revoke = GrpcCalls.of(
                 V3Names.LEASE_RPC_REVOKE,
                 LeaseMessages.revoke(id),
-                CallKind.REPEATABLE_WRITE,
+                CallKind.RETRY_SAFE_WRITE,
                 "the end of " + name(id),
                 message -> End.REVOKED);
         return new ApiCall<>(revoke.request(), (request, response) -> {

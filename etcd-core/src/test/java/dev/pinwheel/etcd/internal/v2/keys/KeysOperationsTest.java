@@ -124,14 +124,14 @@ class KeysOperationsTest {
     }
 
     @Test // F6
-    void onlyUnconditionalSets_areRepeatable() {
-        assertThat(repeatable("/a", "v", SetOptions.ttl(Duration.ofSeconds(1))).kind())
-                .isEqualTo(CallKind.REPEATABLE_WRITE);
+    void onlyUnconditionalSets_areRetrySafe() {
+        assertThat(retrySafe("/a", "v", SetOptions.ttl(Duration.ofSeconds(1))).kind())
+                .isEqualTo(CallKind.RETRY_SAFE_WRITE);
         for (SetOptions condition : new SetOptions[] {
             SetOptions.prevValue("x"), SetOptions.prevIndex(1),
             SetOptions.prevExist(PrevExist.NO), SetOptions.prevExist(PrevExist.YES)
         }) {
-            assertThat(repeatable("/a", "v", condition).kind()).isEqualTo(CallKind.WRITE);
+            assertThat(retrySafe("/a", "v", condition).kind()).isEqualTo(CallKind.WRITE);
         }
         assertThat(delete("/a", DeleteOptions.none()).kind()).isEqualTo(CallKind.WRITE);
         assertThat(createInOrder("/a", "v", CreateInOrderOptions.none()).kind()).isEqualTo(CallKind.WRITE);
@@ -169,8 +169,8 @@ class KeysOperationsTest {
         return OPERATIONS.set(key, value, options).request();
     }
 
-    private static Request repeatable(String key, String value, SetOptions options) {
-        return KeysOperations.of(new JsonFactory(), CallKind.REPEATABLE_WRITE)
+    private static Request retrySafe(String key, String value, SetOptions options) {
+        return KeysOperations.of(new JsonFactory(), CallKind.RETRY_SAFE_WRITE)
                 .set(key, value, options)
                 .request();
     }

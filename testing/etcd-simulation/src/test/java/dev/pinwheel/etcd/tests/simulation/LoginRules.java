@@ -14,14 +14,14 @@ final class LoginRules {
     record Awaited(String client, Duration sentAt) {}
 
     /** A client repeats a login only within this time, and only if the member answers other requests quickly. */
-    private static final Duration LAST_REPETITION = Duration.ofSeconds(5);
+    private static final Duration LAST_RETRY = Duration.ofSeconds(5);
 
     private LoginRules() {}
 
     static void check(Judge judge) {
         for (Awaited login : judge.journal.notes(Awaited.class)) {
             Duration sentAt = login.sentAt();
-            Trouble trouble = Trouble.of(judge.journal, login.client(), sentAt, sentAt.plus(LAST_REPETITION));
+            Trouble trouble = Trouble.of(judge.journal, login.client(), sentAt, sentAt.plus(LAST_RETRY));
             judge.require(
                     judge.allows(Allowance.LOST_LOGIN, isLost(login, trouble) && lacksQuickResponses(trouble)),
                     EVERYTHING_RETURNS,

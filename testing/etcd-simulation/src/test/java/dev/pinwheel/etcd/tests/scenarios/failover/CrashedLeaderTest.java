@@ -24,7 +24,7 @@ class CrashedLeaderTest {
 
     @ParameterizedTest // F20.4
     @MethodSource("seeds")
-    void repeatableWrite_atTheOnlyEndpoint_isSentAgain(int seed) {
+    void retrySafeWrite_atTheOnlyEndpoint_isSentAgain(int seed) {
         World.run(WorldOptions.of(seed), world -> {
             int leader = world.cluster().leader().orElseThrow();
             EtcdClient client = world.client("client", builder -> builder.keepEndpointOrder());

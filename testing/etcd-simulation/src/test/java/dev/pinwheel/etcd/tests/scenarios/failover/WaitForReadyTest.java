@@ -296,7 +296,7 @@ class WaitForReadyTest {
     }
 
     @Test
-    void repeatableWrite_inDoubtBeforeItWaits_staysInDoubt() {
+    void retrySafeWrite_inDoubtBeforeItWaits_staysInDoubt() {
         World.run(ONE, world -> {
             EtcdClient client = connect(world, Past.CALLS);
             KeyValue read = client.kv().get("warm").orElseThrow();
