@@ -121,7 +121,8 @@ public sealed class CallFuture<T> extends CompletableFuture<T> permits ObservedF
         // the application can block the thread.
         Futures.whenDone(this, (value, failure) -> work.abort());
         boolean wasFirst = end.getAsBoolean();
-        // Abort here as well: a thread that waits for this future may have taken the stage above, and not run it yet.
+        // Abort here too, so that the work is aborted before this method returns. A thread that is blocked in get() or
+        // join() can take over the stage above, and may not have run it yet.
         work.abort();
         return wasFirst;
     }

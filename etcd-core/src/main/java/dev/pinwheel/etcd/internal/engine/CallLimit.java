@@ -121,8 +121,8 @@ public final class CallLimit {
         void release() {
             if (isHeld.getAndSet(false)) {
                 free.incrementAndGet();
-                // If the call ends while startWaiting() is still starting it, that loop hands the permit on, without
-                // recursion.
+                // Do not call startWaiting() recursively. If this call ends while startWaiting() is starting it, the
+                // loop there gives the permit to the next call.
                 if (waiting > 0 && !isStarting) {
                     startWaiting();
                 }

@@ -26,12 +26,12 @@ public final class ClusterIdentity {
     private final AtomicReference<Known> known = new AtomicReference<>(new Known(0, 0, 0));
     // The endpoints or addresses that have responded with the current cluster id.
     private final Set<URI> shownBy = ConcurrentHashMap.newKeySet();
-    // Whether at least half of the servers, of three or more, have responded with the current cluster id. Stays true
-    // even if their addresses change.
+    // Whether at least half of the servers have responded with the current cluster id. Needs three or more servers.
+    // Once true, it stays true even if their addresses change.
     private volatile boolean isConfirmed;
     // Whether the client's cluster has answered since the last call of listen().
     private volatile boolean hasAnswered;
-    // When listen() last cleared hasAnswered. No answer before that call is later than this time.
+    // When listen() last cleared hasAnswered. It stands in for the time of the last answer, which is not recorded.
     private volatile long answeredAt;
     private volatile long term;
 
@@ -95,9 +95,10 @@ public final class ClusterIdentity {
     }
 
     /**
-     * Notes that an endpoint or address has responded with the client's cluster id. Returns true if this is its first
-     * such response, and the id is still not confirmed. The id is confirmed once there are three or more servers, and
-     * at least half of them have responded with it.
+     * Notes that an endpoint or address has responded with the client's cluster id. The id is confirmed once at least
+     * half of the servers have done so. With fewer than three servers, it is never confirmed.
+     *
+     * @return true if this is the target's first such response, and the id is still unconfirmed
      */
     public boolean addWitness(URI target, EndpointRing ring) {
         if (isConfirmed || shownBy.contains(target)) {
@@ -141,8 +142,8 @@ public final class ClusterIdentity {
     /** Switches the client to the cluster with this id, unless the client's identity has changed since {@code seen}. */
     public void follow(Known seen, long id, String why) {
         if (known().equals(seen)) {
-            // Run the actions before the switch, so that no request that is meant for the old cluster reaches the new
-            // one.
+            // Run the onNewCluster callbacks before the switch. They give up the old cluster's leases, so that no
+            // request that is meant for the old cluster reaches the new one.
             changed();
             if (known.compareAndSet(seen, new Known(id, 0, seen.changes() + 1))) {
                 events.clusterReplaced(seen.id(), id, why);

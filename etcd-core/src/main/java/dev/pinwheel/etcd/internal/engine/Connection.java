@@ -40,8 +40,8 @@ public record Connection(Connections owner, URI target, URI endpoint, Route rout
     /**
      * Returns the HTTP request with this connection's route, so that the transport sends it over this connection.
      *
-     * @param isMarked whether to add a header that marks the request as a probe. A test can tell the embedded cluster
-     *     to fail a number of requests, and marked requests do not use up those faults
+     * @param isMarked whether to add a header that marks the request as a probe. When a test tells the embedded cluster
+     *     to fail the next requests, probes must not count among them
      */
     HttpRequest carry(HttpRequest http, boolean isMarked) {
         if (route.equals(Route.DEFAULT) && !isMarked) {

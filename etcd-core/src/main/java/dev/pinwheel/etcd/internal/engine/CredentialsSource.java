@@ -15,10 +15,9 @@ public interface CredentialsSource {
     }
 
     /**
-     * Asks for the current credentials, without blocking.
+     * Asks for the current credentials, without blocking. The future completes at the latest when the client closes.
      *
-     * @param pauses the client's timed waits, with which the source limits the wait for the credentials. The future
-     *     completes at the latest when the client closes them
+     * @param pauses lets the source set a timeout for the credentials, which ends early when the client closes
      */
     CompletableFuture<Secret> ask(Pauses pauses);
 }
