@@ -82,11 +82,11 @@ final class HighestRevision {
     }
 
     /**
-     * Records the index of a response. Returns the response, or a failure if it answers a read with a lower index than
-     * the client had seen when it sent the read.
+     * Records the index of a response, and checks that a read is not out of date. A read is out of date if its index is
+     * below {@code seenBefore}. Returns a failure for such a read, and otherwise the response.
      *
-     * <p>Indexes that arrived while the read was in flight do not count. Concurrent responses arrive in any order, so a
-     * large, slow read would otherwise fail every time.
+     * <p>The check ignores the indexes that the client has seen since it sent the read. Concurrent responses arrive in
+     * any order, so a large, slow read would otherwise fail every time.
      *
      * @param seenBefore the value of {@link #index} when the request was sent
      */
@@ -116,8 +116,9 @@ final class HighestRevision {
     }
 
     /**
-     * Sends a quorum read after a member has seemed to lag, to find out whether the cluster was restored. Otherwise a
-     * client that sends no quorum reads of its own would reject every response after a restore.
+     * Sends a quorum read to find out why a member has reported too low an index: either the member lags, or the
+     * cluster was restored from a backup. Only a quorum read can lower the highest index. So without this probe, a
+     * client that sends no quorum reads of its own would reject every read after a restore.
      */
     void probe(Request lagging, Function<Request, CompletableFuture<CallResult>> send) {
         if (!settings.probes().isOff() && isProbing.compareAndSet(false, true)) {

@@ -7,11 +7,12 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The future of a call that has observers. It completes only after the observers have learned of the call's end.
+ * The future that the caller gets if a call has observers. It wraps {@code work}, the future of the operation itself,
+ * and completes only after the observers have learned of the call's end.
  *
- * <p>This future forwards {@code cancel} and {@code complete} to the future of the work, which alone decides the
- * result. Otherwise a cancellation could succeed here after the work has acquired a lock, and the lock would never be
- * released.
+ * <p>This future forwards {@code cancel} and {@code complete} to {@code work}, which alone decides the result.
+ * Otherwise {@code cancel} could succeed here although the operation has just acquired a lock. The caller would then
+ * never release that lock.
  */
 final class ObservedFuture<T> extends CallFuture<T> {
     private final CompletableFuture<T> work;
@@ -30,9 +31,10 @@ final class ObservedFuture<T> extends CallFuture<T> {
     }
 
     /**
-     * Copies the result of the work to this future, and returns {@code wasFirst}. A future has to be done when
-     * {@code cancel} or {@code complete} returns, even if another thread has completed the work first and is still
-     * running an observer.
+     * Copies the result of {@code work} to this future, and returns {@code wasFirst}.
+     *
+     * <p>This future has to be done when {@code cancel} or {@code complete} returns. The constructor's callback does
+     * not ensure that: another thread may have completed {@code work} first, and may still be running an observer.
      */
     private boolean ended(boolean wasFirst) {
         Futures.whenDone(work, this::end);

@@ -55,8 +55,10 @@ public final class PasswordRetryLimit {
         }
 
         /**
-         * Lets the request go without a permit once it has waited 2 s in which no holder of a retry permit has had a
-         * response. Otherwise the calls would fail only eight at a time in an outage, and the last ones after minutes.
+         * Lets the request skip the queue during an outage. The request is sent without a retry permit once it has
+         * waited for 2 s in which no request with a retry permit got a response.
+         *
+         * <p>Otherwise the queued calls would fail only eight at a time, and the last ones would wait for minutes.
          */
         void skipInOutage() {
             checkAfter(MAX_HOLD_TIME);

@@ -31,8 +31,9 @@ public final class Readiness {
 
     private record Waiter(Deadline deadline, EndpointFailure failure, CompletableFuture<Boolean> mayTry) {
         /**
-         * Whether the call has enough time left for another attempt. If the deadline cut the attempt off, the outcome
-         * of a write would be unknown, and the timeout would hide the real failure.
+         * Whether the call has enough time left for another attempt. A call with less time does not retry, because its
+         * deadline might interrupt the attempt. A write would then have an unknown outcome, and the exception would
+         * report a timeout instead of the real failure.
          */
         boolean hasTimeToTry() {
             Duration step = Duration.ofNanos(FailoverPolicy.MIN_STEP);

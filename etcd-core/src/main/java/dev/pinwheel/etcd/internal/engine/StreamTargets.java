@@ -9,8 +9,11 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Chooses the endpoint or address at which the next stream begins. A call fails over by itself, but a stream makes only
- * one attempt. So this class remembers where earlier streams have failed, and puts those places last. As for calls, the
- * builder's endpoints remain a last resort after a sync has replaced them (C3). Thread-safe.
+ * one attempt. So this class remembers the endpoints and addresses at which streams have failed, and puts them last.
+ * Thread-safe.
+ *
+ * <p>The client can replace the endpoints from its builder with those in the cluster's member list. Streams, like
+ * calls, then still use the builder's endpoints as a last resort (C3).
  */
 public final class StreamTargets {
     private final RingHolder ringHolder;
@@ -41,9 +44,11 @@ public final class StreamTargets {
     }
 
     /**
-     * Notes that a stream has delivered a message. If its endpoint is one of the client's current endpoints, this
-     * forgets all failures, so that streams use the client's normal order again. If it is only a last resort from the
-     * builder, the failures of the other endpoints still count, so that streams stay with it.
+     * Notes that a stream has delivered a message. Normally this forgets all failures, so that new streams try the
+     * endpoints in the client's usual order again.
+     *
+     * <p>If the stream uses one of the builder's endpoints as a last resort, this forgets only that endpoint's failure.
+     * New streams then keep using that endpoint, instead of returning to those that have failed.
      */
     public void served(URI target) {
         if (failed.isEmpty()) {
