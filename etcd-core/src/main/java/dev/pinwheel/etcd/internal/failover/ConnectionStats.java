@@ -32,8 +32,8 @@ public final class ConnectionStats {
     }
 
     /**
-     * Returns the stats of the responses that prove as much as the probe. Any response proves liveness, but only a
-     * response that needs a leader proves a quorum.
+     * Returns the stats of all responses for {@code LIVENESS}, because any response proves that the member runs. For
+     * {@code QUORUM}, returns the stats of only those responses that needed a leader.
      */
     public ResponseStats of(Probe probe) {
         return probe == Probe.LIVENESS ? life : service;
@@ -53,7 +53,7 @@ public final class ConnectionStats {
 
     /**
      * Records that the member has refused to process a request, as it does without a leader. Returns for how long the
-     * member has been refusing, without a response in between that needed a leader.
+     * member has been refusing. That time starts again after each response that needed a leader.
      */
     public long refused(long now) {
         if (!hasRefused || service.lastAt() - refusingSince > 0) {

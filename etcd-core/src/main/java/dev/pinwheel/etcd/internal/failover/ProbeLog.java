@@ -28,8 +28,8 @@ public final class ProbeLog {
     }
 
     /**
-     * Starts the wait for a response, unless an earlier probe is still unanswered. The liveness log also gets this call
-     * for a quorum probe, because a running member has to respond to any probe.
+     * Starts the wait for a response, unless an earlier probe is still unanswered. A quorum probe starts the wait in
+     * the liveness log too, because a running member has to respond to any probe.
      */
     public void expectAnswer(long now) {
         if (!isUnanswered()) {
@@ -89,8 +89,8 @@ public final class ProbeLog {
     }
 
     /**
-     * Whether the connection still owes a response. Any response to a call or a stream since {@link #askedAt} also
-     * counts, if it shows as much as the probe would.
+     * Whether a probe is still unanswered. A response to a call or a stream since {@link #askedAt} also counts as an
+     * answer. For a quorum probe, that response must have needed a leader.
      */
     boolean isUnanswered() {
         return isAsked && answeredAt() - askedAt <= 0;

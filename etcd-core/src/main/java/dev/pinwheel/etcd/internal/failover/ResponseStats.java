@@ -12,8 +12,8 @@ import java.time.Duration;
  */
 public final class ResponseStats {
     /**
-     * Smaller differences in time are not recorded. The waits of the failover are far longer, so no decision depends on
-     * such a difference.
+     * A call updates a recorded time only if the time changes by more than this. The waits of the failover are far
+     * longer, so no decision depends on a smaller change.
      */
     private static final long RESOLUTION = Duration.ofMillis(1).toNanos();
 
@@ -68,9 +68,9 @@ public final class ResponseStats {
     }
 
     /**
-     * Returns the time up to which earlier requests count as overtaken by the request that was sent at {@code sentAt}
-     * and answered {@code now}. An overtaken request was sent earlier by at least {@link FailoverPolicy#BY_FAR} times
-     * that response time.
+     * Returns a time such that a request which was sent by then, and still waits, counts as overtaken
+     * ({@link #hasOvertaken}). For example, the connection has just answered a request in 10 ms. That request has
+     * overtaken all that were sent at least 200 ms ({@link FailoverPolicy#BY_FAR} times 10 ms) before it.
      */
     private static long overtakes(long sentAt, long now) {
         return sentAt - FailoverPolicy.BY_FAR * (now - sentAt);

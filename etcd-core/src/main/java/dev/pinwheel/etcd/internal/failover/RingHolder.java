@@ -30,10 +30,10 @@ public final class RingHolder {
     }
 
     /**
-     * Creates the follower: a second holder that always has the same endpoints as this holder, but decides by itself
-     * which endpoint to try first and which to suspect. The engine for streams uses the follower, because that engine
-     * has its own connections, and one connection may work while another to the same endpoint is dead. A holder has at
-     * most one follower.
+     * Creates a second holder, which the client uses for its streams. The second holder follows every change of this
+     * holder's endpoints, but decides by itself which endpoint to try first and which to suspect. Streams have their
+     * own connections, and one connection may work while another to the same endpoint is dead. Call this method at most
+     * once.
      */
     public RingHolder newFollower() {
         follower = Optional.of(new RingHolder(current()));
@@ -78,7 +78,7 @@ public final class RingHolder {
         changeAll(before -> Map.copyOf(byName), now -> now);
     }
 
-    /** Changes this holder's ring and the follower's ring. Returns whether this holder's ring has changed. */
+    /** Changes this holder's ring, and the ring for streams. Returns whether this holder's ring has changed. */
     private boolean changeAll(UnaryOperator<Map<String, Addresses>> ofAddresses, UnaryOperator<EndpointRing> ofRing) {
         UnaryOperator<EndpointRing> news = now -> ofRing.apply(now).withTargets(this::targetsOf);
         boolean hasChanged;
@@ -102,7 +102,10 @@ public final class RingHolder {
         return change(null, now -> now.pinnedTo(now.targetsOf(endpoint).get(0)));
     }
 
-    /** Whether every address of the endpoint is suspect, either for calls or for streams (in the follower's ring). */
+    /**
+     * Returns whether the client suspects all addresses of the endpoint. Calls and streams keep separate sets of
+     * suspects, and an address counts if it is in either set.
+     */
     public boolean isSuspectAnywhere(URI endpoint) {
         Set<URI> here = current().suspects();
         Set<URI> there = follower.orElse(this).current().suspects();

@@ -10,8 +10,8 @@ public enum WaiterKind {
     /** A request that any running member can answer. */
     LOCAL_CALL,
     /**
-     * A request whose deadline is too short for the usual probe times. If its probe is late, only such requests move to
-     * another target; the client does not suspect the target.
+     * A request whose deadline is too short for the usual waits for a probe. Such a request leaves a silent target
+     * sooner than others. The client does not suspect the target for that, so other calls and streams stay there.
      */
     SHORT_CALL,
     /** A request for one specific member. It can move to a new connection, but not to another target. */

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * Reports when the cluster becomes unavailable to a client, and when it is available again (O3). Thread-safe.
  *
  * <p>A failed attempt begins a possible outage, and a response that needs a quorum ends the outage. If no such response
- * arrives, probes decide. Without probes, a client that makes few calls would report a single failure as an outage, or
- * miss the end of an outage.
+ * arrives within 5 s, the client probes the cluster to find out whether it is down. Calls alone are not enough: a
+ * client that makes few calls would report a single failure as an outage, or miss the end of an outage.
  *
  * @param outage the current outage, if any. The client's engines for calls and for streams share it, and the engine
  *     that has begun an outage sends the probes for it

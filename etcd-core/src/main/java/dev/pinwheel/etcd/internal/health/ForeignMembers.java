@@ -56,8 +56,8 @@ final class ForeignMembers implements Health.Membership {
     @Override
     public Optional<String> check(URI target, Origin origin) {
         Known known = identity.known();
-        // A response from an endpoint that is no longer one of the client's endpoints must not set the client's cluster
-        // id. Nor does such a response count as a failure if it has another cluster id.
+        // Ignore the cluster id of an endpoint that the client no longer has. That id must not become the client's
+        // cluster id, and must not make the response count as a failure.
         boolean isExempt = origin.cluster() != known.id() && (origin.cluster() == 0 || !isChecked(target));
         if (isExempt) {
             return Optional.empty();
