@@ -12,8 +12,8 @@ import java.util.function.Function;
 public interface Steps<T> {
 
     /**
-     * Starts the operation. The executor {@link CallOptions#callbacks} completes the returned future. Cancelling the
-     * future aborts the operation.
+     * Starts the operation. The returned future is completed on the {@linkplain CallOptions#callbacks executor of the
+     * options}. Cancelling the future aborts the operation.
      */
     CompletableFuture<T> start(CallOptions options);
 

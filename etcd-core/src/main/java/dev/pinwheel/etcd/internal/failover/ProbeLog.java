@@ -74,7 +74,10 @@ public final class ProbeLog {
         countsFrom += Math.max(0, now - countsFrom);
     }
 
-    /** Returns whether no probe is in flight, and the last probe ended at least {@code time} ago. */
+    /**
+     * Returns whether no probe that delays the next one is in flight, and the last probe ended at least {@code time}
+     * ago.
+     */
     public boolean isIdleFor(long time, Moment now) {
         return !isOpen && now.hasPassed(time, endedAt);
     }
