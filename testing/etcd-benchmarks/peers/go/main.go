@@ -1,11 +1,9 @@
 // The load driver for Go's etcd/client, with the command line and the lines of bin/bench: get, set, dir and watch.
-// The project's build leaves it out. Build it with the packages of Debian:
-//
-//	apt-get install golang-go golang-etcd-server-dev
-//	GO111MODULE=off GOPATH=/usr/share/gocode go build -o bench-go .
+// The project's build leaves it out. "bin/bench-figures go" builds and runs it.
 package main
 
 import (
+	"bufio"
 	"context"
 	"encoding/json"
 	"flag"
@@ -16,7 +14,7 @@ import (
 	"strings"
 	"time"
 
-	"go.etcd.io/etcd/client"
+	"go.etcd.io/etcd/client/v2"
 )
 
 type options struct {
@@ -29,6 +27,7 @@ type options struct {
 	valueSize   int
 	timeout     time.Duration
 	tuned       bool
+	takesTurns  bool
 }
 
 func main() {
@@ -57,9 +56,26 @@ func main() {
 			loop(target, op, n, 0, share)
 		}
 	}
-	for _, op := range o.ops {
-		for _, n := range o.concurrency {
-			print(loop(target, op, n, 300*time.Millisecond, time.Duration(o.seconds*1e9)))
+	if !o.takesTurns {
+		measureAll(target)
+		return
+	}
+	input := bufio.NewScanner(os.Stdin)
+	for awaitTurn(input) {
+		measureAll(target)
+	}
+}
+
+// awaitTurn reports that this driver is idle, and waits for a line of input. It returns false at the end of the input.
+func awaitTurn(input *bufio.Scanner) bool {
+	fmt.Println("ready")
+	return input.Scan()
+}
+
+func measureAll(t *target) {
+	for _, op := range t.options.ops {
+		for _, n := range t.options.concurrency {
+			print(loop(t, op, n, 300*time.Millisecond, time.Duration(t.options.seconds*1e9)))
 		}
 	}
 }
@@ -114,13 +130,15 @@ func parse() options {
 	warmup := flag.Float64("warmup", 2, "seconds, shared")
 	keys := flag.Int("keys", 1000, "how many")
 	valueSize := flag.Int("value-size", 100, "bytes")
-	variant := flag.String("variant", "default", "default or tuned")
+	variant := flag.String("variant", "default", "default, or tuned, which keeps all its connections")
 	timeout := flag.Int("timeout-ms", 0, "of one call; 0 for none")
+	takesTurns := flag.Bool("turns", false, "repeat the measurements for each line of input")
 	flag.String("mode", "sync", "there is one")
 	flag.Parse()
 	o := options{
 		endpoints: strings.Split(*endpoints, ","), ops: strings.Split(*ops, ","), seconds: *seconds, warmup: *warmup,
 		keys: *keys, valueSize: *valueSize, timeout: time.Duration(*timeout) * time.Millisecond, tuned: *variant == "tuned",
+		takesTurns: *takesTurns,
 	}
 	for _, text := range strings.Split(*concurrency, ",") {
 		n, err := strconv.Atoi(text)

@@ -12,7 +12,7 @@ import (
 	"sync"
 	"time"
 
-	"go.etcd.io/etcd/client"
+	"go.etcd.io/etcd/client/v2"
 )
 
 const key = "/bench/watch"

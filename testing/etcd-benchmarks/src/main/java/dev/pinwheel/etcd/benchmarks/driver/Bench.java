@@ -10,9 +10,10 @@ import java.nio.charset.StandardCharsets;
 /**
  * The load driver: {@code bin/bench --endpoints URL,URL --op OP …}.
  *
- * <p>Prints one line of JSON for each measurement and nothing else; with {@code --fault-log} also a line for each call.
- * With {@code --api v3} it prints the line that {@link KvLoad} describes, or those of {@link FaultWorkload}. With
- * {@code --compare} it prints those of {@link Comparison}.
+ * <p>Prints one line of JSON for each measurement and nothing else; with {@code --fault-log} also a line for each call,
+ * and with {@code --turns} the line {@code ready} whenever it waits for its turn. With {@code --api v3} it prints the
+ * line that {@link KvLoad} describes, or those of {@link FaultWorkload}. With {@code --compare} it prints those of
+ * {@link Comparison}.
  */
 public final class Bench {
     private Bench() {}

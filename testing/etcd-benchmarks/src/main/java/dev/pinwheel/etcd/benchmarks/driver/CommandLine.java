@@ -13,6 +13,7 @@ import org.eclipse.jetty.util.VirtualThreads;
  * @param valueSize the number of characters of each value
  * @param timeout the timeout of a call; zero for the client's default
  * @param period the time from one call of a worker to the next in the fault log
+ * @param takesTurns whether to repeat the measurements for each line of input, so that other drivers can run between
  */
 record CommandLine(
         List<String> endpoints,
@@ -26,7 +27,8 @@ record CommandLine(
         Variant variant,
         Duration timeout,
         boolean faultLog,
-        Duration period) {
+        Duration period,
+        boolean takesTurns) {
 
     /** Parses the options; throws an {@link IllegalArgumentException} with a message for the user if one is wrong. */
     static CommandLine of(Options options) {
@@ -49,7 +51,8 @@ record CommandLine(
                 variant,
                 Duration.ofMillis(options.number("--timeout-ms", "0", 0)),
                 options.has("--fault-log"),
-                Duration.ofMillis(options.number("--period-ms", "5", 1)));
+                Duration.ofMillis(options.number("--period-ms", "5", 1)),
+                options.has("--turns"));
         line.check();
         return line;
     }

@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.benchmarks.driver;
 
 import dev.pinwheel.etcd.benchmarks.client.BenchmarkClient;
 import dev.pinwheel.etcd.benchmarks.client.Call;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
@@ -13,7 +14,7 @@ record LoadMeasurement(CommandLine line, TestCluster cluster, BenchmarkClient cl
     private static final int MILLIS_BEFORE_COUNTING = 300;
     private static final Duration BEFORE_TURN = Duration.ofMillis(50);
 
-    void run() throws InterruptedException {
+    void run() throws IOException, InterruptedException {
         createKeys();
         // Load these classes before the warm-up: the JVM compiles the channels' methods again after FileChannelImpl.
         ResourceUsage.now().since(ResourceUsage.now());
@@ -27,6 +28,22 @@ record LoadMeasurement(CommandLine line, TestCluster cluster, BenchmarkClient cl
                 loop.stop();
             }
         }
+        if (!line.takesTurns()) {
+            measureAll(first);
+            return;
+        }
+        while (awaitTurn()) {
+            measureAll(first);
+        }
+    }
+
+    /** Reports that this driver is idle, and waits for a line of input. Returns false at the end of the input. */
+    private boolean awaitTurn() throws IOException {
+        out.println("ready");
+        return CallLoop.awaitTurn(System.in) >= 0;
+    }
+
+    private void measureAll(FirstCall first) throws InterruptedException {
         for (Op op : line.ops()) {
             for (int concurrency : line.concurrencies()) {
                 ClosedLoop loop = ClosedLoop.start(client, line.mode(), calls(op), concurrency);

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.embedded.fault.Fault;
 import dev.pinwheel.etcd.embedded.request.Requests;
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
 import java.net.URI;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -97,6 +99,21 @@ class BenchTest {
         assertThat(run.out().stream().map(Json::parse))
                 .extracting(line -> line.get("op") + " " + line.get("concurrency"))
                 .containsExactly("set 2", "set 1", "get 2", "get 1");
+    }
+
+    @Test
+    void turns_measureOnceForEachLineOfInput() {
+        InputStream original = System.in;
+        System.setIn(new ByteArrayInputStream(new byte[] {'\n', '\n'}));
+        try {
+            Run run = run("--op get --concurrency 1 --seconds .05 --warmup 0 --keys 5 --turns");
+            assertThat(run.status()).isZero();
+            assertThat(run.out())
+                    .map(line -> line.startsWith("{") ? Json.parse(line).get("op") : line)
+                    .containsExactly("ready", "get", "ready", "get", "ready");
+        } finally {
+            System.setIn(original);
+        }
     }
 
     @ParameterizedTest

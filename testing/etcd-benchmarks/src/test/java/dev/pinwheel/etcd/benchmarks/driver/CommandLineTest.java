@@ -16,7 +16,8 @@ class CommandLineTest {
     void parse_readsAllOptions_andKeepsOrderOfLists() {
         CommandLine line =
                 parse("--endpoints http://a:1/,http://b:2 --op dir,get,set --concurrency 64,8,1 --seconds 2.5"
-                        + " --warmup 1 --keys 7 --value-size 16 --mode async --variant raw-jetty --timeout-ms 1500");
+                        + " --warmup 1 --keys 7 --value-size 16 --mode async --variant raw-jetty --timeout-ms 1500"
+                        + " --turns");
         assertThat(line)
                 .isEqualTo(new CommandLine(
                         List.of("http://a:1", "http://b:2"),
@@ -30,7 +31,8 @@ class CommandLineTest {
                         Variant.RAW_JETTY,
                         Duration.ofMillis(1500),
                         false,
-                        Duration.ofMillis(5)));
+                        Duration.ofMillis(5),
+                        true));
     }
 
     @Test
