@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * No endpoint could serve the call, or the client had to stop because a repetition might apply a write twice.
+ * No endpoint could serve the call, or the client had to stop because a retry might apply a write twice.
  *
  * <p>The message has one line for each failure, in the order of the attempts:
  *

@@ -10,7 +10,7 @@ import static java.util.Objects.requireNonNull;
  * the network path can read them.
  *
  * <p>When its token has expired, a v3 client logs in again by itself, at most twice for one call. If etcd refuses both
- * new tokens, that call fails, and you can try it again. A v2 client with {@link ClientBuilder#credentialsFrom} repeats
+ * new tokens, that call fails, and you can try it again. A v2 client with {@link ClientBuilder#credentialsFrom} retries
  * a request that etcd has refused with status 401, if the supplier then returns other credentials.
  *
  * <p>A login is expensive for etcd, which has to hash the password. So if etcd refuses the same credentials twice, a v3

@@ -19,7 +19,7 @@ public sealed interface EndpointFailure extends Serializable {
     Outcome outcome();
 
     /**
-     * The server cannot have received the whole request, so any call can be repeated elsewhere.
+     * The server cannot have received the whole request, so any call is safe to retry elsewhere.
      *
      * @param error what the transport reported
      */

@@ -2,12 +2,12 @@ package dev.pinwheel.etcd;
 
 /** What is known about a write that failed. */
 public enum Outcome {
-    /** The cluster has not applied the write and will not apply it. It is safe to repeat it. */
+    /** The cluster has not applied the write and will not apply it. The write is safe to retry. */
     NOT_APPLIED,
 
     /**
      * The cluster may have applied the write, or a part of a call with several writes. It may also still apply it, even
-     * minutes later, so a read does not prove that it is safe to repeat the write.
+     * minutes later, so a read does not prove that the write is safe to retry.
      */
     UNKNOWN
 }

@@ -10,7 +10,8 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.X509TrustManager;
 
 /**
- * Settings for https connections. Without them, a client trusts the certificate authorities of the platform. Immutable.
+ * Settings for https connections: which certificate authorities (CAs) the client trusts, and which certificate it
+ * presents. Without them, a client trusts the CAs of the platform. Immutable.
  *
  * <pre>{@code
  * Tls tls = Tls.trusting(Path.of("ca.crt")).withClientCertificate(Path.of("client.crt"), Path.of("client.key"));
@@ -49,7 +50,7 @@ public final class Tls {
     }
 
     /**
-     * Trusts only servers whose certificates are from an authority in this file, as {@code etcdctl --cacert} does.
+     * Trusts only servers whose certificates are from a CA in this file, as {@code etcdctl --cacert} does.
      *
      * @param caCertificate a file with one or more certificates, in PEM or DER
      * @throws IllegalArgumentException if the file cannot be read, or has no certificate; the message says why
@@ -83,7 +84,7 @@ public final class Tls {
      *
      * <p>If the certificate lists extended key usages, they must include {@code clientAuth}.
      *
-     * @param certificate a file with the certificate and, in any order, those of intermediate authorities
+     * @param certificate a file with the certificate and, in any order, those of intermediate CAs
      * @param privateKey a file with the key, without a password, in any format of OpenSSL for RSA, EC or EdDSA
      * @throws IllegalArgumentException if a file cannot be used, or the key does not belong to the certificate
      * @throws IllegalStateException if these settings come from {@link #of(SSLContext)}
@@ -116,7 +117,7 @@ public final class Tls {
     /**
      * Accepts certificates that were issued for another host. Only for tests: anyone with such a certificate can then
      * pose as the server. By default, the client refuses such certificates. A certificate must still come from a
-     * trusted authority.
+     * trusted CA.
      */
     public Tls withoutHostnameVerification() {
         return new Tls(context, trustManager, isTrustKnown, false, serverName);

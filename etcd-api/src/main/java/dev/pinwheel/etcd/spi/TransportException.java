@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Says how an exchange failed. The cause is the HTTP stack's own exception.
  *
- * <p>{@link #provesUnprocessed()} says whether it is safe to repeat a write, which the kind alone does not.
+ * <p>{@link #provesUnprocessed()} says whether a write is safe to retry, which the kind alone does not.
  */
 public final class TransportException extends IOException {
     @Serial
@@ -110,14 +110,14 @@ public final class TransportException extends IOException {
 
     /**
      * Returns whether it is certain that the server has not received the whole request. With the kind UNPROCESSED it is
-     * always true, and may be only the server's claim. Ask {@link #provesUnprocessed()} before you repeat a write.
+     * always true, and may be only the server's claim. Ask {@link #provesUnprocessed()} before you retry a write.
      */
     public boolean requestNotSent() {
         return requestNotSent;
     }
 
     /**
-     * Returns whether it is certain that no server has acted on the request, or will. Only then is it safe to repeat a
+     * Returns whether it is certain that no server has acted on the request, or will. Only then is it safe to retry a
      * write. True for {@link #afterGoAway} and {@link #refusedWhileSending}, and for {@link #requestNotSent()} with any
      * kind but UNPROCESSED.
      */

@@ -92,8 +92,8 @@ public interface EtcdV2Client extends ClusterClient {
         Builder redirectPolicy(RedirectPolicy policy);
 
         /**
-         * Repeats an unconditional {@code set} on the next endpoint even if a server may have received it, as Go's
-         * client does. Off by default, because the repetition may overwrite a newer value.
+         * Retries an unconditional {@code set} on the next endpoint even if a server may have received it, as Go's
+         * client does. Off by default, because the retry may overwrite a newer value.
          */
         Builder repeatUnconditionalSets();
 

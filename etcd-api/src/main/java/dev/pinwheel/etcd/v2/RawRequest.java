@@ -87,7 +87,7 @@ public final class RawRequest {
     /**
      * Returns a request without a body.
      *
-     * @param method GET, HEAD, PUT, POST, DELETE, PATCH or OPTIONS. The client repeats GET and HEAD on other endpoints.
+     * @param method GET, HEAD, PUT, POST, DELETE, PATCH or OPTIONS. The client retries GET and HEAD on other endpoints.
      *     It treats all others as writes, and never sends them again if a server may have received them
      * @param target as for {@link #get}
      * @throws IllegalArgumentException if the method is not one of these, or the target is not an encoded absolute path

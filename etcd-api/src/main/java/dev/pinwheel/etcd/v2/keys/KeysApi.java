@@ -12,7 +12,7 @@ import java.time.Duration;
  * others if no endpoint can serve the call in time. Unusable arguments, such as a key with a segment {@code ..}, are an
  * {@link IllegalArgumentException}, thrown before anything is sent. Thread-safe.
  *
- * <p>By default, the client repeats a write only if the write has certainly not been applied. If a member may have
+ * <p>By default, the client retries a write only if the write has certainly not been applied. If a member may have
  * received it, and no response comes, the call fails with the outcome {@code UNKNOWN}.
  */
 public interface KeysApi {
@@ -78,7 +78,7 @@ public interface KeysApi {
 
     /**
      * Removes the time to live of a key, so that it no longer expires. Reads the key and writes it again with the same
-     * value; repeats that if another client has changed the key meanwhile.
+     * value; retries if another client has changed the key meanwhile.
      */
     KeysResponse removeTtl(String key);
 

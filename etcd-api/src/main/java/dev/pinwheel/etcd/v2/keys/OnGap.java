@@ -6,7 +6,7 @@ public enum OnGap {
     FAIL,
 
     /**
-     * Delivers a {@link WatchEvent.Gap} with the current state, and continues after it. The client repeats the read of
+     * Delivers a {@link WatchEvent.Gap} with the current state, and continues after it. The client retries the read of
      * that state until it succeeds.
      */
     RESYNC,

@@ -24,7 +24,7 @@ import java.util.Optional;
  *
  * <ul>
  *   <li>a {@link WatchGapException} if changes may be missing, unless {@link OnGap#RESYNC} was asked for;
- *   <li>a {@link KeysException} if etcd refuses it, for example because the right to read the key was revoked;
+ *   <li>a {@link KeysException} if etcd refuses it, for example because the permission to read the key was revoked;
  *   <li>an {@link InvalidResponseException} if what responds again and again is not etcd;
  *   <li>{@link #close()}.
  * </ul>

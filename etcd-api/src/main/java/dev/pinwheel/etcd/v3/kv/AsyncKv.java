@@ -85,7 +85,10 @@ public interface AsyncKv {
     @CheckReturnValue
     AsyncKv exactlyOnce(OnceOption... options);
 
-    /** See {@link Kv#joined}. An early end of a future leaves the other calls of its transaction alone. */
+    /**
+     * Returns a view that batches gets and puts; see {@link Kv#joined}. An early end of a future leaves the other calls
+     * of its transaction alone.
+     */
     @CheckReturnValue
     default AsyncKv joined() {
         return this;

@@ -11,7 +11,7 @@ public enum OnceOption {
      * live, and those that return the previous entry, which get a transaction of their own. Other writes are sent by
      * themselves, and do not wait for puts.
      *
-     * @deprecated use {@code exactlyOnce().joined()}, which joins puts in the same way, and also joins gets
+     * @deprecated use {@code exactlyOnce().joined()}, which batches puts in the same way, and also batches gets
      */
     @Deprecated
     JOIN_PUTS

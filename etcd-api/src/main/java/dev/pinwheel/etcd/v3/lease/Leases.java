@@ -21,7 +21,7 @@ import java.util.List;
  *
  * <p>If a grant gets no response, {@code grant} and {@code grantOnce} ask for another lease, with a new id, and fail
  * with the outcome {@code UNKNOWN} if they get none. So any call that needs a new lease can leave behind a lease
- * without keys, which expires by itself. {@code revoke} is repeated, too. If an attempt of {@code renew} or
+ * without keys, which expires by itself. {@code revoke} is retried, too. If an attempt of {@code renew} or
  * {@code keepAlive} may have reached etcd, the call fails with {@code NOT_APPLIED} only if etcd refuses it.
  */
 public interface Leases {
@@ -34,8 +34,8 @@ public interface Leases {
      * another process has written the key, the client reports that, and waits until the key is absent. If etcd refuses
      * the write, the client logs a warning and goes on trying.
      *
-     * <p>Watching needs the right to read the key. Without it, the client logs one warning, and writes the key again
-     * only after its lease was lost. It then overwrites the key, even if another process has written it.
+     * <p>Watching needs the permission to read the key. Without it, the client logs one warning, and writes the key
+     * again only after its lease was lost. It then overwrites the key, even if another process has written it.
      *
      * <p>If this fails with the outcome {@code UNKNOWN} and may have replaced a value, the key stays until {@code ttl}
      * has passed. An interrupt or a cancellation deletes the key if it was written, as closing the registration does.
@@ -49,8 +49,8 @@ public interface Leases {
      * }</pre>
      *
      * <p>If someone deletes the key while a write of it is delayed, the key can come back with an older value, until
-     * the client notices that and writes the current value. If the user loses its right to the key twice within a few
-     * requests, the registration can overwrite what another process has written.
+     * the client notices that and writes the current value. If the user loses its permission for the key twice within a
+     * few requests, the registration can overwrite what another process has written.
      *
      * @param put the key and its first value, without a lease
      * @param ttl how long the key remains after the process has died

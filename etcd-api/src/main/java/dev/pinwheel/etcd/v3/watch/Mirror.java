@@ -22,9 +22,9 @@ import java.util.function.Consumer;
  * }</pre>
  *
  * <p>The copy always shows the range as it was at one revision: a transaction appears as a whole. While no endpoint
- * responds, the copy stays as it is, and {@link #age()} grows. If the watch ends, for example because the right to read
- * the range was revoked, every method throws the reason. So a copy that is no longer updated is never mistaken for a
- * current one. The client also tells {@link dev.pinwheel.etcd.ClientListener#mirrorEnded}.
+ * responds, the copy stays as it is, and {@link #age()} grows. If the watch ends, for example because the permission to
+ * read the range was revoked, every method throws the reason. So a copy that is no longer updated is never mistaken for
+ * a current one. The client also tells {@link dev.pinwheel.etcd.ClientListener#mirrorEnded}.
  *
  * <p>A mirror sends a small read every five seconds, to confirm that the copy is current. If the member does not report
  * the watch's progress in time, the mirror also asks etcd to compare the range with the copy, for which etcd reads all

@@ -26,7 +26,8 @@ import java.util.Optional;
  *
  * <ul>
  *   <li>a {@link WatchGapException} if changes were lost, unless {@link WatchOptions#snapshotAfterGap} was asked for;
- *   <li>a {@link RefusedException} if etcd refuses it, for example because the right to read the range was revoked;
+ *   <li>a {@link RefusedException} if etcd refuses it, for example because the permission to read the range was
+ *       revoked;
  *   <li>an {@link InvalidResponseException} if what responds again and again is not etcd;
  *   <li>a {@link CallCancelledException} with a cause if the client itself fails, for example without memory;
  *   <li>{@link #close()}.
