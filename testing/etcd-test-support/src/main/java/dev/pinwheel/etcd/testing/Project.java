@@ -14,6 +14,9 @@ public final class Project {
     /** The project's top folder. */
     public static final Path ROOT = findRoot();
 
+    /** The descriptors of etcd's v3 API. The README beside the file names its sources. */
+    public static final Path PROTOSET = file("testing/etcd-test-support/protoset/etcd-v3.protoset");
+
     private Project() {}
 
     /** Returns a file or folder by its path from the top, such as {@code docs/start/embedded.md}. */

@@ -7,8 +7,10 @@ import com.google.protobuf.Descriptors.DescriptorValidationException;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.pinwheel.etcd.testing.Project;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
@@ -35,7 +37,7 @@ final class Reference {
     }
 
     private static Map<String, Descriptor> types() {
-        try (InputStream file = Reference.class.getResourceAsStream("etcd-v3.protoset")) {
+        try (InputStream file = Files.newInputStream(Project.PROTOSET)) {
             FileDescriptorSet set = FileDescriptorSet.parseFrom(file);
             Map<String, FileDescriptor> files = new HashMap<>();
             for (FileDescriptorProto proto : set.getFileList()) { // Each file comes after those that it imports.

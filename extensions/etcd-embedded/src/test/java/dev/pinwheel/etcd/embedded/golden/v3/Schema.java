@@ -5,8 +5,10 @@ import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
 import com.google.protobuf.Descriptors.DescriptorValidationException;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
+import dev.pinwheel.etcd.testing.Project;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -17,7 +19,7 @@ record Schema(Map<String, MethodDescriptor> methods) {
     static Schema read() throws IOException, DescriptorValidationException {
         Map<String, FileDescriptor> files = new HashMap<>();
         Map<String, MethodDescriptor> methods = new HashMap<>();
-        try (InputStream in = Objects.requireNonNull(Schema.class.getResourceAsStream("/etcd-v3.protoset"))) {
+        try (InputStream in = Files.newInputStream(Project.PROTOSET)) {
             for (FileDescriptorProto file : FileDescriptorSet.parseFrom(in).getFileList()) {
                 FileDescriptor[] dependencies =
                         file.getDependencyList().stream().map(files::get).toArray(FileDescriptor[]::new);
