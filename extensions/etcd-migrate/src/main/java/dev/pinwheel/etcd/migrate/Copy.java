@@ -32,6 +32,7 @@ final class Copy {
     private final Source source;
     private final Ownership ownership;
     private final SharedLeases leases;
+    private final LeaseWarning leaseWarning;
     private Target target;
     private long nextSnapshot = System.nanoTime();
     private volatile long lastCheck;
@@ -46,6 +47,7 @@ final class Copy {
         this.ownership = new Ownership(v3, new StateStore(v3.kv(), scope, retry), owner);
         this.target = new Target(ownership.store(), claim, progress);
         this.leases = leases;
+        this.leaseWarning = new LeaseWarning(v3);
     }
 
     Progress progress() {
@@ -92,6 +94,8 @@ final class Copy {
         Source.Snapshot snapshot = readSnapshot();
         ownership.check();
         Rules rules = new Rules(source.scope(), snapshot.ttls(), target, ttl -> retry.get(() -> leases.idFor(ttl)));
+        leaseWarning.beforeCopying(
+                snapshot.keys().stream().filter(rules::getsLease).count());
         rules.apply(snapshot, remaining -> progress.updateAndGet(now -> now.behind(false, remaining)));
         long leftOut =
                 snapshot.keys().stream().filter(key -> !rules.isCopied(key)).count();

@@ -8,6 +8,10 @@ public enum KeysWithTtl {
     /**
      * Copies the key with a lease, which the copy keeps alive. After the copy has stopped, the key lives about as long
      * as it had left when it was last copied.
+     *
+     * <p>The keys share a few leases, so give the v3 user the role "root". For any other user, etcd checks each key of
+     * the lease at each put, which can stall the cluster. The copy then logs a warning if it finds over 1,000 such
+     * keys.
      */
     LEASE
 }

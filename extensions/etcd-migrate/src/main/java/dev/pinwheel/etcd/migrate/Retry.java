@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Repeats calls while a cluster fails. Only for calls that do no harm if they take effect twice, or late.
+ * Retries calls while a cluster fails. Only for calls that do no harm if they take effect twice, or late.
  *
  * @param timeout how long to go on after the first failure
  * @param problems receives each failure, and an empty value after a success
@@ -49,7 +49,7 @@ record Retry(Duration timeout, Consumer<Optional<String>> problems) {
         }
     }
 
-    /** Returns whether it is of no use to repeat the call. */
+    /** Returns whether it is of no use to retry the call. */
     static boolean isFinal(EtcdException failed) {
         // A compaction ends a scan, but the next scan reads a newer revision.
         return failed instanceof CallCancelledException

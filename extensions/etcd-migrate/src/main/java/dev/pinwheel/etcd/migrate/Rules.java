@@ -70,6 +70,10 @@ record Rules(Scope scope, Ttls ttls, Target target, Function<Duration, Long> lea
         return Source.isReadable(key) && (scope.copiesTtl() || ttls.of(key).isEmpty());
     }
 
+    boolean getsLease(Node key) {
+        return isCopied(key) && ttls.of(key).isPresent();
+    }
+
     private void write(Node key) {
         if (isCopied(key)) {
             target.put(

@@ -54,7 +54,8 @@ public final class V2Migration implements AutoCloseable {
     /**
      * Begins the plan of a migration. The caller closes both clients afterwards.
      *
-     * @param v2 its {@code bodyLimit} and {@code responseTimeout} must allow for the whole tree in one response
+     * @param v2 its {@code bodyLimit} and {@code responseTimeout} must allow for the whole tree in one response. If it
+     *     has a password, also set {@code maxConcurrentCalls(8)}, because a deletion makes 16 calls at a time.
      * @param directory such as "/app", or "/" for all keys
      */
     public static From from(EtcdV2Client v2, String directory) {

@@ -1,9 +1,15 @@
 package dev.pinwheel.etcd.migrate;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pinwheel.etcd.testing.Programs;
 import dev.pinwheel.etcd.testing.Project;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -62,6 +68,19 @@ class CommandTest extends WithCluster {
         assertThat(Project.file("bin/migrate-v2"))
                 .content()
                 .contains("bash\n" + output.replaceAll("(?m)^", "# ") + "set ");
+    }
+
+    @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "the command is a script for Unix")
+    void script_withoutJdk_endsAsFailed(@TempDir Path noJdk) throws Exception {
+        ProcessBuilder script = new ProcessBuilder(
+                Programs.require("bash"), Project.file("bin/migrate-v2").toString(), "--no-install", "--verify");
+        script.environment().put("JAVA_HOME", noJdk.toString());
+
+        Process process = script.redirectErrorStream(true).start();
+
+        assertThat(process.getInputStream()).asString(UTF_8).contains("a JDK, 17 or later");
+        assertThat(process.waitFor()).isEqualTo(3);
     }
 
     private int status(String options) {

@@ -22,10 +22,16 @@ record Clients(Arguments arguments) {
     /** The v2 API has no pages, so one response has the whole tree. */
     private static final int BODY_LIMIT = 1 << 30;
 
+    /** etcd hashes a v2 password for each request, so more calls at a time would slow down the applications. */
+    private static final int MAX_CALLS_WITH_PASSWORD = 8;
+
     EtcdV2Client v2() {
         EtcdV2Client.Builder builder = EtcdV2Client.builder();
         connection(builder, V2, V2);
         credentials(builder, V2);
+        if (arguments.has("--user")) {
+            builder.maxConcurrentCalls(MAX_CALLS_WITH_PASSWORD);
+        }
         return builder.build();
     }
 

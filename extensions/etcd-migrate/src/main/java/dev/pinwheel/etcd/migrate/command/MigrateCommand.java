@@ -57,7 +57,8 @@ public final class MigrateCommand {
     /** Runs the command until it is done or the thread is interrupted, and returns the exit status. */
     public static int run(List<String> words, PrintStream out, PrintStream err) {
         Output output = new Output(out, err, words.contains("--json"));
-        try {
+        Warnings warnings = new Warnings(output);
+        try (warnings) {
             Arguments arguments = new Arguments(words);
             if (arguments.has("--help")) {
                 out.print(Arguments.HELP);
@@ -134,7 +135,7 @@ public final class MigrateCommand {
         }
     }
 
-    /** The client's messages name methods of its builder, so this adds the options of the command. */
+    /** Returns a line that says what the user of the command can do about a failure, or nothing. */
     private static String advice(Throwable failure) {
         if (failure instanceof OutOfMemoryError) {
             return "\nGive Java more memory, as with JDK_JAVA_OPTIONS=-Xmx2g, and repeat this step.";

@@ -8,6 +8,7 @@ import java.io.PrintStream;
 import java.io.StringWriter;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -51,7 +52,7 @@ final class Output {
     void progress(Progress now) {
         String phase = now.problem().isPresent() ? "waiting" : now.isFollowing() ? "following" : "copying";
         long rate = rate(now.keysCopied() + now.keysDeleted());
-        String problem = now.problem().map(text -> "\n" + shorten(text)).orElse("");
+        String problem = problemOf(now).map(text -> "\n" + shorten(text)).orElse("");
         print(
                 "progress",
                 phase + ": " + now + ", " + rate + " keys/s" + problem,
@@ -125,11 +126,20 @@ final class Output {
         }
     }
 
-    void error(String message) {
+    void warning(String message) {
+        err.println("warning: " + message);
+    }
+
+    void error(String failure) {
+        String message = OptionNames.inPlaceOfMethods(failure);
         err.println(shorten(message));
         if (isJson) {
             print("error", message, json -> json.writeStringProperty("message", message));
         }
+    }
+
+    private static Optional<String> problemOf(Progress now) {
+        return now.problem().map(OptionNames::inPlaceOfMethods);
     }
 
     private static void counts(JsonGenerator json, Progress now, long rate) {
@@ -139,7 +149,7 @@ final class Output {
                 .writeNumberProperty("changesBehind", now.changesBehind())
                 .writeNumberProperty("keysPerSecond", rate)
                 .writeNumberProperty("snapshots", now.snapshots());
-        now.problem().ifPresent(problem -> json.writeStringProperty("problem", problem));
+        problemOf(now).ifPresent(problem -> json.writeStringProperty("problem", problem));
     }
 
     private void print(String event, String line, Consumer<JsonGenerator> fields, Names... lists) {

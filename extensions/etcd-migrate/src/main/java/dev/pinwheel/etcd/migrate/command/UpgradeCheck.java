@@ -69,6 +69,6 @@ record UpgradeCheck(List<String> left, boolean hasKeysWithTtl) {
     private static IllegalStateException cannotTell(String reason) {
         return new IllegalStateException(
                 "cannot tell whether hidden keys have a TTL: " + reason
-                        + "; give --endpoints one member of etcd 3.5, or search its snapshot as docs/migration/v2-to-v3.md shows");
+                        + "; give --endpoints one member of etcd 3.5, or search its data directory as docs/migration/v2-to-v3.md shows");
     }
 }

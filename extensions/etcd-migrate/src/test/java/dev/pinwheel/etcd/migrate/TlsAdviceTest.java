@@ -1,0 +1,61 @@
+package dev.pinwheel.etcd.migrate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
+import dev.pinwheel.etcd.embedded.tls.CertificateAuthority;
+import dev.pinwheel.etcd.embedded.tls.CertificateSpec;
+import dev.pinwheel.etcd.embedded.tls.ServerTls;
+import dev.pinwheel.etcd.migrate.command.Printed;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** After a failure of TLS, the command names its own options, and no methods of the client's builder. */
+class TlsAdviceTest {
+    private final CertificateAuthority ca = CertificateAuthority.create();
+
+    @TempDir
+    private Path dir;
+
+    @Test
+    void unknownCa_namesTheOption() throws IOException {
+        assertThat(failure(ca.serverTls(), CertificateAuthority.create())).contains("pass the", "CA with --cacert");
+    }
+
+    @Test
+    void missingClientCertificate_namesTheOptions() throws IOException {
+        assertThat(failure(ca.mutualTls(), ca)).contains("pass one with --cert and --key");
+    }
+
+    @Test
+    void certificateOfAnotherHost_advisesOnlyWhatTheCommandCanDo() throws IOException {
+        ServerTls otherHost = new ServerTls(
+                ca.serverContext(ca.issue(CertificateSpec.server("other.test"))), ServerTls.ClientAuth.NONE);
+
+        assertThat(failure(otherHost, ca)).contains("certificate is not valid for the host");
+    }
+
+    @Test
+    void problemOfAWaitingCopy_namesTheOption() {
+        Progress waiting = Progress.START.withProblem(Optional.of("pass the current CA with tls(…)"));
+
+        assertThat(Printed.progressAndSummary(waiting))
+                .contains("CA with --cacert")
+                .doesNotContain("tls(");
+    }
+
+    private String failure(ServerTls server, CertificateAuthority trusted) throws IOException {
+        Path file = Files.writeString(dir.resolve("ca.pem"), trusted.certificatePem());
+        try (EmbeddedEtcd etcd = EmbeddedEtcd.builder().members(1).tls(server).start()) {
+            Command command = new Command(etcd.endpoints().get(0), "--check-upgrade", "--cacert=" + file);
+
+            assertThat(command.status()).isEqualTo(3);
+            assertThat(command.output()).doesNotContain("tls(", "Tls.");
+            return command.output();
+        }
+    }
+}
