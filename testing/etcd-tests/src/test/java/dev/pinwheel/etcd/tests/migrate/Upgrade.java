@@ -10,7 +10,8 @@ import org.awaitility.Awaitility;
 /** The upgrade from 3.5 to 3.6, as docs/migration/v2-to-v3.md describes it. */
 record Upgrade(RealEtcd etcd, Path dir) {
     private static final String V2 = "--enable-v2";
-    private static final String SNAPSHOTS = "--snapshot-count=1";
+    private static final int SNAPSHOT_COUNT = 100;
+    private static final String SNAPSHOTS = "--snapshot-count=" + SNAPSHOT_COUNT;
 
     void run() throws Exception {
         writeSnapshots();
@@ -29,7 +30,7 @@ record Upgrade(RealEtcd etcd, Path dir) {
             member.command().add(SNAPSHOTS);
             restart(member);
         }
-        for (int i = 0; i < 2; i++) {
+        for (int i = 0; i <= SNAPSHOT_COUNT; i++) {
             etcdctl(String.join(",", etcd.endpoints()), "del", "pinwheel/migrate-v2/none")
                     .expect(0);
         }

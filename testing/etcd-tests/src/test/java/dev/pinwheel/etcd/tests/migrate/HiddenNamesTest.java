@@ -1,0 +1,81 @@
+package dev.pinwheel.etcd.tests.migrate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.condition.OS.LINUX;
+
+import dev.pinwheel.etcd.testing.EtcdVersions;
+import dev.pinwheel.etcd.testing.Programs;
+import dev.pinwheel.etcd.testing.Project;
+import dev.pinwheel.etcd.testing.RealEtcd;
+import dev.pinwheel.etcd.v2.EtcdV2Client;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The search in docs/migration/v2-to-v3.md prints the value of --hidden for each hidden key. It needs GNU grep. */
+@Tag("real-etcd")
+@Timeout(300)
+@EnabledOnOs(LINUX)
+class HiddenNamesTest {
+    private static final List<String> KEYS = List.of(
+            "/app/dns/web/a",
+            "/app/not_hidden",
+            "/app/dns/_dmarc",
+            "/app/dns/_tcp/_http/a",
+            "/app/1/_Grüße 2/a",
+            "/_x/a");
+    private static final List<String> HIDDEN =
+            List.of("/app/dns/_dmarc", "/app/dns/_tcp/_http", "/app/1/_Grüße 2", "/_x");
+
+    @TempDir
+    private Path dir;
+
+    @Test
+    void search_findsTheNamesInTheLog() throws Exception {
+        try (RealEtcd etcd = RealEtcd.startVersion(EtcdVersions.BEFORE_UPGRADE, 1, "--enable-v2")) {
+            fill(etcd);
+
+            assertThat(search(etcd.dataOf("m1"))).containsExactlyInAnyOrderElementsOf(HIDDEN);
+        }
+    }
+
+    /** A member deletes the old files of its log, so the names of old keys are only in its snapshot. */
+    @Test
+    void search_findsTheNamesInASnapshot() throws Exception {
+        try (RealEtcd etcd =
+                RealEtcd.startVersion(EtcdVersions.BEFORE_UPGRADE, 1, "--enable-v2", "--snapshot-count=1")) {
+            fill(etcd);
+            Path snapshots = etcd.dataOf("m1").resolve("member/snap");
+
+            Awaitility.await()
+                    .atMost(Program.LIMIT)
+                    .untilAsserted(() -> assertThat(search(snapshots)).containsAll(HIDDEN));
+        }
+    }
+
+    private static void fill(RealEtcd etcd) {
+        try (EtcdV2Client v2 = Clients.v2(etcd)) {
+            KEYS.forEach(key -> v2.keys().set(key, "a value that is longer than 32 bytes, with /_ in it"));
+            v2.keys().set("/later/1", ""); // A member writes a snapshot after every second request.
+            v2.keys().set("/later/2", "");
+        }
+    }
+
+    private List<String> search(Path data) throws Exception {
+        String command = Files.readAllLines(Project.file("docs/migration/v2-to-v3.md")).stream()
+                .filter(line -> line.contains("grep -"))
+                .findFirst()
+                .orElseThrow()
+                .replace("'DIR'", "\"$0\"");
+        return Program.start(dir, List.of(Programs.require("bash"), "-c", command, data.toString()))
+                .expect(0)
+                .lines()
+                .toList();
+    }
+}
