@@ -23,9 +23,9 @@ import java.util.List;
  * etcd refuses, for example because a user does not exist, and others if no endpoint can serve the call in time. A name
  * that is empty is an {@link IllegalArgumentException}. Thread-safe.
  *
- * <p>After an attempt without a response, the client does not repeat a change of users or roles, and the call fails
- * with the outcome {@link dev.pinwheel.etcd.Outcome#UNKNOWN}. etcd can still apply the change later, even after a read
- * that does not show it, or after a second change that was meant to undo it.
+ * <p>After an attempt without a response, the client does not retry a change of users or roles, and the call fails with
+ * the outcome {@link dev.pinwheel.etcd.Outcome#UNKNOWN}. etcd can still apply the change later, even after a read that
+ * does not show it, or after a second change that was meant to undo it.
  */
 public interface Auth {
 
@@ -106,9 +106,10 @@ public interface Auth {
         void remove(String name);
 
         /**
-         * Allows a role to use keys. Replaces the type of a permission for the same range.
+         * Allows a role to use keys. Ranges that overlap or touch each other add up.
          *
-         * <p>Ranges that overlap or touch each other add up.
+         * <p>To lower a permission, {@link #revoke} it first. A grant for the same range usually replaces the type. But
+         * if another range of the role begins with the same key, etcd can keep both types, and so the write access.
          *
          * @param keys the keys as the cluster has them: the namespace of a client does not count here
          */
