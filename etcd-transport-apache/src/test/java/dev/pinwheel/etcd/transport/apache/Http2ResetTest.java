@@ -98,8 +98,10 @@ class Http2ResetTest {
             for (int i = 0; i < 3 * limit; i++) {
                 Given.execute(transport, put(server.uri("/cancelled"), "x")).cancel();
             }
+            clientIsReady.release();
         });
-        fixture.execute(transport, get(server.uri("/first")), first).awaitHead();
+        fixture.execute(transport, get(server.uri("/first")), first);
+        fixture.timeouts().await(clientIsReady, "all cancelled requests are in the queue");
 
         fixture.execute(transport, get(server.uri("/last"))).awaitBody("");
 
@@ -117,6 +119,7 @@ class Http2ResetTest {
                 mostOpen.accumulateAndGet(open.size(), Math::max);
                 if (peer.path(frame.stream()).equals("/last")) {
                     peer.emptyResponse(frame.stream());
+                    open.remove(frame.stream());
                 }
             }
         }
