@@ -23,6 +23,7 @@ import org.apache.hc.core5.http2.impl.nio.H2StreamListener;
 final class Http2Frames implements H2StreamListener {
     static final int MAX_FRAME = 16 * 1024;
     private static final int SETTING = 6; // Two bytes for the name and four for the value.
+    private static final int DEFAULT_WINDOW = 65_535;
 
     /** The ids end at 2^31, where HttpCore fails all exchanges. The margin is for streams that are already reserved. */
     private static final int MAX_STREAM_ID = 2_000_000_000;
@@ -33,6 +34,7 @@ final class Http2Frames implements H2StreamListener {
     private long bytes;
     private boolean isWithinHeaders;
     private int opened;
+    private int window = DEFAULT_WINDOW;
     private volatile int maxStreams;
     private volatile boolean isUsedUp;
     private volatile OptionalInt lastStream = OptionalInt.empty();
@@ -138,6 +140,29 @@ final class Http2Frames implements H2StreamListener {
             }
         }
         maxStreams = streams;
+        keepWindow(payload);
+    }
+
+    /**
+     * HttpCore returns to the default window when further settings arrive without one. So this method writes the
+     * server's window over another setting. Of those, HttpCore needs only the size of the header table.
+     */
+    private void keepWindow(ByteBuffer payload) {
+        boolean hasWindow = false;
+        OptionalInt spare = OptionalInt.empty();
+        for (int at = payload.position(); at + SETTING <= payload.limit(); at += SETTING) {
+            int name = payload.getShort(at);
+            if (name == H2Param.INITIAL_WINDOW_SIZE.getCode()) {
+                window = payload.getInt(at + 2);
+                hasWindow = true;
+            } else if (name != H2Param.HEADER_TABLE_SIZE.getCode()) {
+                spare = OptionalInt.of(at);
+            }
+        }
+        if (!hasWindow && window != DEFAULT_WINDOW && spare.isPresent()) {
+            payload.putShort(spare.getAsInt(), (short) H2Param.INITIAL_WINDOW_SIZE.getCode());
+            payload.putInt(spare.getAsInt() + 2, window);
+        }
     }
 
     /**

@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.transport.apache;
 
 import static dev.pinwheel.etcd.tck.fixture.Requests.get;
+import static dev.pinwheel.etcd.tck.fixture.Requests.put;
 import static dev.pinwheel.etcd.tck.fixture.Requests.request;
 
 import dev.pinwheel.etcd.embedded.wire.http2.Frame;
@@ -35,6 +36,21 @@ class Http2FramesTest {
         Headers large = Headers.of("token", "x".repeat(2 * Frame.MAX_PAYLOAD));
 
         fixture.execute(transport, request("GET", server.uri("/"), large, null)).awaitBody("");
+    }
+
+    @Test
+    void furtherSettingsWithoutWindow_keepTheWindow() throws Exception {
+        RawServer server = fixture.plain(Http2Peer.speaking(Frame.ofSetting(Frame.INITIAL_WINDOW_SIZE, 1), peer -> {
+            peer.send(Frame.ofSetting(Frame.MAX_CONCURRENT_STREAMS, 10));
+            peer.emptyResponse(peer.awaitRequest());
+            Frame firstPart = peer.await(Frame.DATA);
+            peer.head(firstPart.stream(), 0);
+            peer.data(firstPart.stream(), Frame.END_STREAM, firstPart.payload());
+            peer.stall();
+        }));
+        fixture.execute(transport, get(server.uri("/"))).awaitBody(""); // Now the client has read both settings.
+
+        fixture.execute(transport, put(server.uri("/"), "abc")).awaitBody("a");
     }
 
     @Test
