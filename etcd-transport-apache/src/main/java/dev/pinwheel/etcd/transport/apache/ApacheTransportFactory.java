@@ -29,8 +29,8 @@ import org.apache.hc.client5.http.impl.classic.HttpClientBuilder;
  * several addresses, a transport tries them one after the other, within one connect timeout. The timeout does not end a
  * slow lookup of the host's name.
  *
- * <p>Runs on HttpClient 5.5 and 5.6. To choose the version, manage those of {@code httpclient5}, {@code httpcore5} and
- * {@code httpcore5-h2} in the application's build.
+ * <p>Runs on HttpClient 5.5 with HttpCore 5.3.4 to 5.5, and on HttpClient 5.6 with HttpCore 5.4 or 5.5. To choose the
+ * versions, manage those of {@code httpclient5}, {@code httpcore5} and {@code httpcore5-h2} in the application's build.
  *
  * <p>Immutable, and safe for use by many threads.
  */
@@ -110,12 +110,12 @@ public final class ApacheTransportFactory implements TransportFactory {
      * Creates a transport with its own connections and threads, without any network I/O.
      *
      * @throws UnsupportedOptionException if the configuration asks to negotiate HTTP/2
-     * @throws IllegalStateException if the application brings a version of HttpClient that this transport does not
-     *     support
+     * @throws IllegalStateException if the application brings a version of HttpClient or HttpCore that this transport
+     *     does not support
      */
     @Override
     public Transport create(TransportConfig config) {
-        HttpClientVersion.check(HttpAsyncClientBuilder.class.getClassLoader());
+        HttpClientVersion.check(config.http2(), HttpAsyncClientBuilder.class.getClassLoader());
         if (config.http2() == Http2.NEGOTIATE) {
             throw new UnsupportedOptionException(
                     "http2",

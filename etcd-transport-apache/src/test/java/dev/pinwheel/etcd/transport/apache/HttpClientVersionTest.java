@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import dev.pinwheel.etcd.spi.Http2;
 import dev.pinwheel.etcd.spi.support.StackVersions;
 import java.io.IOException;
 import java.net.URL;
@@ -20,15 +21,17 @@ import org.junit.jupiter.params.provider.CsvSource;
 class HttpClientVersionTest {
     private static final String CLIENT = "org.apache.httpcomponents.client5:httpclient5";
     private static final String CORE = "org.apache.httpcomponents.core5:httpcore5";
+    private static final String H2 = "org.apache.httpcomponents.core5:httpcore5-h2";
 
     @TempDir
     Path directory;
 
     @ParameterizedTest
-    @CsvSource({"5.5, 5.3.4", "5.5.2, 5.4", "5.6.5, 5.4.4"})
+    @CsvSource({"5.5, 5.3.4", "5.5.2, 5.4", "5.6.5, 5.4.4", "5.5, 5.5", "5.6.5, 5.5"})
     void supportedVersions_areAccepted(String client, String core) throws Exception {
-        try (URLClassLoader loader = classPathWith(client, core)) {
-            assertThatCode(() -> HttpClientVersion.check(loader)).doesNotThrowAnyException();
+        try (URLClassLoader loader = classPathWith(client, core, core)) {
+            assertThatCode(() -> HttpClientVersion.check(Http2.PRIOR_KNOWLEDGE, loader))
+                    .doesNotThrowAnyException();
         }
     }
 
@@ -36,13 +39,43 @@ class HttpClientVersionTest {
     @CsvSource({
         "5.4.4, 5.3.4, '" + CLIENT + " has the version 5.4.4 on the class path, but this transport needs 5.5 to 5.6'",
         "5.7, 5.5, '" + CLIENT + " has the version 5.7 on the class path, but this transport needs 5.5 to 5.6'",
-        "5.6.5, 5.3.4, '" + CORE + " has the version 5.3.4 on the class path, but httpclient5 5.6.5 needs 5.4'"
+        "5.6.5, 5.3.4, '" + CORE + " has the version 5.3.4 on the class path, but httpclient5 5.6.5 needs 5.4 to 5.5'",
+        "5.6.5, 5.6, '" + CORE + " has the version 5.6 on the class path, but httpclient5 5.6.5 needs 5.4 to 5.5'"
     })
     void anotherVersion_isRefused(String client, String core, String message) throws Exception {
-        try (URLClassLoader loader = classPathWith(client, core)) {
+        try (URLClassLoader loader = classPathWith(client, core, core)) {
             assertThatIllegalStateException()
-                    .isThrownBy(() -> HttpClientVersion.check(loader))
+                    .isThrownBy(() -> HttpClientVersion.check(Http2.PRIOR_KNOWLEDGE, loader))
                     .withMessageStartingWith(message);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "PRIOR_KNOWLEDGE, 5.3, 5.3.4",
+        "PRIOR_KNOWLEDGE, 5.3.6, 5.4.4",
+        "PRIOR_KNOWLEDGE, 5.4.4, 5.3.4",
+        "PRIOR_KNOWLEDGE, 5.5, 5.3.4",
+        "OFF, 5.4.4, 5.5"
+    })
+    void otherVersionOfH2ThatWorks_isAccepted(Http2 mode, String core, String h2) throws Exception {
+        try (URLClassLoader loader = classPathWith("5.5.2", core, h2)) {
+            assertThatCode(() -> HttpClientVersion.check(mode, loader)).doesNotThrowAnyException();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "OFF, 5.3.3, 5.3.3, this transport needs 5.3.4 or a later 5;",
+        "PRIOR_KNOWLEDGE, 5.4.4, 5.2.5, this transport needs 5.3.4 or a later 5;",
+        "PRIOR_KNOWLEDGE, 5.3.6, 5.5, HTTP/2 with httpcore5 5.3.6 needs 5.3.4 to 5.4;",
+        "PRIOR_KNOWLEDGE, 5.4.4, 5.5, HTTP/2 with httpcore5 5.4.4 needs 5.3.4 to 5.4;"
+    })
+    void versionOfH2ThatCrashes_isRefused(Http2 mode, String core, String h2, String reason) throws Exception {
+        try (URLClassLoader loader = classPathWith("5.5.2", core, h2)) {
+            assertThatIllegalStateException()
+                    .isThrownBy(() -> HttpClientVersion.check(mode, loader))
+                    .withMessageStartingWith(H2 + " has the version " + h2 + " on the class path, but " + reason);
         }
     }
 
@@ -65,7 +98,8 @@ class HttpClientVersionTest {
     @Test
     void unknownVersion_isAccepted() throws Exception {
         try (URLClassLoader loader = new URLClassLoader(new URL[0], null)) {
-            assertThatCode(() -> HttpClientVersion.check(loader)).doesNotThrowAnyException();
+            assertThatCode(() -> HttpClientVersion.check(Http2.PRIOR_KNOWLEDGE, loader))
+                    .doesNotThrowAnyException();
         }
     }
 
@@ -76,9 +110,10 @@ class HttpClientVersionTest {
                 .contains(System.getProperty("stack.version"));
     }
 
-    private URLClassLoader classPathWith(String client, String core) throws IOException {
+    private URLClassLoader classPathWith(String client, String core, String h2) throws IOException {
         describe(CLIENT, client);
         describe(CORE, core);
+        describe(H2, h2);
         return new URLClassLoader(new URL[] {directory.toUri().toURL()}, null);
     }
 
