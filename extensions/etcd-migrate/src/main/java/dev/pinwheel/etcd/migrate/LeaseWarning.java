@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.migrate;
 
-import dev.pinwheel.etcd.EtcdException;
+import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.lang.System.Logger.Level;
 
@@ -13,26 +13,39 @@ final class LeaseWarning {
     private static final int MAX_KEYS_WITHOUT_ROOT = 1_000;
 
     private final EtcdClient client;
+    private final Retry retry;
     private boolean hasChecked;
 
-    LeaseWarning(EtcdClient client) {
+    LeaseWarning(EtcdClient client, Retry retry) {
         this.client = client;
+        this.retry = retry;
     }
 
     void beforeCopying(long keysWithLease) {
         if (keysWithLease <= MAX_KEYS_WITHOUT_ROOT || hasChecked) {
             return;
         }
+        boolean isRoot = retry.get(this::hasRightsOfRoot);
         hasChecked = true;
-        try {
-            client.auth().users().list(); // Needs the role root, unless authentication is off.
-        } catch (EtcdException failed) {
+        if (!isRoot) {
             LOG.log(
                     Level.WARNING,
-                    keysWithLease + " keys with a TTL will share a few leases; unless the v3 user has the role root,"
+                    keysWithLease + " keys with a TTL will share a few leases; the v3 user lacks the role root, so"
                             + " etcd checks each key of the lease at each put, which can stall the cluster;"
-                            + " stop the copy, and grant that role",
-                    failed);
+                            + " stop the copy, and grant that role");
+        }
+    }
+
+    /** Only root may list the users. While authentication is off, every client may. */
+    private boolean hasRightsOfRoot() {
+        try {
+            client.auth().users().list();
+            return true;
+        } catch (RefusedException refused) {
+            if (refused.reason() == RefusedException.Reason.PERMISSION_DENIED) {
+                return false;
+            }
+            throw refused;
         }
     }
 }

@@ -1,7 +1,12 @@
 package dev.pinwheel.etcd.migrate;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.pinwheel.etcd.CallCancelledException;
+import dev.pinwheel.etcd.ClusterException;
+import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.auth.PermissionType;
 import dev.pinwheel.etcd.testing.ClientLog;
 import dev.pinwheel.etcd.v2.keys.SetOptions;
@@ -12,7 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.BeforeEach;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,29 +25,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class LeaseWarningTest extends WithCluster {
 
-    @BeforeEach
-    void enableAuthentication() {
-        Auth auth = v3.auth();
-        for (String name : List.of("root", "mover")) {
-            auth.users().add(name, "secret");
-            auth.roles().add(name);
-            auth.users().grant(name, name);
-        }
-        auth.roles().grant("mover", PermissionType.READ_WRITE, KeyRange.all());
-        auth.enable();
-    }
-
     @ParameterizedTest
     @CsvSource({"mover, 1000, 0", "mover, 1001, 1", "root, 1001, 0"})
     void overAThousandKeys_warnOnce_unlessTheUserIsRoot(String user, int count, int warnings) {
+        enableAuthentication();
         try (ClientLog log = new ClientLog();
-                EtcdClient client = EtcdClient.builder()
-                        .endpoints(etcd.endpoints())
-                        .credentials(user, "secret")
-                        .deadline(LIMIT)
-                        .responseTimeout(LIMIT)
-                        .build()) {
-            LeaseWarning warning = new LeaseWarning(client);
+                EtcdClient client = client(user, "secret")) {
+            LeaseWarning warning = new LeaseWarning(client, Retry.LIMITED);
 
             warning.beforeCopying(count);
             warning.beforeCopying(count);
@@ -54,14 +43,82 @@ class LeaseWarningTest extends WithCluster {
     }
 
     @Test
-    void command_withManyLeasedKeys_printsTheWarning(@TempDir Path dir) throws IOException {
+    void withoutAuthentication_aFailedCheckIsRetried_andIsQuiet() {
+        AtomicInteger checks = new AtomicInteger();
+        EtcdClient failingOnce = replace(EtcdClient.class, v3, "auth", none -> {
+            if (checks.incrementAndGet() == 1) {
+                throw new ClusterException("no member answers", List.of(), Outcome.NOT_APPLIED);
+            }
+            return v3.auth();
+        });
+        try (ClientLog log = new ClientLog()) {
+            new LeaseWarning(failingOnce, Retry.LIMITED).beforeCopying(1_001);
+
+            assertThat(checks).hasValue(2);
+            assertThat(log.lines()).noneMatch(line -> line.contains("role root"));
+        }
+    }
+
+    @Test
+    void interrupt_isThrown_andTheNextSnapshotChecksAgain() {
+        enableAuthentication();
+        try (ClientLog log = new ClientLog();
+                EtcdClient client = client("mover", "secret")) {
+            LeaseWarning warning = new LeaseWarning(client, Retry.LIMITED);
+
+            Thread.currentThread().interrupt();
+            Throwable thrown = catchThrowable(() -> warning.beforeCopying(1_001));
+
+            assertThat(Thread.interrupted()).isTrue();
+            assertThat(thrown).isInstanceOf(CallCancelledException.class);
+            assertThat(log.lines()).noneMatch(line -> line.contains("role root"));
+            warning.beforeCopying(1_001);
+            assertThat(log.lines()).anyMatch(line -> line.contains("role root"));
+        }
+    }
+
+    @Test
+    void otherRefusal_isThrown() {
+        enableAuthentication();
+        try (EtcdClient client = client("root", "wrong")) {
+            assertThat(catchThrowable(() -> new LeaseWarning(client, Retry.LIMITED).beforeCopying(1_001)))
+                    .isInstanceOf(RefusedException.class);
+        }
+    }
+
+    @Test
+    void command_withManyKeysWithTtl_warnsOnlyIfItCopiesThem(@TempDir Path dir) throws IOException {
+        enableAuthentication();
         set("permanent=1");
         keys.set("/app/sessions", "", SetOptions.dir().withTtl(HOUR));
         setMany(1_001, "sessions");
         Path password = Files.writeString(dir.resolve("password"), "secret");
 
+        Command withoutTtl = run("--from=/app", "--to-user=mover", "--to-password-file=" + password);
+        assertThat(withoutTtl.stopAfter("following").output()).doesNotContain("warning");
+
         Command copy = run("--from=/app", "--ttl", "--to-user=mover", "--to-password-file=" + password);
 
         assertThat(copy.stopAfter("role root").output()).contains("warning: 1001 keys with a TTL");
+    }
+
+    private void enableAuthentication() {
+        Auth auth = v3.auth();
+        for (String name : List.of("root", "mover")) {
+            auth.users().add(name, "secret");
+            auth.roles().add(name);
+            auth.users().grant(name, name);
+        }
+        auth.roles().grant("mover", PermissionType.READ_WRITE, KeyRange.all());
+        auth.enable();
+    }
+
+    private EtcdClient client(String user, String password) {
+        return EtcdClient.builder()
+                .endpoints(etcd.endpoints())
+                .credentials(user, password)
+                .deadline(LIMIT)
+                .responseTimeout(LIMIT)
+                .build();
     }
 }
