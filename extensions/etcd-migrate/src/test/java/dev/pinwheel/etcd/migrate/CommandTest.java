@@ -54,7 +54,7 @@ class CommandTest extends WithCluster {
                 "--from /a --user root secret | argument 7 is not an option",
                 "--from /a --user root:secret | --user has a colon",
                 "--from /a --to-user root --to-password-file secret | cannot be read",
-                "--from /a --to-endpoints http://root:secret@MEMBER | credentials"
+                "--from /a --to-endpoints http://root:secret@MEMBER | --to-user"
             })
     void mistake_isNamedWithoutSecrets(String options, String reason) {
         assertThat(status(options.replace("MEMBER", etcd.endpoints().get(0).getAuthority())))

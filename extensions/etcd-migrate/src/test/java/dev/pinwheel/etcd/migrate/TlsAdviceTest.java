@@ -8,8 +8,11 @@ import dev.pinwheel.etcd.embedded.tls.CertificateSpec;
 import dev.pinwheel.etcd.embedded.tls.ServerTls;
 import dev.pinwheel.etcd.migrate.command.Printed;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyStore;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +40,20 @@ class TlsAdviceTest {
                 ca.serverContext(ca.issue(CertificateSpec.server("other.test"))), ServerTls.ClientAuth.NONE);
 
         assertThat(failure(otherHost, ca)).contains("certificate is not valid for the host");
+    }
+
+    @Test
+    void keyStore_advisesPemFiles() throws Exception {
+        KeyStore store = KeyStore.getInstance("PKCS12");
+        store.load(null, null);
+        Path file = dir.resolve("store.p12");
+        try (OutputStream out = Files.newOutputStream(file)) {
+            store.store(out, "secret".toCharArray());
+        }
+
+        Command command = new Command(URI.create("https://localhost:2379"), "--check-upgrade", "--cacert=" + file);
+
+        assertThat(command.output()).contains("is a key store", "PEM files").doesNotContain("SSLContext", "Tls.");
     }
 
     @Test

@@ -8,6 +8,19 @@ final class OptionNames {
         return message.replace("CA with tls(…)", "CA with --cacert (for v3, --to-cacert)")
                 .replace("with tls(…)", "with --cert and --key (for v3, --to-cert and --to-key)")
                 .replaceAll(", or pass [a-z ]+ to Tls\\.withServerName\\(…\\)", "") // The command has no such option.
+                .replace(
+                        "make an SSLContext from it, and pass Tls.of(context)",
+                        "export its content, and give PEM files")
+                .replace(
+                        "call credentials(user, password)",
+                        "give --user and --password-file (for v3, --to-user and --to-password-file)")
+                .replace("credentials(user, password) in the builder", "--to-user and --to-password-file")
+                .replace(", or the supplier of credentialsFrom", "")
+                .replace(
+                        "raise it in the builder if such a response is right",
+                        "migrate smaller directories, one at a time")
+                .replaceAll("; exactlyOnce\\(\\) (avoids this|needs up to \\d+ of them)", "")
+                .replace(" (see maxConcurrentCalls)", "")
                 .replaceAll("\\(see (responseTimeout|deadline)\\)", "(see --timeout)");
     }
 }
