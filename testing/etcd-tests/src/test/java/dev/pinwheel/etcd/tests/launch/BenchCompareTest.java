@@ -1,0 +1,47 @@
+package dev.pinwheel.etcd.tests.launch;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pinwheel.etcd.testing.Programs;
+import dev.pinwheel.etcd.testing.Project;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+
+/** The table of {@code bin/bench-compare}, for drivers that are shell commands. */
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "the commands are scripts for Unix")
+class BenchCompareTest {
+
+    @Test
+    void driversWithDifferentModes_haveRatios_andNoEmptyRows() throws Exception {
+        List<String> rows =
+                rows("a=" + print("sync", 50), "b=" + print("async", 100), "c=" + print("async", 200), "--");
+
+        assertThat(rows).hasSize(3).last().asString().contains("| c | 200 (2.00) |");
+    }
+
+    @Test
+    void warningOfADriver_doesNotEndItsTurns() throws Exception {
+        String driver = "a=echo warning; echo ready; read; " + print("sync", 50) + "; echo ready; :";
+
+        assertThat(rows(driver, "--", "--turns")).singleElement().asString().contains("| a | 50 |");
+    }
+
+    private static String print(String mode, int throughput) {
+        return "echo '{\"op\":\"get\",\"mode\":\"" + mode + "\",\"concurrency\":1,\"throughput\":" + throughput + "}'";
+    }
+
+    private static List<String> rows(String... arguments) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of(
+                Programs.require("python3"), Project.file("bin/bench-compare").toString(), "1"));
+        command.addAll(List.of(arguments));
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+        assertThat(process.waitFor()).as(output).isZero();
+        return output.lines().filter(line -> line.startsWith("| get")).toList();
+    }
+}
