@@ -67,8 +67,8 @@ record UpgradeCheck(List<String> left, boolean hasKeysWithTtl) {
     }
 
     private static IllegalStateException cannotTell(String reason) {
-        return new IllegalStateException(
-                "cannot tell whether hidden keys have a TTL: " + reason
-                        + "; give --endpoints one member of etcd 3.5, or search its data directory as docs/migration/v2-to-v3.md shows");
+        return new IllegalStateException("cannot tell whether hidden keys have a TTL: " + reason
+                + "; give --endpoints one member of etcd 3.5,"
+                + " or check by hand, as \"Hidden keys in the root\" in docs/migration/v2-to-v3.md shows");
     }
 }

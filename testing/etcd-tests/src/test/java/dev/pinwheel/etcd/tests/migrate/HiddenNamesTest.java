@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.tests.migrate;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.condition.OS.LINUX;
+import static org.junit.jupiter.api.condition.OS.WINDOWS;
 
 import dev.pinwheel.etcd.testing.EtcdVersions;
 import dev.pinwheel.etcd.testing.Programs;
@@ -10,18 +10,20 @@ import dev.pinwheel.etcd.testing.RealEtcd;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The search in docs/migration/v2-to-v3.md prints the value of --hidden for each hidden key. It needs GNU grep. */
+/** The search in docs/migration/v2-to-v3.md prints the value of --hidden for each hidden key. */
 @Tag("real-etcd")
 @Timeout(300)
-@EnabledOnOs(LINUX)
+@DisabledOnOs(value = WINDOWS, disabledReason = "the search needs the tools of Unix")
 class HiddenNamesTest {
     private static final List<String> KEYS = List.of(
             "/app/dns/web/a",
@@ -29,9 +31,23 @@ class HiddenNamesTest {
             "/app/dns/_dmarc",
             "/app/dns/_tcp/_http/a",
             "/app/1/_Grüße 2/a",
+            "/app/_김",
+            "/app/_이",
+            "/app/_pinwheel-probe",
             "/_x/a");
-    private static final List<String> HIDDEN =
-            List.of("/app/dns/_dmarc", "/app/dns/_tcp/_http", "/app/1/_Grüße 2", "/_x");
+    private static final List<String> HIDDEN = List.of(
+            "/app/dns/_dmarc", "/app/dns/_tcp", "/app/dns/_tcp/_http", "/app/1/_Grüße 2", "/app/_김", "/app/_이", "/_x");
+
+    /**
+     * In en_US.UTF-8, "sort -u" takes the two Korean names for one. Few build machines have that locale, so this shell
+     * imitates the loss, and drops all that is not ASCII.
+     */
+    private static final String USERS_SHELL = """
+            unset LC_ALL
+            sort() {
+                if [ "$(printenv LC_ALL)" = C ]; then cat; else LC_ALL=C tr -d '\\200-\\377'; fi | command sort "$@"
+            }
+            """;
 
     @TempDir
     private Path dir;
@@ -54,7 +70,7 @@ class HiddenNamesTest {
             Path snapshots = etcd.dataOf("m1").resolve("member/snap");
 
             Awaitility.await()
-                    .atMost(Program.LIMIT)
+                    .atMost(Duration.ofSeconds(20))
                     .untilAsserted(() -> assertThat(search(snapshots)).containsAll(HIDDEN));
         }
     }
@@ -68,12 +84,13 @@ class HiddenNamesTest {
     }
 
     private List<String> search(Path data) throws Exception {
-        String command = Files.readAllLines(Project.file("docs/migration/v2-to-v3.md")).stream()
-                .filter(line -> line.contains("grep -"))
+        String guide = Files.readString(Project.file("docs/migration/v2-to-v3.md"));
+        String command = Stream.of(guide.split("```(sh)?", -1))
+                .filter(block -> block.contains("grep -"))
                 .findFirst()
                 .orElseThrow()
                 .replace("'DIR'", "\"$0\"");
-        return Program.start(dir, List.of(Programs.require("bash"), "-c", command, data.toString()))
+        return Program.start(dir, List.of(Programs.require("bash"), "-c", USERS_SHELL + command, data.toString()))
                 .expect(0)
                 .lines()
                 .toList();
