@@ -47,7 +47,7 @@ final class Copy {
         this.ownership = new Ownership(v3, new StateStore(v3.kv(), scope, retry), owner);
         this.target = new Target(ownership.store(), claim, progress);
         this.leases = leases;
-        this.leaseWarning = new LeaseWarning(v3, retry);
+        this.leaseWarning = new LeaseWarning(v3);
     }
 
     Progress progress() {

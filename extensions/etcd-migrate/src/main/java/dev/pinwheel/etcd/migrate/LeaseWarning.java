@@ -1,5 +1,7 @@
 package dev.pinwheel.etcd.migrate;
 
+import dev.pinwheel.etcd.CallCancelledException;
+import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.lang.System.Logger.Level;
@@ -13,19 +15,26 @@ final class LeaseWarning {
     private static final int MAX_KEYS_WITHOUT_ROOT = 1_000;
 
     private final EtcdClient client;
-    private final Retry retry;
     private boolean hasChecked;
 
-    LeaseWarning(EtcdClient client, Retry retry) {
+    LeaseWarning(EtcdClient client) {
         this.client = client;
-        this.retry = retry;
     }
 
     void beforeCopying(long keysWithLease) {
         if (keysWithLease <= MAX_KEYS_WITHOUT_ROOT || hasChecked) {
             return;
         }
-        boolean isRoot = retry.get(this::hasRightsOfRoot);
+        boolean isRoot;
+        try {
+            isRoot = Retry.FIRST_CALL.get(this::isRoot);
+        } catch (CallCancelledException cancelled) {
+            throw cancelled;
+        } catch (EtcdException failed) {
+            // The copy needs no Auth API, and a proxy may block it. So a failed check must not hold up the copy.
+            LOG.log(Level.DEBUG, "cannot tell whether the v3 user is root", failed);
+            return;
+        }
         hasChecked = true;
         if (!isRoot) {
             LOG.log(
@@ -37,7 +46,7 @@ final class LeaseWarning {
     }
 
     /** Only root may list the users. While authentication is off, every client may. */
-    private boolean hasRightsOfRoot() {
+    private boolean isRoot() {
         try {
             client.auth().users().list();
             return true;

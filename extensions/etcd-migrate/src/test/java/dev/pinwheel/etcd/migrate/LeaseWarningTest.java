@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.ClusterException;
 import dev.pinwheel.etcd.Outcome;
-import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.auth.PermissionType;
 import dev.pinwheel.etcd.testing.ClientLog;
 import dev.pinwheel.etcd.v2.keys.SetOptions;
@@ -31,7 +30,7 @@ class LeaseWarningTest extends WithCluster {
         enableAuthentication();
         try (ClientLog log = new ClientLog();
                 EtcdClient client = client(user, "secret")) {
-            LeaseWarning warning = new LeaseWarning(client, Retry.LIMITED);
+            LeaseWarning warning = new LeaseWarning(client);
 
             warning.beforeCopying(count);
             warning.beforeCopying(count);
@@ -52,7 +51,7 @@ class LeaseWarningTest extends WithCluster {
             return v3.auth();
         });
         try (ClientLog log = new ClientLog()) {
-            new LeaseWarning(failingOnce, Retry.LIMITED).beforeCopying(1_001);
+            new LeaseWarning(failingOnce).beforeCopying(1_001);
 
             assertThat(checks).hasValue(2);
             assertThat(log.lines()).noneMatch(line -> line.contains("role root"));
@@ -64,7 +63,7 @@ class LeaseWarningTest extends WithCluster {
         enableAuthentication();
         try (ClientLog log = new ClientLog();
                 EtcdClient client = client("mover", "secret")) {
-            LeaseWarning warning = new LeaseWarning(client, Retry.LIMITED);
+            LeaseWarning warning = new LeaseWarning(client);
 
             Thread.currentThread().interrupt();
             Throwable thrown = catchThrowable(() -> warning.beforeCopying(1_001));
@@ -78,11 +77,13 @@ class LeaseWarningTest extends WithCluster {
     }
 
     @Test
-    void otherRefusal_isThrown() {
+    void otherRefusal_neitherWarnsNorEndsTheCopy() {
         enableAuthentication();
-        try (EtcdClient client = client("root", "wrong")) {
-            assertThat(catchThrowable(() -> new LeaseWarning(client, Retry.LIMITED).beforeCopying(1_001)))
-                    .isInstanceOf(RefusedException.class);
+        try (ClientLog log = new ClientLog();
+                EtcdClient client = client("root", "wrong")) {
+            new LeaseWarning(client).beforeCopying(1_001);
+
+            assertThat(log.lines()).noneMatch(line -> line.contains("role root"));
         }
     }
 
