@@ -1,6 +1,8 @@
 package dev.pinwheel.etcd.migrate;
 
+import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.EtcdException;
+import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.lang.System.Logger.Level;
 
@@ -23,16 +25,36 @@ final class LeaseWarning {
         if (keysWithLease <= MAX_KEYS_WITHOUT_ROOT || hasChecked) {
             return;
         }
-        hasChecked = true;
+        boolean isRoot;
         try {
-            client.auth().users().list(); // Needs the role root, unless authentication is off.
+            isRoot = Retry.FIRST_CALL.get(this::isRoot);
+        } catch (CallCancelledException cancelled) {
+            throw cancelled;
         } catch (EtcdException failed) {
+            // The copy needs no Auth API, and a proxy may block it. So a failed check must not hold up the copy.
+            LOG.log(Level.DEBUG, "cannot tell whether the v3 user is root", failed);
+            return;
+        }
+        hasChecked = true;
+        if (!isRoot) {
             LOG.log(
                     Level.WARNING,
-                    keysWithLease + " keys with a TTL will share a few leases; unless the v3 user has the role root,"
+                    keysWithLease + " keys with a TTL will share a few leases; the v3 user lacks the role root, so"
                             + " etcd checks each key of the lease at each put, which can stall the cluster;"
-                            + " stop the copy, and grant that role",
-                    failed);
+                            + " stop the copy, and grant that role");
+        }
+    }
+
+    /** Only root may list the users. While authentication is off, every client may. */
+    private boolean isRoot() {
+        try {
+            client.auth().users().list();
+            return true;
+        } catch (RefusedException refused) {
+            if (refused.reason() == RefusedException.Reason.PERMISSION_DENIED) {
+                return false;
+            }
+            throw refused;
         }
     }
 }
