@@ -27,6 +27,8 @@ final class Http2Input extends FilterInputStream {
     /** OkHttp's message for a stream that the server has reset with REFUSED_STREAM. */
     static final String REFUSED = "stream was reset: SETTINGS_TIMEOUT";
 
+    static final int DEFAULT_WINDOW = 65_535;
+
     private static final int HEADER_LENGTH = 9;
     private static final int TYPE_AT = 3;
     private static final int RST_STREAM = 3;
@@ -38,6 +40,7 @@ final class Http2Input extends FilterInputStream {
     private static final int REFUSED_STREAM = 7;
     private static final int SETTING_LENGTH = 6;
     private static final int MAX_CONCURRENT_STREAMS = 3;
+    private static final int INITIAL_WINDOW_SIZE = 4;
     private static final int HIGHEST_BIT = 0x80;
 
     private final Http2Start start = new Http2Start();
@@ -46,6 +49,8 @@ final class Http2Input extends FilterInputStream {
     private int type;
     private int setting;
     private int maxStreams = Integer.MAX_VALUE;
+    private int window = DEFAULT_WINDOW; // Incomplete within a frame.
+    private volatile int initialWindow = DEFAULT_WINDOW;
     private final StreamLimit limit = new StreamLimit();
     private volatile boolean isGoingAway;
 
@@ -55,6 +60,11 @@ final class Http2Input extends FilterInputStream {
 
     StreamLimit limit() {
         return limit;
+    }
+
+    /** Returns the window that the server gives a new stream. */
+    int initialWindow() {
+        return initialWindow;
     }
 
     /** Returns whether the server has sent GOAWAY. */
@@ -120,6 +130,7 @@ final class Http2Input extends FilterInputStream {
         if (type == GOAWAY) {
             isGoingAway = true;
         }
+        initialWindow = window;
         limit.set(maxStreams);
     }
 
@@ -144,6 +155,9 @@ final class Http2Input extends FilterInputStream {
         int place = (position - HEADER_LENGTH) % SETTING_LENGTH;
         if (place < 2) {
             setting = place == 0 ? next : setting << 8 | next;
+        }
+        if (place >= 2 && setting == INITIAL_WINDOW_SIZE) {
+            window = place == 2 ? next : window << 8 | next;
         }
         if (place < 2 || setting != MAX_CONCURRENT_STREAMS) {
             return next;

@@ -4,7 +4,6 @@ import dev.pinwheel.etcd.spi.HttpRequest;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.regex.Pattern;
-import okhttp3.MediaType;
 import okhttp3.Request;
 import okhttp3.RequestBody;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +48,6 @@ final class NativeRequest {
 
     private static @Nullable RequestBody bodyOf(HttpRequest wanted) {
         byte[] body = wanted.body().orElse(WITH_BODY.contains(wanted.method()) ? EMPTY : null);
-        return body == null ? null : RequestBody.create(body, (MediaType) null);
+        return body == null ? null : new WholeRequestBody(body);
     }
 }

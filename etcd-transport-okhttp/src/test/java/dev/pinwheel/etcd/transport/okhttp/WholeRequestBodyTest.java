@@ -1,0 +1,38 @@
+package dev.pinwheel.etcd.transport.okhttp;
+
+import static dev.pinwheel.etcd.tck.fixture.Requests.get;
+import static dev.pinwheel.etcd.tck.fixture.Requests.put;
+
+import dev.pinwheel.etcd.embedded.wire.http2.Frame;
+import dev.pinwheel.etcd.spi.Http2;
+import dev.pinwheel.etcd.spi.Transport;
+import dev.pinwheel.etcd.tck.fixture.Fixture;
+import dev.pinwheel.etcd.tck.server.Http2Peer;
+import dev.pinwheel.etcd.tck.server.RawServer;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class WholeRequestBodyTest {
+
+    /** OkHttp would wait for a larger window before it has flushed what the present one allows. */
+    @ParameterizedTest
+    @ValueSource(ints = {1_001, 50_000})
+    void bodyBeyondASmallWindow_arrives(int length) throws Exception {
+        // T6.7
+        try (Fixture fixture = Given.fixture()) {
+            Frame smallWindow = Frame.ofSetting(Frame.INITIAL_WINDOW_SIZE, 1_000);
+            RawServer server = fixture.plain(Http2Peer.speaking(smallWindow, peer -> {
+                peer.emptyResponse(peer.awaitRequest());
+                int stream = peer.awaitRequest();
+                int received = peer.awaitBody(stream).length;
+                peer.head(stream, 0);
+                peer.data(stream, Http2Peer.END_STREAM, received + " bytes");
+                peer.stall();
+            }));
+            Transport transport = fixture.transport(options -> options.http2(Http2.PRIOR_KNOWLEDGE));
+            fixture.execute(transport, get(server.uri("/"))).awaitBody("");
+
+            fixture.execute(transport, put(server.uri("/"), "x".repeat(length))).awaitBody(length + " bytes");
+        }
+    }
+}
