@@ -13,6 +13,8 @@ import java.io.OutputStream;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadFactory;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +32,8 @@ final class Connection {
     private final Framing framing;
     private final Flaws flaws;
     private volatile boolean isKeptAsItIs;
+    private volatile boolean isPaused;
+    private volatile CompletableFuture<Void> sent = CompletableFuture.completedFuture(null);
 
     /**
      * Uses what a {@link Connector} has opened.
@@ -46,7 +50,10 @@ final class Connection {
         this.stoppable = flaws.sparesConnections() && !origin.secure()
                 ? new StoppableStream(socket.getInputStream(), channel)
                 : null;
-        this.in = new BufferedInputStream(stoppable == null ? socket.getInputStream() : stoppable, BUFFER);
+        InputStream received = origin.secure() && flaws.has(Flaw.LEAVES_RECORDS_IN_A_BUFFER)
+                ? new StrandedRecords(socket.getInputStream(), channel.socket().getInputStream())
+                : socket.getInputStream();
+        this.in = new BufferedInputStream(stoppable == null ? received : stoppable, BUFFER);
         this.out = new BufferedOutputStream(socket.getOutputStream(), BUFFER);
         this.heads = new HeadReader(in, flaws);
         this.framing = new Framing(in, heads, flaws);
@@ -68,6 +75,31 @@ final class Connection {
             out.write(body);
         }
         out.flush();
+    }
+
+    /** Sends a request on another thread. Until it has left, {@link #close} is put off. */
+    CompletableFuture<Void> sendAside(HttpRequest request, ThreadFactory threads) {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        sent = done;
+        threads.newThread(() -> {
+                    try {
+                        send(request);
+                        done.complete(null);
+                    } catch (IOException broken) {
+                        done.completeExceptionally(broken);
+                    }
+                })
+                .start();
+        return done;
+    }
+
+    /** Lets the next exchange wait for its response forever. */
+    void pauseReading() {
+        isPaused = true;
+    }
+
+    boolean isPaused() {
+        return isPaused;
     }
 
     boolean isStoppable() {
@@ -130,7 +162,8 @@ final class Connection {
     }
 
     /** Closes the socket at once, without close_notify, which might have to wait for a write. Thread-safe. */
+    @SuppressWarnings("FutureReturnValueIgnored") // Closing does not throw.
     void close() {
-        Connector.closeQuietly(channel);
+        sent.whenComplete((nothing, failure) -> Connector.closeQuietly(channel));
     }
 }

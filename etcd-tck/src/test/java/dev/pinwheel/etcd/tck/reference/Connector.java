@@ -147,11 +147,18 @@ final class Connector {
                 flaws.has(Flaw.INDICATES_ONLY_NAMES_WITH_A_DOT)
                         ? parameters
                         : ServerNames.indicating(name, parameters));
+        long started = System.currentTimeMillis();
         socket.startHandshake();
-        if (verifies) {
+        if (verifies && !isTrustedAsResumed(socket.getSession(), started)) {
             verify(name, socket.getSession());
         }
         return socket;
+    }
+
+    private boolean isTrustedAsResumed(SSLSession session, long handshakeStarted) {
+        return flaws.has(Flaw.TRUSTS_RESUMED_SESSIONS)
+                && session.getProtocol().equals("TLSv1.2")
+                && session.getCreationTime() < handshakeStarted;
     }
 
     /** Checks the host name again: the JDK's check accepts common names, and some trust managers skip it (T1.5). */

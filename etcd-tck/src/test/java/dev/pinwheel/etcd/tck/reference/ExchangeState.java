@@ -41,6 +41,10 @@ final class ExchangeState {
         notifyAll();
     }
 
+    synchronized boolean hasDemand() {
+        return demand > 0;
+    }
+
     /** Waits for demand. */
     synchronized void awaitDemand() throws EndedEarly, InterruptedException {
         while (demand <= 0 && early == null) {
@@ -131,9 +135,13 @@ final class ExchangeState {
     private void abandon(SocketChannel channel) {
         if (phase == Phase.SHAKING_HANDS && isCancelled() && flaws.has(Flaw.LEAVES_THE_HANDSHAKE_OPEN_AFTER_CANCEL)) {
             Connector.stopReading(channel);
-        } else if (!isSparing() && !isLosing() && !isKeptAfterThrow()) {
+        } else if (!isSparing() && !isLosing() && !isKeptAfterThrow() && !isFinishingTheBody()) {
             Connector.closeQuietly(channel);
         }
+    }
+
+    private boolean isFinishingTheBody() {
+        return phase == Phase.SENDING && isCancelled() && flaws.has(Flaw.FINISHES_THE_BODY_AFTER_CANCEL);
     }
 
     private boolean isLosing() {

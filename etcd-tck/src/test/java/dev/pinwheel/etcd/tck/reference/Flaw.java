@@ -15,7 +15,7 @@ enum Flaw {
     /** Allowed, so it breaks no rule. */
     REFUSES_ALL_OPTIONS(),
 
-    /** Only the random neighbours find it, and no test of a rule. */
+    /** Only the isolation test finds it, and no test of a rule. */
     ENDS_THE_CONNECTION_FOR_A_LATE_FRAME(),
 
     IGNORES_AN_OPTION(T1_2),
@@ -158,6 +158,15 @@ enum Flaw {
     DROPS_PARTS_WHILE_ITS_QUEUE_IS_FULL(T8_3),
     RESETS_CANCELLED_STREAMS_LATE(T8_13),
 
+    POOLS_A_PAUSED_CONNECTION(T6_4),
+    REUSES_THE_BUFFER_OF_A_WAITING_BODY(T6_2),
+    LEAVES_RECORDS_IN_A_BUFFER(T3_9),
+    WIDENS_ONLY_NEW_STREAMS(T8_3),
+    KEEPS_THE_PLACE_OF_A_RESET_STREAM(T7_1),
+    LETS_PARTS_FROM_SIGNALS_OVERTAKE(T2_6, T8_3),
+    TRUSTS_RESUMED_SESSIONS(T1_5),
+    FINISHES_THE_BODY_AFTER_CANCEL(T4_2, T4_3),
+
     INDICATES_ONLY_NAMES_WITH_A_DOT(T1_7, T1_8),
     IGNORES_THE_SERVER_NAME(T1_8),
     IGNORES_GENERATIONS(T9_1, T9_3),
@@ -190,6 +199,8 @@ enum Flaw {
                 || this == SENDS_A_WAITING_REQUEST_AFTER_CANCEL
                 || this == CALLS_SENT_REQUESTS_UNPROCESSED_IN_CLOSE
                 || this == CANCELS_A_SHARED_CONNECT
+                || this == REUSES_THE_BUFFER_OF_A_WAITING_BODY
+                || this == KEEPS_THE_PLACE_OF_A_RESET_STREAM
                 || breaks.stream().anyMatch(rule -> rule.capability().equals(Optional.of(Capability.GRPC)));
     }
 

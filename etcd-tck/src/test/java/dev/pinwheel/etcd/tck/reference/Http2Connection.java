@@ -17,6 +17,7 @@ import java.io.OutputStream;
 import java.net.ProtocolException;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -48,6 +49,9 @@ final class Http2Connection {
     private @Nullable OutputStream out; // Null until the connection is made.
     private @Nullable Deadline eviction;
     private long maxStreams = Long.MAX_VALUE;
+    private int lostPlaces;
+    private long initialWindow = DEFAULT_WINDOW;
+    private byte[] sharedBuffer = {};
     private int nextStream = 1;
     private final long started = System.nanoTime();
     private boolean hasSettings;
@@ -77,7 +81,22 @@ final class Http2Connection {
     }
 
     boolean accepts(Origin wanted) {
-        return origin.equals(wanted) && !isLeaving && streams.size() < maxStreams;
+        return origin.equals(wanted) && !isLeaving && streams.size() + lostPlaces < maxStreams;
+    }
+
+    boolean leadsTo(Origin wanted) {
+        return origin.equals(wanted);
+    }
+
+    /** Returns the buffer from which a whole body is sent. */
+    ByteBuffer buffer(byte[] body) {
+        if (!flaws.has(Flaw.REUSES_THE_BUFFER_OF_A_WAITING_BODY)) {
+            return ByteBuffer.wrap(body);
+        }
+        if (sharedBuffer.length < body.length) {
+            sharedBuffer = new byte[body.length];
+        }
+        return ByteBuffer.wrap(sharedBuffer).put(body).flip();
     }
 
     void leaveIfReplacedBy(Http2Connection other) {
@@ -148,6 +167,9 @@ final class Http2Connection {
     private void received(Frame frame) {
         try {
             window.received(frame);
+            if (frame.type() == Frame.SETTINGS && flaws.has(Flaw.WIDENS_ONLY_NEW_STREAMS)) {
+                undoWidening(frame);
+            }
         } catch (ProtocolException malformed) {
             end(malformed);
         }
@@ -158,6 +180,18 @@ final class Http2Connection {
             case Frame.GOAWAY -> leave(frame.number());
             case Frame.DATA, Frame.HEADERS, Frame.RST_STREAM -> receivedForStream(frame);
             default -> {}
+        }
+    }
+
+    private void undoWidening(Frame settings) throws ProtocolException {
+        long announced = settings.settings().getOrDefault(Frame.INITIAL_WINDOW_SIZE, initialWindow);
+        int added = (int) (announced - initialWindow);
+        initialWindow = announced;
+        if (hasSettings && added > 0) {
+            for (int stream : streams.keySet()) {
+                window.sent(stream, added); // This also narrows the connection's window.
+                window.received(Frame.ofNumbers(Frame.WINDOW_UPDATE, Frame.CONNECTION, added));
+            }
         }
     }
 
@@ -207,6 +241,9 @@ final class Http2Connection {
             return;
         }
         if (frame.type() == Frame.RST_STREAM) {
+            if (flaws.has(Flaw.KEEPS_THE_PLACE_OF_A_RESET_STREAM)) {
+                lostPlaces++;
+            }
             stream.fail(
                     frame.number() == REFUSED_STREAM ? Kind.UNPROCESSED : Kind.CONNECTION_LOST,
                     new IOException(

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** One exchange on an HTTP/2 connection. Used only by the loop, except for the methods of {@code Stack}. */
@@ -54,7 +55,7 @@ final class Http2Stream implements SerialExchange.Stack {
         this.loop = loop;
         this.flaws = flaws;
         if (!request.hasOpenBody()) {
-            unsent.add(new Part(ByteBuffer.wrap(request.body().orElse(new byte[0])), true));
+            unsent.add(new Part(connection.buffer(request.body().orElse(new byte[0])), true));
         }
     }
 
@@ -97,10 +98,11 @@ final class Http2Stream implements SerialExchange.Stack {
                 connection.send(new Frame(Frame.DATA, isRequestComplete ? Frame.END_STREAM : 0, id, payload));
                 connection.window().sent(id, payload.length);
             }
-            if (!isSent) {
+            if (isSent) {
+                unsent.remove();
+            } else if (payload.length == 0) {
                 return;
             }
-            unsent.remove();
         }
     }
 
@@ -218,7 +220,9 @@ final class Http2Stream implements SerialExchange.Stack {
         if (flaws.has(Flaw.LOSES_PARTS_SENT_INSIDE_SIGNALS) && Thread.currentThread() == signalling) {
             return;
         }
-        loop.execute(() -> {
+        boolean overtakes = flaws.has(Flaw.LETS_PARTS_FROM_SIGNALS_OVERTAKE) && Thread.currentThread() == signalling;
+        Executor sender = overtakes ? Runnable::run : loop;
+        sender.execute(() -> {
             boolean isFull = unsent.size() >= PARTS_OF_A_FULL_QUEUE;
             if (isFull && !isLast && flaws.has(Flaw.DROPS_PARTS_WHILE_ITS_QUEUE_IS_FULL)) {
                 return;

@@ -26,7 +26,7 @@ final class Http2Transport implements Transport {
     private final Loop loop;
     private final OpenExchanges exchanges = new OpenExchanges();
     private final List<Http2Connection> connections = new ArrayList<>(); // Used only by the loop.
-    private final Set<SerialExchange> waiting = new HashSet<>(); // For a server's settings. Used only by the loop.
+    private final Set<SerialExchange> waiting = new HashSet<>(); // For settings or a place. Used only by the loop.
     private boolean isClosed; // Used only by the loop.
 
     Http2Transport(TransportConfig config, Flaws flaws) {
@@ -64,7 +64,7 @@ final class Http2Transport implements Transport {
         }
         Origin origin = Origin.of(request, flaws);
         connections.removeIf(Http2Connection::isEnded);
-        if (connections.stream().anyMatch(known -> known.awaitsSettings(origin))) {
+        if (connections.stream().anyMatch(known -> known.awaitsSettings(origin)) || isFull(origin)) {
             boolean isNew = waiting.add(exchange);
             if (isNew && !request.hasOpenBody() && flaws.has(Flaw.SENDS_A_WAITING_REQUEST_AFTER_CANCEL)) {
                 exchange.attach(new StaysInQueue(exchange));
@@ -82,6 +82,13 @@ final class Http2Transport implements Transport {
             other.leaveIfReplacedBy(connection);
             connection.leaveIfReplacedBy(other);
         }
+    }
+
+    private boolean isFull(Origin origin) {
+        long open = connections.stream().filter(known -> known.leadsTo(origin)).count();
+        return open >= config.maxConnectionsPerEndpoint()
+                && connections.stream().noneMatch(known -> known.accepts(origin))
+                && !flaws.has(Flaw.IGNORES_THE_LIMIT_OVER_HTTP2);
     }
 
     /** Reports a waiting request as not sent, but does not keep it from leaving. */

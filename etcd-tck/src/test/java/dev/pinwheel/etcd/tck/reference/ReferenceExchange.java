@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  * {@link ExchangeState}.
  */
 final class ReferenceExchange implements Exchange {
+    private static final int MAX_READ_AHEAD = 131_072;
+
     private HttpRequest request;
     private final TransportParts parts;
     private final Flaws flaws;
@@ -35,6 +37,7 @@ final class ReferenceExchange implements Exchange {
     private @Nullable ResponseListener listener;
     private boolean headed;
     private boolean allRead; // Known only for responses with a Content-Length.
+    private long readAhead; // What a stack that has paused for demand could deliver before it resumes reading.
 
     ReferenceExchange(
             HttpRequest request,
@@ -211,8 +214,15 @@ final class ReferenceExchange implements Exchange {
         connection.serve(state);
         state.spare(connection.isStoppable());
         state.enter(Phase.SENDING);
-        connection.send(request);
+        if (flaws.has(Flaw.FINISHES_THE_BODY_AFTER_CANCEL) && request.body().isPresent()) {
+            state.await(connection.sendAside(request, parts.config().threads()));
+        } else {
+            connection.send(request);
+        }
         state.enter(Phase.WAITING);
+        if (connection.isPaused()) {
+            state.await(new CompletableFuture<Void>());
+        }
         ResponseHead head = connection.readHead();
         if (head.status() >= 500 && flaws.has(Flaw.FAILS_ON_SERVER_ERRORS)) {
             throw new IOException("status " + head.status());
@@ -236,6 +246,9 @@ final class ReferenceExchange implements Exchange {
         }
         if (flaws.has(Flaw.NEEDS_DEMAND_FOR_THE_END)) {
             state.awaitDemand();
+        }
+        if (readAhead > 0 && flaws.has(Flaw.POOLS_A_PAUSED_CONNECTION)) {
+            connection.pauseReading();
         }
         return connection.canBeKept(request, head, body);
     }
@@ -267,6 +280,7 @@ final class ReferenceExchange implements Exchange {
     }
 
     private void deliver(ByteBuffer chunk) throws EndedEarly, InterruptedException {
+        readAhead = (state.hasDemand() ? readAhead : MAX_READ_AHEAD) - chunk.remaining();
         boolean free = flaws.has(Flaw.DELIVERS_WITHOUT_DEMAND)
                 || (allRead && flaws.has(Flaw.DELIVERS_THE_LAST_CHUNK_WITHOUT_DEMAND));
         if (!free) {
