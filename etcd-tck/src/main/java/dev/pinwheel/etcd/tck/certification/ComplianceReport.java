@@ -34,8 +34,8 @@ final class ComplianceReport {
 
     void publish() {
         ReportFile file = new ReportFile(settings.factory(), settings.reports());
-        file.publishRules(verdict(), markdown());
-        System.out.println("etcd-tck: " + settings.factory().name() + " is " + verdict() + " (" + file.path() + ")");
+        String verdict = file.publishRules(verdict(), markdown());
+        System.out.println("etcd-tck: " + settings.factory().name() + " is " + verdict + " (" + file.path() + ")");
     }
 
     private String markdown() {
@@ -116,7 +116,7 @@ final class ComplianceReport {
         String skipped = required(State.SKIPPED);
         String missing = required(State.NOT_RUN, State.PARTLY_RUN);
         if (!broken.isEmpty() || !skipped.isEmpty()) {
-            return "not compliant" + list(": breaks ", broken) + list(": skips ", skipped);
+            return ReportFile.NOT_COMPLIANT + list(": breaks ", broken) + list(": skips ", skipped);
         }
         if (!missing.isEmpty()) {
             return "not certified" + list(": without ", missing);

@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 /** The jqwik properties of the suite. */
 public enum RandomTest {
     EXCHANGES("random exchanges"),
-    NEIGHBOURS("random neighbours"),
+    NEIGHBOURS("isolation"),
     FAILOVER_V3("failover with the v3 API"),
     FAILOVER_V2("failover with the v2 API");
 

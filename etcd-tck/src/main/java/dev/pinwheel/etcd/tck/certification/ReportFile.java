@@ -14,9 +14,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Joins the results of the rules and of the random tests in one report.
@@ -25,6 +27,8 @@ import java.util.Set;
  * file next to the report, until the code under test changes.
  */
 public final class ReportFile {
+    static final String NOT_COMPLIANT = "not compliant";
+
     private static final String BUILD = "build";
     private static final String VERDICT = "verdict";
     private static final String RULES = "rules";
@@ -42,8 +46,9 @@ public final class ReportFile {
         return directory.resolve(factory.name() + ".md");
     }
 
-    void publishRules(String verdict, String markdown) {
-        publish(Map.of(VERDICT, verdict, RULES, "Ended " + now() + ". " + markdown));
+    /** Returns the verdict of the whole report, which also depends on the random tests that have run so far. */
+    String publishRules(String verdict, String markdown) {
+        return publish(Map.of(VERDICT, verdict, RULES, "Ended " + now() + ". " + markdown));
     }
 
     public void publishPassed(RandomTest test, int samples) {
@@ -62,7 +67,7 @@ public final class ReportFile {
         publish(Map.of(test.name(), result + " | " + now()));
     }
 
-    private void publish(Map<String, String> results) {
+    private String publish(Map<String, String> results) {
         String build = BuildId.of(factory);
         synchronized (ReportFile.class) { // A file lock keeps out only other JVMs.
             try {
@@ -78,6 +83,7 @@ public final class ReportFile {
                     stored.putAll(results);
                     stored.store(Channels.newOutputStream(file.truncate(0)), null);
                     Files.writeString(path(), markdown(stored));
+                    return verdict(stored);
                 }
             } catch (IOException broken) {
                 throw new UncheckedIOException(broken);
@@ -86,20 +92,29 @@ public final class ReportFile {
     }
 
     private String markdown(Properties results) {
-        StringBuilder verdict = new StringBuilder(results.getProperty(VERDICT, "not certified"));
         StringBuilder rows = new StringBuilder();
         for (RandomTest test : RandomTest.values()) {
             String result = test.whyNotApplicable(() -> factory)
                     .map(reason -> "not applicable: " + reason + " | ")
                     .orElse(results.getProperty(test.name(), "not run | "));
             rows.append("| ").append(test.title()).append(" | ").append(result).append(" |\n");
-            if (result.startsWith(FAILED)) {
-                verdict.append("; fails ").append(test.title());
-            }
         }
-        return "# Transport \"" + factory.name() + "\": " + verdict + "\n\n"
+        return "# Transport \"" + factory.name() + "\": " + verdict(results) + "\n\n"
                 + "## Random tests\n\n| property | result | ended |\n|---|---|---|\n" + rows
                 + "\n## Rules\n\n" + results.getProperty(RULES, "TransportTck has not run on this build.\n");
+    }
+
+    /** A random test fails only for a required rule, so its failure overrides a better verdict of the other tests. */
+    private static String verdict(Properties results) {
+        String ofRules = results.getProperty(VERDICT, "not certified");
+        String failed = Arrays.stream(RandomTest.values())
+                .filter(test -> results.getProperty(test.name(), "").startsWith(FAILED))
+                .map(RandomTest::title)
+                .collect(Collectors.joining(", "));
+        if (failed.isEmpty()) {
+            return ofRules;
+        }
+        return ofRules.startsWith(NOT_COMPLIANT) ? ofRules + "; fails " + failed : NOT_COMPLIANT + ": fails " + failed;
     }
 
     private static Instant now() {

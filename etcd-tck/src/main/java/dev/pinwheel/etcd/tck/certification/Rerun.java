@@ -1,13 +1,28 @@
 package dev.pinwheel.etcd.tck.certification;
 
 import java.lang.reflect.Method;
+import java.util.Optional;
+import java.util.OptionalInt;
 
 /** Says how to run one test again. */
 public final class Rerun {
+    private static final String SEED = "etcd.tck.seed";
+
     private Rerun() {}
+
+    /** Returns the seed of the random tests; empty if the system property is not set. */
+    public static Optional<String> configuredSeed() {
+        return Optional.ofNullable(System.getProperty(SEED));
+    }
 
     /** Returns a command that names no class, because Surefire would compare the name with the suite's own classes. */
     public static String command(Method test) {
         return "mvn test -Dtest='*#" + test.getName() + "'";
+    }
+
+    /** Returns a command that plays the same samples of a random test. They also depend on their number. */
+    public static String command(Method test, String seed, OptionalInt tries) {
+        String seeded = command(test) + " -D" + SEED + "=" + seed;
+        return tries.isPresent() ? seeded + " -D" + Tries.PROPERTY + "=" + tries.getAsInt() : seeded;
     }
 }

@@ -4,7 +4,7 @@ import java.util.OptionalInt;
 
 /** Reads how many samples each random test plays. */
 public final class Tries {
-    private static final String PROPERTY = "etcd.tck.tries";
+    static final String PROPERTY = "etcd.tck.tries";
 
     private Tries() {}
 

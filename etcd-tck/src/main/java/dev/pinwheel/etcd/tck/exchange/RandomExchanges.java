@@ -2,39 +2,112 @@ package dev.pinwheel.etcd.tck.exchange;
 
 import dev.pinwheel.etcd.tck.exchange.ExchangeScript.End;
 import dev.pinwheel.etcd.tck.exchange.ExchangeScript.Framing;
+import dev.pinwheel.etcd.tck.exchange.ExchangeScript.Listener;
+import dev.pinwheel.etcd.tck.exchange.ExchangeScript.RequestBody;
 import dev.pinwheel.etcd.tck.exchange.ExchangeScript.Step;
+import dev.pinwheel.etcd.tck.exchange.Setup.Protocol;
+import dev.pinwheel.etcd.tck.exchange.Setup.Security;
+import dev.pinwheel.etcd.tck.server.Http2Limits;
+import java.util.List;
+import java.util.stream.Stream;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
-import net.jqwik.api.ArbitrarySupplier;
 import net.jqwik.api.Combinators;
 import net.jqwik.api.Tuple;
 
-/** Generates scripts. Sizes around the limits of common buffers are frequent. */
-public final class RandomExchanges implements ArbitrarySupplier<ExchangeScript> {
+/** Generates samples. Sizes around the limits of common buffers are frequent. */
+final class RandomExchanges {
+    private static final List<Step> LEAVE_UNREAD =
+            List.of(new ExchangeScript.AwaitHead(), new ExchangeScript.Pause(2_000));
 
-    @Override
-    public Arbitrary<ExchangeScript> get() {
-        Arbitrary<Integer> sizes =
-                Arbitraries.of(1, 2, 7, 100, 1_000, 8_191, 8_192, 8_193, 16_384, 65_535, 65_536, 65_537, 200_000);
+    private RandomExchanges() {}
+
+    /** Chooses TLS less often, because it takes most of the time. */
+    static Arbitrary<Sample> samples(List<Setup> setups) {
+        List<Tuple.Tuple2<Integer, Setup>> weighted = setups.stream()
+                .map(setup -> Tuple.of(setup.security() == Security.PLAIN ? 3 : 1, setup))
+                .toList();
+        return Arbitraries.frequency(weighted).flatMap(RandomExchanges::samples).withoutEdgeCases();
+    }
+
+    private static Arbitrary<Sample> samples(Setup setup) {
+        Arbitrary<ExchangeScript> script = setup.protocol() == Protocol.GRPC
+                ? Arbitraries.oneOf(scriptsWithWholeBody(), scriptsWithOpenBody())
+                : scriptsWithWholeBody();
+        return Combinators.combine(limits(), upToThree(upToThree(script)))
+                .as((limits, rounds) -> new Sample(setup, limits, rounds));
+    }
+
+    private static <T> Arbitrary<List<T>> upToThree(Arbitrary<T> element) {
+        return element.list().ofMinSize(1).ofMaxSize(3);
+    }
+
+    /** Only the first window can be tiny, because it lasts for a few frames. A later one would take too long. */
+    private static Arbitrary<Http2Limits> limits() {
+        Arbitrary<Integer> firstWindows = Arbitraries.of(65_535, 1, 1_000, 16_384, 1 << 20);
+        Arbitrary<Integer> laterWindows = Arbitraries.of(65_535, 5_000, 200_000, 1 << 20);
+        return Combinators.combine(
+                        Arbitraries.of(65_535, 1 << 24),
+                        settings(firstWindows),
+                        Arbitraries.of(1, 2, 3, 5, 10, 30),
+                        settings(laterWindows))
+                .as(Http2Limits::new);
+    }
+
+    private static Arbitrary<Http2Limits.Settings> settings(Arbitrary<Integer> windows) {
+        return Combinators.combine(windows, Arbitraries.of(100, 2, 1)).as(Http2Limits.Settings::new);
+    }
+
+    private static Arbitrary<ExchangeScript> scriptsWithWholeBody() {
+        Arbitrary<RequestBody> body = Arbitraries.frequencyOf(Tuple.of(1, Arbitraries.just(0)), Tuple.of(3, sizes()))
+                .map(ExchangeScript.WholeBody::new);
+        return scripts(body, Arbitraries.of(Framing.class), steps());
+    }
+
+    /** The response has no length, so that it cannot end before the request. */
+    private static Arbitrary<ExchangeScript> scriptsWithOpenBody() {
+        Arbitrary<RequestBody> body = Arbitraries.of(0, 1, 1_000).map(ExchangeScript.OpenBody::new);
+        Arbitrary<Step> send = sizes().map(ExchangeScript.Send::new);
+        return scripts(
+                body,
+                Arbitraries.just(Framing.CHUNKED),
+                Arbitraries.frequencyOf(Tuple.of(3, steps()), Tuple.of(1, send)));
+    }
+
+    private static Arbitrary<ExchangeScript> scripts(
+            Arbitrary<RequestBody> body, Arbitrary<Framing> framing, Arbitrary<Step> step) {
+        Arbitrary<Listener> listener = Combinators.combine(Arbitraries.of(0, 1, 2), Arbitraries.of(0, 2_000))
+                .as(Listener::new);
+        // Half of the responses lie unread for a moment, before the listener demands the rest or cancels.
+        Arbitrary<List<Step>> lastSteps = Arbitraries.of(List.of(), LEAVE_UNREAD);
+        Arbitrary<List<Step>> steps = Combinators.combine(step.list().ofMaxSize(14), lastSteps)
+                .as((first, last) ->
+                        Stream.concat(first.stream(), last.stream()).toList());
+        return Combinators.combine(body, framing, listener, steps).as(ExchangeScript::new);
+    }
+
+    private static Arbitrary<Step> steps() {
         Arbitrary<Step> write =
-                Combinators.combine(sizes, Arbitraries.of(true, true, false)).as(ExchangeScript.Write::new);
+                Combinators.combine(sizes(), Arbitraries.of(true, true, false)).as(ExchangeScript.Write::new);
         Arbitrary<Step> request = Arbitraries.of(1L, 1L, 1L, 2L, 3L, 10L, Long.MAX_VALUE - 1, Long.MAX_VALUE)
                 .map(ExchangeScript.Request::new);
         Arbitrary<Step> pause = Arbitraries.of(0, 500, 2_000, 10_000).map(ExchangeScript.Pause::new);
         Arbitrary<Step> end = Arbitraries.frequency(
                         Tuple.of(4, End.COMPLETE), Tuple.of(1, End.TRUNCATED_BY_FIN), Tuple.of(1, End.TRUNCATED_BY_RST))
                 .map(ExchangeScript.EndResponse::new);
-        Arbitrary<Step> step = Arbitraries.frequencyOf(
-                Tuple.of(15, write),
-                Tuple.of(10, request),
-                Tuple.of(5, pause),
-                Tuple.of(8, end),
-                Tuple.of(2, Arbitraries.create(ExchangeScript.Cancel::new)),
+        return Arbitraries.frequencyOf(
+                Tuple.of(45, write),
+                Tuple.of(25, request),
+                Tuple.of(15, pause),
+                Tuple.of(20, Arbitraries.create(ExchangeScript.AwaitHead::new)),
+                Tuple.of(30, end),
+                Tuple.of(5, Arbitraries.create(ExchangeScript.Cancel::new)),
                 Tuple.of(1, Arbitraries.create(ExchangeScript.Close::new)));
-        return Combinators.combine(
-                        Arbitraries.of(Framing.class),
-                        Arbitraries.integers().between(0, 2),
-                        step.list().ofMaxSize(14))
-                .as(ExchangeScript::new);
+    }
+
+    private static Arbitrary<Integer> sizes() {
+        Arbitrary<Integer> common =
+                Arbitraries.of(1, 2, 7, 100, 1_000, 8_191, 8_192, 8_193, 16_384, 65_535, 65_536, 65_537, 200_000);
+        return Arbitraries.frequencyOf(Tuple.of(60, common), Tuple.of(1, Arbitraries.just(1_000_000)));
     }
 }

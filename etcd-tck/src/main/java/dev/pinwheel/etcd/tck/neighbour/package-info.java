@@ -1,4 +1,4 @@
-/** The random test of exchanges that share a connection with those of careless callers. */
+/** The isolation test: random exchanges that share a connection with those of careless callers. */
 @NullMarked
 package dev.pinwheel.etcd.tck.neighbour;
 

@@ -27,6 +27,7 @@ import java.util.function.Consumer;
  */
 final class Http2Gateway {
     private final Socket socket;
+    private final FlowControl flowControl; // Only for the thread that runs.
     private final Consumer<Socket> connected;
     private final Runnable endedEarly;
     private final HpackDecoder headers = new HpackDecoder(); // Only for the thread that runs.
@@ -42,8 +43,9 @@ final class Http2Gateway {
      * @param connected serves a new connection to the script, on another thread
      * @param endedEarly called when the client ends what no script has seen: a request or a handshake
      */
-    Http2Gateway(Socket socket, Consumer<Socket> connected, Runnable endedEarly) {
+    Http2Gateway(Socket socket, FlowControl flowControl, Consumer<Socket> connected, Runnable endedEarly) {
         this.socket = socket;
+        this.flowControl = flowControl;
         this.connected = connected;
         this.endedEarly = endedEarly;
     }
@@ -59,7 +61,7 @@ final class Http2Gateway {
             }
             return;
         }
-        send(Frame.ofSettings(Map.of()));
+        send(flowControl.preface());
         FrameReader frames = new FrameReader(in);
         Map<Integer, Request> unfinished = new HashMap<>();
         try {
@@ -67,12 +69,20 @@ final class Http2Gateway {
                 Frame frame = frames.next();
                 received(frame);
                 if (frame.type() == Frame.HEADERS) {
-                    unfinished.put(frame.stream(), new Request(headers.decode(frame.payload())));
+                    Request begun = new Request(headers.decode(frame.payload()));
+                    if (begun.isUnbuffered()) {
+                        pass(frame.stream(), begun.asText());
+                    } else {
+                        unfinished.put(frame.stream(), begun);
+                    }
                 }
                 if (frame.type() == Frame.RST_STREAM && unfinished.remove(frame.stream()) != null) {
                     endedEarly.run();
                 }
                 Request request = unfinished.get(frame.stream());
+                if (request == null) {
+                    passChunks(frame);
+                }
                 if (request != null && frame.type() == Frame.DATA) {
                     request.body.writeBytes(frame.payload());
                 }
@@ -91,6 +101,10 @@ final class Http2Gateway {
             this(fields, new ByteArrayOutputStream());
         }
 
+        boolean isUnbuffered() {
+            return fields.stream().anyMatch(field -> field.name().equals(RawServer.UNBUFFERED));
+        }
+
         byte[] asText() {
             Map<String, String> pseudo = new HashMap<>();
             StringBuilder text = new StringBuilder();
@@ -101,7 +115,9 @@ final class Http2Gateway {
                     text.append(field.name()).append(": ").append(field.value()).append("\r\n");
                 }
             }
-            if (body.size() > 0) {
+            if (isUnbuffered()) {
+                text.append("transfer-encoding: chunked\r\n");
+            } else if (body.size() > 0) {
                 text.append("content-length: ").append(body.size()).append("\r\n");
             }
             String line = pseudo.get(":method") + " " + pseudo.get(":path") + " HTTP/1.1\r\nhost: "
@@ -118,12 +134,8 @@ final class Http2Gateway {
             send(new Frame(Frame.SETTINGS, Frame.ACK, Frame.CONNECTION, new byte[0]));
         } else if (frame.type() == Frame.PING && !frame.hasFlag(Frame.ACK)) {
             send(new Frame(Frame.PING, Frame.ACK, Frame.CONNECTION, frame.payload()));
-        } else if (frame.type() == Frame.DATA && frame.payload().length > 0) {
-            send(Frame.ofNumbers(Frame.WINDOW_UPDATE, Frame.CONNECTION, frame.payload().length));
-            if (!frame.hasFlag(Frame.END_STREAM)) {
-                send(Frame.ofNumbers(Frame.WINDOW_UPDATE, frame.stream(), frame.payload().length));
-            }
         }
+        send(flowControl.received(frame));
         StreamSocket reset = null;
         synchronized (this) {
             window.received(frame);
@@ -160,6 +172,20 @@ final class Http2Gateway {
         }
     }
 
+    /** Passes on what a frame adds to the body of an unbuffered request. */
+    private synchronized void passChunks(Frame frame) {
+        StreamSocket target = streams.get(frame.stream());
+        if (target == null || frame.type() > Frame.HEADERS) {
+            return;
+        }
+        if (frame.type() == Frame.DATA && frame.payload().length > 0) {
+            target.addChunk(frame.payload());
+        }
+        if (frame.hasFlag(Frame.END_STREAM)) {
+            target.addChunk(new byte[0]);
+        }
+    }
+
     private void close() {
         List<StreamSocket> open;
         synchronized (this) {
@@ -175,7 +201,7 @@ final class Http2Gateway {
 
     void headers(int stream, boolean isLast, List<Header> fields) throws IOException {
         int flags = Frame.END_HEADERS | (isLast ? Frame.END_STREAM : 0);
-        send(new Frame(Frame.HEADERS, flags, stream, HpackEncoder.encode(fields)));
+        sendIfOpen(new Frame(Frame.HEADERS, flags, stream, HpackEncoder.encode(fields)));
     }
 
     /** Sends a part of a body as fast as the client's windows allow. */
@@ -187,7 +213,9 @@ final class Http2Gateway {
             System.arraycopy(bytes, sent, part, 0, size);
             sent += size;
             int flags = isLast && sent == bytes.length ? Frame.END_STREAM : 0;
-            send(new Frame(Frame.DATA, flags, stream, part));
+            if (!sendIfOpen(new Frame(Frame.DATA, flags, stream, part))) {
+                release(stream, size);
+            }
         } while (sent < bytes.length);
     }
 
@@ -208,6 +236,26 @@ final class Http2Gateway {
         return Math.max(allowed, 0);
     }
 
+    private synchronized void release(int stream, int unsentBytes) {
+        window.sent(stream, -unsentBytes);
+        notifyAll();
+    }
+
+    /** Returns false if the client has reset the stream. HTTP/2 then forbids the frame. */
+    private boolean sendIfOpen(Frame frame) throws IOException {
+        synchronized (socket) { // Otherwise the frame could follow the answer to a later PING or SETTINGS.
+            boolean isOpen = isOpen(frame.stream());
+            if (isOpen) {
+                send(frame);
+            }
+            return isOpen;
+        }
+    }
+
+    private synchronized boolean isOpen(int stream) {
+        return streams.containsKey(stream);
+    }
+
     /** Ends a stream whose response is complete or, with an error code, broken. */
     void end(int stream, int errorCode) throws IOException {
         boolean wasOpen;
@@ -222,6 +270,12 @@ final class Http2Gateway {
 
     synchronized void forget(StreamSocket ended) {
         all.remove(ended);
+    }
+
+    private void send(List<Frame> frames) throws IOException {
+        for (Frame frame : frames) {
+            send(frame);
+        }
     }
 
     private void send(Frame frame) throws IOException {

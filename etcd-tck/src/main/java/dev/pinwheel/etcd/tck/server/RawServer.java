@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLSocket;
 
 /**
@@ -23,6 +24,9 @@ public final class RawServer implements AutoCloseable {
 
     public static final String THREAD_PREFIX = "raw-server";
 
+    /** The name of a header. A gateway passes a request with it to the script at once, and the body as it arrives. */
+    public static final String UNBUFFERED = "x-unbuffered";
+
     private static final int BACKLOG = 2_000;
     private static final int CLOSE_TIMEOUT_MILLIS = 1_000;
 
@@ -30,6 +34,7 @@ public final class RawServer implements AutoCloseable {
     private final String scheme;
     private final Script script;
     private final boolean isGateway;
+    private final Supplier<FlowControl> flowControl;
     private final Thread accepting;
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
     private final Set<Thread> scripts = ConcurrentHashMap.newKeySet();
@@ -37,11 +42,17 @@ public final class RawServer implements AutoCloseable {
     private final Semaphore accepted = new Semaphore(0);
     private final Semaphore ended = new Semaphore(0);
 
-    private RawServer(ServerSocket listening, String scheme, Script script, boolean isGateway) {
+    private RawServer(
+            ServerSocket listening,
+            String scheme,
+            Script script,
+            boolean isGateway,
+            Supplier<FlowControl> flowControl) {
         this.listening = listening;
         this.scheme = scheme;
         this.script = script;
         this.isGateway = isGateway && !(script instanceof RawScript);
+        this.flowControl = flowControl;
         this.accepting = daemon(this::accept);
     }
 
@@ -55,9 +66,18 @@ public final class RawServer implements AutoCloseable {
      * @param isGateway whether the client speaks HTTP/2, and scripts for HTTP/1.1 need a {@link Http2Gateway}
      */
     public static RawServer plain(Script script, boolean isGateway) {
+        return plain(script, isGateway, () -> FlowControl.UNLIMITED);
+    }
+
+    /** Starts a gateway without TLS that announces limits. */
+    public static RawServer plain(Script script, Http2Limits limits) {
+        return plain(script, true, () -> new LimitedFlow(limits));
+    }
+
+    private static RawServer plain(Script script, boolean isGateway, Supplier<FlowControl> flowControl) {
         try {
             ServerSocket listening = new ServerSocket(0, BACKLOG, InetAddress.getLoopbackAddress());
-            return new RawServer(listening, "http", script, isGateway);
+            return new RawServer(listening, "http", script, isGateway, flowControl);
         } catch (IOException broken) {
             throw new UncheckedIOException(broken);
         }
@@ -69,8 +89,17 @@ public final class RawServer implements AutoCloseable {
 
     /** Starts a server with TLS. The last parameter is that of {@link #plain(Script, boolean)}. */
     public static RawServer tls(TlsOptions tls, Script script, boolean isGateway) {
+        return tls(tls, script, isGateway, () -> FlowControl.UNLIMITED);
+    }
+
+    /** Starts a gateway with TLS that announces limits. */
+    public static RawServer tls(TlsOptions tls, Script script, Http2Limits limits) {
+        return tls(tls, script, true, () -> new LimitedFlow(limits));
+    }
+
+    private static RawServer tls(TlsOptions tls, Script script, boolean isGateway, Supplier<FlowControl> flowControl) {
         try {
-            return new RawServer(tls.listen(), "https", script, isGateway);
+            return new RawServer(tls.listen(), "https", script, isGateway, flowControl);
         } catch (IOException broken) {
             throw new UncheckedIOException(broken);
         }
@@ -143,7 +172,7 @@ public final class RawServer implements AutoCloseable {
         }
         try (socket) {
             socket.setTcpNoDelay(true);
-            new Http2Gateway(socket, stream -> daemon(() -> serve(stream)), ended::release).run();
+            new Http2Gateway(socket, flowControl.get(), stream -> daemon(() -> serve(stream)), ended::release).run();
         } catch (IOException gone) {
             // The scripts have noticed.
         } finally {

@@ -30,17 +30,23 @@ public final class ServerConnection {
 
     /** Reads a whole request, and adds it to {@link RawServer#requests}. */
     public ReceivedRequest readRequest() throws IOException {
-        StringBuilder head = new StringBuilder();
-        do {
-            head.append(readLine()).append("\r\n");
-        } while (head.length() < 4 || !head.substring(head.length() - 4).equals("\r\n\r\n"));
-        ReceivedRequest bodiless = ReceivedRequest.of(head.toString(), "");
-        ReceivedRequest request = new ReceivedRequest(bodiless.line(), bodiless.headers(), readBody(bodiless));
+        ReceivedRequest head = readHead();
+        ReceivedRequest request = new ReceivedRequest(head.line(), head.headers(), readBody(head));
         log.accept(request);
         return request;
     }
 
-    private String readBody(ReceivedRequest request) throws IOException {
+    /** Reads a request up to its body. */
+    public ReceivedRequest readHead() throws IOException {
+        StringBuilder head = new StringBuilder();
+        do {
+            head.append(readLine()).append("\r\n");
+        } while (head.length() < 4 || !head.substring(head.length() - 4).equals("\r\n\r\n"));
+        return ReceivedRequest.of(head.toString(), "");
+    }
+
+    /** Reads the body that follows a head. */
+    public String readBody(ReceivedRequest request) throws IOException {
         boolean chunked = request.headers().first("Transfer-Encoding").isPresent();
         if (!chunked) {
             String length = request.headers().first("Content-Length").orElse("0");

@@ -1,5 +1,7 @@
 package dev.pinwheel.etcd.tck.server;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -35,6 +37,12 @@ final class StreamSocket extends Socket {
         response.begin(newStream, request[0] == 'H');
         arriving.add(ByteBuffer.wrap(request));
         return true;
+    }
+
+    /** Adds a chunk to the body of the request. An empty chunk ends the body. */
+    void addChunk(byte[] bytes) {
+        String chunk = Integer.toHexString(bytes.length) + "\r\n" + new String(bytes, ISO_8859_1) + "\r\n";
+        arriving.add(ByteBuffer.wrap(chunk.getBytes(ISO_8859_1)));
     }
 
     /** Whether the script has answered its last request, and can take another. */

@@ -3,6 +3,8 @@ package dev.pinwheel.etcd.tck.server;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
@@ -53,6 +55,11 @@ public record TlsOptions(
             parameters.setProtocols(versions.toArray(String[]::new));
         }
         parameters.setApplicationProtocols(protocols.toArray(String[]::new));
+        // Test JVMs often run without the optimising compiler, where AES-GCM takes several times as long.
+        String[] ciphers = parameters.getCipherSuites();
+        Arrays.sort(ciphers, Comparator.comparing(cipher -> !cipher.contains("CHACHA20")));
+        parameters.setCipherSuites(ciphers);
+        parameters.setUseCipherSuitesOrder(true);
         socket.setSSLParameters(parameters);
         return socket;
     }

@@ -50,8 +50,17 @@ class ReportFileTest {
         report().publishFailed(RandomTest.EXCHANGES, "7");
 
         assertThat(Files.readString(report().path()))
-                .startsWith("# Transport \"mine\": compliant; fails random exchanges\n")
+                .startsWith("# Transport \"mine\": not compliant: fails random exchanges\n")
                 .contains("| failover with the v3 API | passed 15 samples |", "the rules");
+    }
+
+    @Test
+    void failedRandomTest_isPartOfTheVerdict() {
+        report().publishFailed(RandomTest.NEIGHBOURS, "7");
+
+        assertThat(report().publishRules("compliant, but for T7.4", "")).isEqualTo("not compliant: fails isolation");
+        assertThat(report().publishRules("not compliant: breaks T6.1", ""))
+                .isEqualTo("not compliant: breaks T6.1; fails isolation");
     }
 
     @Test

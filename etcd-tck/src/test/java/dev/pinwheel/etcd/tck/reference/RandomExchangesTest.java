@@ -1,18 +1,19 @@
 package dev.pinwheel.etcd.tck.reference;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
+import static org.junit.platform.engine.discovery.DiscoverySelectors.selectMethod;
 
 import dev.pinwheel.etcd.spi.TransportFactory;
 import dev.pinwheel.etcd.tck.TransportTck;
+import dev.pinwheel.etcd.tck.exchange.Sample;
 import dev.pinwheel.etcd.tck.rule.BrokenRuleError;
 import dev.pinwheel.etcd.tck.rule.Rule;
-import java.util.Set;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.platform.engine.TestExecutionResult;
+import org.junit.platform.engine.reporting.ReportEntry;
 import org.junit.platform.testkit.engine.EngineTestKit;
+import org.junit.platform.testkit.engine.Events;
 
 /** The random exchanges of the suite find flaws. */
 @Tag("slow")
@@ -45,26 +46,54 @@ class RandomExchangesTest {
         }
     }
 
-    @Test
-    void flawedTransport_failsRandomExchanges() {
-        assertThat(rulesBrokenBy(DeliversWithoutDemand.class)).containsExactly(Rule.T3_4);
-        assertThat(rulesBrokenBy(HidesTruncation.class)).containsExactly(Rule.T3_11);
-        assertThat(rulesBrokenBy(SignalsEmptyChunks.class)).containsExactly(Rule.T3_6);
+    static class ReusesItsBuffer extends TransportTck {
+        @Override
+        protected TransportFactory factory() {
+            return new ReferenceTransportFactory(Flaws.only(Flaw.REUSES_THE_BUFFER_OF_A_WAITING_BODY));
+        }
     }
 
-    private static Set<Rule> rulesBrokenBy(Class<? extends TransportTck> suite) {
+    @Test
+    void flawedTransport_failsRandomExchanges() {
+        assertThat(failureOf(play(DeliversWithoutDemand.class)).rules()).containsExactly(Rule.T3_4);
+        assertThat(failureOf(play(HidesTruncation.class)).rules()).containsExactly(Rule.T3_11);
+        assertThat(failureOf(play(SignalsEmptyChunks.class)).rules()).containsExactly(Rule.T3_6);
+    }
+
+    @Test
+    void failureWithGivenSeed_showsSampleAndCommand() {
+        System.setProperty("etcd.tck.seed", "1");
+        try {
+            Events events = play(ReusesItsBuffer.class);
+
+            assertThat(failureOf(events)).hasMessageStartingWith("T6.2: ").hasMessageContaining("sample: Sample[");
+            assertThat(events.reportingEntryPublished().stream())
+                    .map(event -> event.getRequiredPayload(ReportEntry.class)
+                            .getKeyValuePairs()
+                            .get("again"))
+                    .contains("mvn test -Dtest='*#randomExchange_endsAsExpected' -Detcd.tck.seed=1");
+        } finally {
+            System.clearProperty("etcd.tck.seed");
+        }
+    }
+
+    private static Events play(Class<? extends TransportTck> suite) {
         return EngineTestKit.engine("jqwik")
-                .configurationParameter("jqwik.database", "target/jqwik-database-of-flaws")
-                .selectors(selectClass(suite))
+                .configurationParameter("jqwik.database", "")
+                .configurationParameter("jqwik.shrinking.default", "OFF")
+                .configurationParameter("jqwik.reporting.usejunitplatform", "true")
+                .selectors(selectMethod(suite, "randomExchange_endsAsExpected", Sample.class))
                 .execute()
-                .testEvents()
-                .failed()
-                .stream()
-                .map(event -> event.getRequiredPayload(TestExecutionResult.class)
-                        .getThrowable()
-                        .orElseThrow())
-                .map(BrokenRuleError.class::cast)
-                .flatMap(broken -> broken.rules().stream())
-                .collect(Collectors.toSet());
+                .testEvents();
+    }
+
+    private static BrokenRuleError failureOf(Events events) {
+        events.assertStatistics(tests -> tests.failed(1));
+        return (BrokenRuleError) events.failed()
+                .list()
+                .get(0)
+                .getRequiredPayload(TestExecutionResult.class)
+                .getThrowable()
+                .orElseThrow();
     }
 }

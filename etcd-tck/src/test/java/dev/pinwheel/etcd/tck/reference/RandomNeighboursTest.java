@@ -17,7 +17,7 @@ import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.testkit.engine.EngineTestKit;
 import org.junit.platform.testkit.engine.Events;
 
-/** The random neighbours of the suite find a flaw, unless the transport skips its rule. */
+/** The isolation test finds a flaw, unless the transport skips its rule. */
 @Tag("slow")
 class RandomNeighboursTest {
     private static final Flaw FLAW = Flaw.ENDS_THE_CONNECTION_FOR_A_LATE_FRAME;
@@ -51,13 +51,13 @@ class RandomNeighboursTest {
                 .isInstanceOfSatisfying(
                         BrokenRuleError.class,
                         broken -> assertThat(broken.rules()).containsExactly(Rule.T4_4));
-        assertThat(report()).contains("; fails random neighbours");
+        assertThat(report()).contains(": not compliant: fails isolation");
     }
 
     @Test
     void skippedRule_skipsRandomNeighbours() throws IOException {
         play(Skipping.class).assertStatistics(tests -> tests.skipped(1).started(0));
-        assertThat(report()).contains("| random neighbours | skipped: ");
+        assertThat(report()).contains("| isolation | skipped: ");
     }
 
     private static Events play(Class<? extends TransportTck> suite) {

@@ -11,7 +11,8 @@ class StreamSocketTest {
     @Test
     void request_isReadInBlocks() throws Exception {
         try (Socket unconnected = new Socket()) {
-            StreamSocket socket = new StreamSocket(new Http2Gateway(unconnected, script -> {}, () -> {}));
+            StreamSocket socket =
+                    new StreamSocket(new Http2Gateway(unconnected, FlowControl.UNLIMITED, script -> {}, () -> {}));
             byte[] request = new byte[70_000];
             request[0] = (byte) 0xff;
             socket.begin(1, request);

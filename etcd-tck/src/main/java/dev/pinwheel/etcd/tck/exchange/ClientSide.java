@@ -1,0 +1,153 @@
+package dev.pinwheel.etcd.tck.exchange;
+
+import dev.pinwheel.etcd.spi.Headers;
+import dev.pinwheel.etcd.spi.HttpRequest;
+import dev.pinwheel.etcd.spi.Transport;
+import dev.pinwheel.etcd.tck.exchange.ExchangeScript.Step;
+import dev.pinwheel.etcd.tck.fixture.RecordingListener;
+import dev.pinwheel.etcd.tck.fixture.Signal;
+import dev.pinwheel.etcd.tck.fixture.Timeouts;
+import dev.pinwheel.etcd.tck.server.RawServer;
+import java.net.URI;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+
+/** Plays the caller and the listener of one exchange. Thread-safe. */
+final class ClientSide {
+    private final ExchangeScript script;
+    private final Content request;
+    private final Transport transport;
+    private final Timeouts timeouts;
+    private final RecordingListener listener;
+    private final CountDownLatch headOrFailure = new CountDownLatch(1);
+    private final AtomicInteger sentBytes = new AtomicInteger();
+    private volatile boolean hasClosedTransport;
+
+    /** Gives the parts of an open body an order. The last part keeps the permit. */
+    private final Semaphore sending = new Semaphore(1);
+
+    ClientSide(ExchangeScript script, Content request, Transport transport, Timeouts timeouts) {
+        this.script = script;
+        this.request = request;
+        this.transport = transport;
+        this.timeouts = timeouts;
+        this.listener = RecordingListener.demanding(0, timeouts);
+    }
+
+    RecordingListener listener() {
+        return listener;
+    }
+
+    /** Returns how many bytes of the request's body the transport has been given. */
+    int sentBytes() {
+        return sentBytes.get();
+    }
+
+    boolean hasClosedTransport() {
+        return hasClosedTransport;
+    }
+
+    void start(URI uri) {
+        listener.on(Signal.HEADERS, this::onHeaders);
+        listener.on(Signal.DATA, this::onData);
+        listener.on(Signal.FAILURE, headOrFailure::countDown);
+        transport.execute(request(uri), listener);
+    }
+
+    private HttpRequest request(URI uri) {
+        Headers headers = Headers.of(RawServer.UNBUFFERED, "true");
+        if (!(script.body() instanceof ExchangeScript.WholeBody whole)) {
+            return HttpRequest.builder("POST", uri).headers(headers).openBody().build();
+        }
+        if (whole.bytes() == 0) {
+            return HttpRequest.builder("GET", uri).headers(headers).build();
+        }
+        return HttpRequest.builder("PUT", uri)
+                .headers(headers)
+                .body(nextPart(whole.bytes()))
+                .build();
+    }
+
+    /** Waits for the head or a failure. Returns false if the exchange hangs. */
+    boolean awaitHead() throws InterruptedException {
+        return headOrFailure.await(timeouts.longTimeout().toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    /** Plays the steps, and waits for the end. Leaves an exchange that hangs as it is. */
+    void play(Consumer<Step> server) throws InterruptedException {
+        for (Step step : script.steps()) {
+            if (!(step instanceof ExchangeScript.AwaitHead)) {
+                play(step, server);
+            } else if (!awaitHead()) {
+                return;
+            }
+        }
+        listener.request(Long.MAX_VALUE);
+        if (script.end().isEmpty()) {
+            listener.cancel();
+        } else if (script.hasOpenBody()) {
+            sending.acquire();
+            listener.exchange().send(new byte[0], true);
+        }
+        listener.endsWithin(timeouts.longTimeout());
+    }
+
+    private void play(Step step, Consumer<Step> server) throws InterruptedException {
+        if (step instanceof ExchangeScript.Request demand) {
+            listener.request(demand.chunks());
+        } else if (step instanceof ExchangeScript.Send send) {
+            sending.acquire();
+            sendAndRelease(send.bytes());
+        } else if (step instanceof ExchangeScript.Pause pause) {
+            timeouts.pause(scaled(pause.micros()));
+        } else if (step instanceof ExchangeScript.Cancel) {
+            listener.cancel();
+        } else if (step instanceof ExchangeScript.Close) {
+            hasClosedTransport = true;
+            transport.close();
+        } else {
+            server.accept(step);
+        }
+    }
+
+    private void onHeaders() {
+        headOrFailure.countDown();
+        LockSupport.parkNanos(scaled(script.listener().microsInOnHeaders()).toNanos());
+        sendInsideSignal();
+    }
+
+    private void onData() {
+        sendInsideSignal();
+        if (script.listener().demandInOnData() > 0) {
+            listener.request(script.listener().demandInOnData());
+        }
+    }
+
+    /** Does not wait for the caller's part, because the transport may hold a lock that the caller needs. */
+    private void sendInsideSignal() {
+        if (script.body() instanceof ExchangeScript.OpenBody open && open.bytesInSignal() > 0 && sending.tryAcquire()) {
+            sendAndRelease(open.bytesInSignal());
+        }
+    }
+
+    private void sendAndRelease(int bytes) {
+        try {
+            listener.exchange().send(nextPart(bytes), false);
+        } finally {
+            sending.release();
+        }
+    }
+
+    private byte[] nextPart(int length) {
+        return request.bytes(sentBytes.getAndAdd(length), length);
+    }
+
+    private Duration scaled(int micros) {
+        return timeouts.scaled(Duration.ofNanos(micros * 1_000L));
+    }
+}

@@ -1,0 +1,147 @@
+package dev.pinwheel.etcd.tck.exchange;
+
+import dev.pinwheel.etcd.spi.TlsConfig;
+import dev.pinwheel.etcd.spi.Transport;
+import dev.pinwheel.etcd.tck.fixture.DaemonThread;
+import dev.pinwheel.etcd.tck.fixture.Fixture;
+import dev.pinwheel.etcd.tck.fixture.Violation;
+import dev.pinwheel.etcd.tck.rule.BrokenRuleError;
+import dev.pinwheel.etcd.tck.rule.Rule;
+import dev.pinwheel.etcd.tck.server.RawServer;
+import dev.pinwheel.etcd.tck.server.ReceivedRequest;
+import dev.pinwheel.etcd.tck.server.ServerConnection;
+import dev.pinwheel.etcd.tck.server.TlsOptions;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** Plays one sample on a transport and a server of its own. Only a hang reaches a timeout here. */
+final class SampleRun {
+    /** Follows each sample. Its bodies are larger than the default window of HTTP/2. */
+    private static final ExchangeScript LAST = ExchangeScript.ordinary(70_000);
+
+    private static final int MAX_LAST_EXCHANGES = 2;
+
+    /** An exchange waits once for its head, and once for its end. */
+    private static final int MAX_LONG_TIMEOUTS = 3;
+
+    private final Sample sample;
+    private final Fixture fixture;
+    private final TlsConfig clientTls;
+    private final Map<String, ServerSide> serverSides = new ConcurrentHashMap<>();
+    private final RawServer server;
+
+    SampleRun(Sample sample, Fixture fixture, TlsConfig clientTls, TlsOptions serverTls) {
+        this.sample = sample;
+        this.fixture = fixture;
+        this.clientTls = clientTls;
+        this.server = fixture.closing(sample.setup().startServer(serverTls, sample.limits(), this::serve));
+    }
+
+    void run() throws InterruptedException, ExecutionException {
+        Transport transport = newTransport();
+        for (List<ExchangeScript> round : sample.rounds()) {
+            List<PlayedExchange> exchanges = start(round, transport);
+            play(exchanges);
+            boolean isClosed =
+                    exchanges.stream().anyMatch(exchange -> exchange.client().hasClosedTransport());
+            check(exchanges, isClosed, "");
+            if (isClosed) {
+                transport = newTransport();
+            }
+        }
+        checkAsGoodAsNew(transport);
+    }
+
+    /** Opens exchanges at the same time, and completes none of them before all have their heads. */
+    private void checkAsGoodAsNew(Transport transport) throws InterruptedException, ExecutionException {
+        String when = ", which follows those of the sample";
+        int atOnce = Math.min(sample.capacity(), MAX_LAST_EXCHANGES);
+        List<PlayedExchange> exchanges = start(Collections.nCopies(atOnce, LAST), transport);
+        for (PlayedExchange exchange : exchanges) {
+            if (!exchange.client().awaitHead()) {
+                check(List.of(exchange), false, when);
+            }
+        }
+        play(exchanges);
+        check(exchanges, false, when);
+    }
+
+    private Transport newTransport() {
+        return fixture.transport(options -> sample.setup().configure(options, clientTls));
+    }
+
+    private void serve(ServerConnection connection) throws IOException, InterruptedException {
+        boolean isOpen = true;
+        while (isOpen) {
+            ReceivedRequest head = connection.readHead();
+            ServerSide side = serverSides.get(head.target());
+            isOpen = side != null && side.serve(head, connection);
+        }
+    }
+
+    private List<PlayedExchange> start(List<ExchangeScript> scripts, Transport transport) {
+        List<PlayedExchange> exchanges = new ArrayList<>();
+        for (ExchangeScript script : scripts) {
+            int number = serverSides.size() + 1;
+            ServerSide serverSide = new ServerSide(script, Content.ofResponse(number));
+            serverSides.put("/" + number, serverSide);
+            ClientSide clientSide = new ClientSide(script, Content.ofRequest(number), transport, fixture.timeouts());
+            clientSide.start(server.uri("/" + number));
+            exchanges.add(new PlayedExchange(number, script, clientSide, serverSide));
+        }
+        return exchanges;
+    }
+
+    /** Gives each exchange a thread, because a limit may let any of them wait for the end of another. */
+    private void play(List<PlayedExchange> exchanges) throws InterruptedException, ExecutionException {
+        List<Future<?>> running = new ArrayList<>();
+        try {
+            for (PlayedExchange exchange : exchanges) {
+                FutureTask<Void> task = new FutureTask<>(() -> {
+                    exchange.client().play(exchange.server()::add);
+                    return null;
+                });
+                running.add(task);
+                DaemonThread.start("tck-caller", task);
+            }
+            for (Future<?> task : running) {
+                task.get(MAX_LONG_TIMEOUTS * fixture.timeouts().longTimeout().toNanos(), TimeUnit.NANOSECONDS);
+            }
+        } catch (TimeoutException hung) {
+            throw broken(Rule.T4_1, "a call of cancel, request, send or close does not return");
+        } finally {
+            running.forEach(task -> task.cancel(true));
+        }
+    }
+
+    /** Begins with the exchanges that have reached the server, because the others may only wait for them. */
+    private void check(List<PlayedExchange> exchanges, boolean isClosed, String when) throws InterruptedException {
+        List<PlayedExchange> ordered = new ArrayList<>(exchanges);
+        ordered.sort(Comparator.comparing(exchange -> exchange.server().requests() == 0));
+        for (PlayedExchange exchange : ordered) {
+            Optional<Violation> found = exchange.violation(isClosed);
+            if (found.isPresent()) {
+                throw broken(
+                        found.get().rule(),
+                        "in exchange " + exchange.number() + when + ": "
+                                + found.get().what());
+            }
+        }
+    }
+
+    private BrokenRuleError broken(Rule rule, String seen) {
+        return new BrokenRuleError(Set.of(rule), seen + "\n  sample: " + sample, new AssertionError(seen));
+    }
+}
