@@ -124,7 +124,7 @@ final class Http2Connection {
         return out != null;
     }
 
-    void open(HttpRequest request, SerialExchange exchange) {
+    Http2Stream open(HttpRequest request, SerialExchange exchange) {
         if (eviction != null) {
             eviction.cancel();
         }
@@ -137,7 +137,7 @@ final class Http2Connection {
         if (isConnected()) {
             stream.sendHead();
         }
-        exchange.attach(stream);
+        return stream;
     }
 
     private void begin(OutputStream to) {

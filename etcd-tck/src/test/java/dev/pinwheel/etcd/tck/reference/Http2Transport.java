@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /** Sends requests over HTTP/2, by prior knowledge. */
 final class Http2Transport implements Transport {
@@ -26,7 +27,7 @@ final class Http2Transport implements Transport {
     private final Loop loop;
     private final OpenExchanges exchanges = new OpenExchanges();
     private final List<Http2Connection> connections = new ArrayList<>(); // Used only by the loop.
-    private final Set<SerialExchange> waiting = new HashSet<>(); // For settings or a place. Used only by the loop.
+    private final Set<SerialExchange> waiting = new HashSet<>(); // For a server's settings. Used only by the loop.
     private boolean isClosed; // Used only by the loop.
 
     Http2Transport(TransportConfig config, Flaws flaws) {
@@ -64,7 +65,7 @@ final class Http2Transport implements Transport {
         }
         Origin origin = Origin.of(request, flaws);
         connections.removeIf(Http2Connection::isEnded);
-        if (connections.stream().anyMatch(known -> known.awaitsSettings(origin)) || isFull(origin)) {
+        if (connections.stream().anyMatch(known -> known.awaitsSettings(origin))) {
             boolean isNew = waiting.add(exchange);
             if (isNew && !request.hasOpenBody() && flaws.has(Flaw.SENDS_A_WAITING_REQUEST_AFTER_CANCEL)) {
                 exchange.attach(new StaysInQueue(exchange));
@@ -73,11 +74,33 @@ final class Http2Transport implements Transport {
             return;
         }
         waiting.remove(exchange);
+        if (isFull(origin)) {
+            WaitingStream standIn = new WaitingStream(exchange, loop);
+            exchange.attach(standIn);
+            openWhenFree(request, exchange, origin, standIn);
+        } else {
+            openStream(request, exchange, origin, exchange::attach);
+        }
+    }
+
+    private void openWhenFree(HttpRequest request, SerialExchange exchange, Origin origin, WaitingStream standIn) {
+        if (standIn.isAborted() || isClosed) {
+            return; // Closing has aborted the exchange, too.
+        }
+        connections.removeIf(Http2Connection::isEnded);
+        if (isFull(origin)) {
+            loop.schedule(() -> openWhenFree(request, exchange, origin, standIn), Duration.ofMillis(20));
+        } else {
+            openStream(request, exchange, origin, standIn::replaceWith);
+        }
+    }
+
+    private void openStream(HttpRequest request, SerialExchange exchange, Origin origin, Consumer<Http2Stream> attach) {
         Http2Connection connection = connections.stream()
                 .filter(known -> known.accepts(origin))
                 .findFirst()
                 .orElseGet(() -> connect(origin));
-        connection.open(request, exchange);
+        attach.accept(connection.open(request, exchange));
         for (Http2Connection other : connections) {
             other.leaveIfReplacedBy(connection);
             connection.leaveIfReplacedBy(other);

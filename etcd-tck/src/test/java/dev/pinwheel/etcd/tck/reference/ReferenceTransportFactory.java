@@ -49,10 +49,6 @@ final class ReferenceTransportFactory implements TransportFactory {
     @Override
     public Transport create(TransportConfig config) {
         if (config.http2() == Http2.PRIOR_KNOWLEDGE) {
-            boolean isUnlimited = config.maxConnectionsPerEndpoint() == Integer.MAX_VALUE;
-            boolean isAboutLimit =
-                    flaws.has(Flaw.IGNORES_THE_LIMIT_OVER_HTTP2) || flaws.has(Flaw.KEEPS_THE_PLACE_OF_A_RESET_STREAM);
-            refuseUnless(isUnlimited || isAboutLimit, "maxConnectionsPerEndpoint");
             return new Http2Transport(config, flaws);
         }
         if (config.http2() != Http2.OFF && !flaws.has(Flaw.IGNORES_AN_OPTION)) {
