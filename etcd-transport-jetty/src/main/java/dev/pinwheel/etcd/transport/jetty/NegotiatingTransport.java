@@ -87,6 +87,7 @@ final class NegotiatingTransport extends AbstractConnectorHttpClientTransport {
         client.setInitialStreamRecvWindow(STREAM_WINDOW);
         client.setInitialSessionRecvWindow(SESSION_WINDOW);
         client.setMaxConcurrentPushedStreams(0);
+        client.setFlowControlStrategyFactory(StreamWindows::new);
         return client;
     }
 
