@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /** Sends requests over HTTP/2, by prior knowledge. */
 final class Http2Transport implements Transport {
@@ -73,15 +74,44 @@ final class Http2Transport implements Transport {
             return;
         }
         waiting.remove(exchange);
+        if (isFull(origin)) {
+            WaitingStream standIn = new WaitingStream(exchange, loop);
+            exchange.attach(standIn);
+            openWhenFree(request, exchange, origin, standIn);
+        } else {
+            openStream(request, exchange, origin, exchange::attach);
+        }
+    }
+
+    private void openWhenFree(HttpRequest request, SerialExchange exchange, Origin origin, WaitingStream standIn) {
+        if (standIn.isAborted() || isClosed) {
+            return; // Closing has aborted the exchange, too.
+        }
+        connections.removeIf(Http2Connection::isEnded);
+        if (isFull(origin)) {
+            loop.schedule(() -> openWhenFree(request, exchange, origin, standIn), Duration.ofMillis(20));
+        } else {
+            openStream(request, exchange, origin, standIn::replaceWith);
+        }
+    }
+
+    private void openStream(HttpRequest request, SerialExchange exchange, Origin origin, Consumer<Http2Stream> attach) {
         Http2Connection connection = connections.stream()
                 .filter(known -> known.accepts(origin))
                 .findFirst()
                 .orElseGet(() -> connect(origin));
-        connection.open(request, exchange);
+        attach.accept(connection.open(request, exchange));
         for (Http2Connection other : connections) {
             other.leaveIfReplacedBy(connection);
             connection.leaveIfReplacedBy(other);
         }
+    }
+
+    private boolean isFull(Origin origin) {
+        long open = connections.stream().filter(known -> known.leadsTo(origin)).count();
+        return open >= config.maxConnectionsPerEndpoint()
+                && connections.stream().noneMatch(known -> known.accepts(origin))
+                && !flaws.has(Flaw.IGNORES_THE_LIMIT_OVER_HTTP2);
     }
 
     /** Reports a waiting request as not sent, but does not keep it from leaving. */
