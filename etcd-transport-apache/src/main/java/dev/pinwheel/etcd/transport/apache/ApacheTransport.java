@@ -10,7 +10,9 @@ import dev.pinwheel.etcd.spi.TransportConfig;
 import dev.pinwheel.etcd.spi.support.ExchangeThread;
 import dev.pinwheel.etcd.spi.support.OpenExchanges;
 import dev.pinwheel.etcd.spi.support.RoutePools;
+import dev.pinwheel.etcd.spi.support.SerialExchange;
 import dev.pinwheel.etcd.spi.support.Timeouts;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
@@ -36,9 +38,12 @@ final class ApacheTransport implements Transport {
     private final OpenExchanges open = new OpenExchanges();
     private final CloseableHttpClient callersClient;
     private final boolean isAsynchronous;
+    private final Optional<IllegalStateException> asynchronousRefusal;
     private volatile boolean closed;
 
     ApacheTransport(TransportConfig config, DnsResolver resolver, Customizers customizers) {
+        asynchronousRefusal =
+                HttpClientVersion.refusalOfAsynchronousClient(CloseableHttpAsyncClient.class.getClassLoader());
         lookups = lookups(config.threads());
         timer = Timeouts.timer(config.threads());
         ServerTls tls = new ServerTls(config);
@@ -56,7 +61,7 @@ final class ApacheTransport implements Transport {
     @Override
     public void execute(HttpRequest request, ResponseListener listener) {
         requireNonNull(request, "request");
-        open.start(listener).ifPresent(exchange -> ApacheExchange.send(client, routes, request, exchange));
+        open.start(listener).ifPresent(exchange -> sendAsynchronously(request, exchange));
     }
 
     @Override
@@ -65,12 +70,20 @@ final class ApacheTransport implements Transport {
         ExchangeThread caller = new ExchangeThread();
         open.start(listener, caller).ifPresent(exchange -> {
             if (isAsynchronous) {
-                ApacheExchange.send(client, routes, request, exchange);
+                sendAsynchronously(request, exchange);
                 caller.run(exchange);
             } else {
                 CallerExchange.run(callersClient, routes, request, exchange, caller);
             }
         });
+    }
+
+    private void sendAsynchronously(HttpRequest request, SerialExchange exchange) {
+        if (asynchronousRefusal.isPresent()) {
+            exchange.fail(new Failures(request.uri()).unsendable(asynchronousRefusal.get()));
+        } else {
+            ApacheExchange.send(client, routes, request, exchange);
+        }
     }
 
     /** Returns an executor with several threads, because the lookup of a host name cannot be interrupted. */

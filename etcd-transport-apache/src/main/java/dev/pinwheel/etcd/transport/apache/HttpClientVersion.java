@@ -14,6 +14,12 @@ final class HttpClientVersion {
     /** With an older httpcore5-h2, the asynchronous client misses a constructor, even for HTTP/1.1. */
     private static final String OLDEST_H2 = "5.3.4";
 
+    /**
+     * httpcore5-h2 5.5 ends a connection that receives more than 128 pings a second, and has no setting for that limit.
+     * A busy etcd sends more, so the writes in flight would fail.
+     */
+    private static final String NEWEST_H2_FOR_HTTP_2 = "5.4";
+
     private HttpClientVersion() {}
 
     /**
@@ -30,17 +36,23 @@ final class HttpClientVersion {
             StackVersions.find(CORE, loader)
                     .ifPresent(core -> StackVersions.require(CORE, core, "httpclient5 " + client, oldestCore, "5.5"));
         });
-        StackVersions.find(H2, loader).ifPresent(h2 -> checkH2(h2, mode, loader));
+        if (mode != Http2.OFF) {
+            StackVersions.find(H2, loader)
+                    .ifPresent(h2 -> StackVersions.require(H2, h2, "HTTP/2", OLDEST_H2, NEWEST_H2_FOR_HTTP_2));
+        }
     }
 
-    /** Accepts an httpcore5-h2 that differs from httpcore5, because most such pairs work. */
-    private static void checkH2(String h2, Http2 mode, ClassLoader loader) {
-        StackVersions.require(H2, h2, "this transport", OLDEST_H2, "5");
-        Optional<String> core = StackVersions.find(CORE, loader);
-        if (mode != Http2.OFF && core.isPresent()) {
-            // The streams of httpcore5-h2 5.5 implement an interface that is new in httpcore5 5.5.
-            String newest = core.get().startsWith("5.5") ? "5.5" : "5.4";
-            StackVersions.require(H2, h2, "HTTP/2 with httpcore5 " + core.get(), OLDEST_H2, newest);
+    /**
+     * Returns why the asynchronous client cannot run; empty if it can. Blocking calls over HTTP/1.1 use the classic
+     * client, and work in either case.
+     */
+    static Optional<IllegalStateException> refusalOfAsynchronousClient(ClassLoader loader) {
+        try {
+            StackVersions.find(H2, loader)
+                    .ifPresent(h2 -> StackVersions.require(H2, h2, "an asynchronous call or a watch", OLDEST_H2, "5"));
+            return Optional.empty();
+        } catch (IllegalStateException refusal) {
+            return Optional.of(refusal);
         }
     }
 

@@ -27,7 +27,7 @@ class HttpClientVersionTest {
     Path directory;
 
     @ParameterizedTest
-    @CsvSource({"5.5, 5.3.4", "5.5.2, 5.4", "5.6.5, 5.4.4", "5.5, 5.5", "5.6.5, 5.5"})
+    @CsvSource({"5.5, 5.3.4", "5.5.2, 5.4", "5.6.5, 5.4.4"})
     void supportedVersions_areAccepted(String client, String core) throws Exception {
         try (URLClassLoader loader = classPathWith(client, core, core)) {
             assertThatCode(() -> HttpClientVersion.check(Http2.PRIOR_KNOWLEDGE, loader))
@@ -56,7 +56,10 @@ class HttpClientVersionTest {
         "PRIOR_KNOWLEDGE, 5.3.6, 5.4.4",
         "PRIOR_KNOWLEDGE, 5.4.4, 5.3.4",
         "PRIOR_KNOWLEDGE, 5.5, 5.3.4",
-        "OFF, 5.4.4, 5.5"
+        "PRIOR_KNOWLEDGE, 5.5, 5.4.4",
+        "OFF, 5.3.3, 5.3.3",
+        "OFF, 5.4.4, 5.5",
+        "OFF, 5.5, 5.5"
     })
     void otherVersionOfH2ThatWorks_isAccepted(Http2 mode, String core, String h2) throws Exception {
         try (URLClassLoader loader = classPathWith("5.5.2", core, h2)) {
@@ -65,17 +68,22 @@ class HttpClientVersionTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "OFF, 5.3.3, 5.3.3, this transport needs 5.3.4 or a later 5;",
-        "PRIOR_KNOWLEDGE, 5.4.4, 5.2.5, this transport needs 5.3.4 or a later 5;",
-        "PRIOR_KNOWLEDGE, 5.3.6, 5.5, HTTP/2 with httpcore5 5.3.6 needs 5.3.4 to 5.4;",
-        "PRIOR_KNOWLEDGE, 5.4.4, 5.5, HTTP/2 with httpcore5 5.4.4 needs 5.3.4 to 5.4;"
-    })
-    void versionOfH2ThatCrashes_isRefused(Http2 mode, String core, String h2, String reason) throws Exception {
+    @CsvSource({"5.3.3, 5.3.3", "5.4.4, 5.2.5", "5.4.4, 5.5", "5.5, 5.5"})
+    void versionOfH2ThatFails_isRefusedForHttp2(String core, String h2) throws Exception {
         try (URLClassLoader loader = classPathWith("5.5.2", core, h2)) {
             assertThatIllegalStateException()
-                    .isThrownBy(() -> HttpClientVersion.check(mode, loader))
-                    .withMessageStartingWith(H2 + " has the version " + h2 + " on the class path, but " + reason);
+                    .isThrownBy(() -> HttpClientVersion.check(Http2.PRIOR_KNOWLEDGE, loader))
+                    .withMessageStartingWith(
+                            H2 + " has the version " + h2 + " on the class path, but HTTP/2 needs 5.3.4 to 5.4;");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5.2.5, true", "5.3.3, true", "5.3.4, false", "5.5, false"})
+    void oldVersionOfH2_isRefusedForTheAsynchronousClient(String h2, boolean isRefused) throws Exception {
+        try (URLClassLoader loader = classPathWith("5.5.2", "5.4.4", h2)) {
+            assertThat(HttpClientVersion.refusalOfAsynchronousClient(loader).isPresent())
+                    .isEqualTo(isRefused);
         }
     }
 

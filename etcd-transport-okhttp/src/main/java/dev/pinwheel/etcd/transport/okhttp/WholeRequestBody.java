@@ -1,8 +1,8 @@
 package dev.pinwheel.etcd.transport.okhttp;
 
 import java.io.IOException;
+import java.util.function.IntSupplier;
 import okhttp3.MediaType;
-import okhttp3.Request;
 import okhttp3.RequestBody;
 import okio.BufferedSink;
 import org.jspecify.annotations.Nullable;
@@ -17,30 +17,21 @@ final class WholeRequestBody extends RequestBody {
     /** OkHttp does not wait for the window before it has 16,384 bytes, or is told to flush. */
     private static final int MAX_PART_BYTES = 16_000;
 
-    /** Saves the usual small request a second write. A larger one is flushed, because the window may still shrink. */
-    private static final int MAX_UNFLUSHED_BYTES = 4_096;
-
     private final byte[] bytes;
-    private final boolean flushes;
+    private volatile IntSupplier maxUnflushed = () -> Integer.MAX_VALUE; // HTTP/1.1 has no windows.
 
     WholeRequestBody(byte[] bytes) {
-        this(bytes, false);
-    }
-
-    private WholeRequestBody(byte[] bytes, boolean flushes) {
         this.bytes = bytes;
-        this.flushes = flushes;
     }
 
-    /** Returns the request to send on an HTTP/2 connection whose streams begin with this window. */
-    static Request forWindow(Request request, int window) {
-        if (request.body() instanceof WholeRequestBody body
-                && body.bytes.length > Math.min(window, MAX_UNFLUSHED_BYTES)) {
-            return request.newBuilder()
-                    .method(request.method(), new WholeRequestBody(body.bytes, true))
-                    .build();
-        }
-        return request;
+    /**
+     * Tells the body that it goes over HTTP/2. A body of one part that fits the window still takes a single write. A
+     * longer one takes several anyway, and the window may shrink between them.
+     *
+     * @param window returns the window that the server gives a new stream
+     */
+    void useWindow(IntSupplier window) {
+        maxUnflushed = () -> Math.min(window.getAsInt(), MAX_PART_BYTES);
     }
 
     @Override
@@ -55,7 +46,7 @@ final class WholeRequestBody extends RequestBody {
 
     @Override
     public void writeTo(BufferedSink sink) throws IOException {
-        if (!flushes) {
+        if (bytes.length <= maxUnflushed.getAsInt()) {
             sink.write(bytes);
             return;
         }
