@@ -29,7 +29,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
-import javax.net.SocketFactory;
 import okhttp3.Call;
 import okhttp3.OkHttpClient;
 import okhttp3.Request;
@@ -213,7 +212,10 @@ class ConnectTest {
     void cancelBeforeOkHttpKnowsTheSocket_closesIt() throws Exception {
         // T4.3
         CompletableFuture<RecordingListener> exchange = new CompletableFuture<>();
-        try (Fixture fixture = Given.fixture(builder -> builder.socketFactory(new CancellingSockets(exchange)))) {
+        try (Fixture fixture = Given.fixture(builder -> builder.socketFactory(new SuppliedSockets(() -> {
+            exchange.join().cancel();
+            return new Socket();
+        })))) {
             RawServer server = fixture.plain(connection -> connection.stall());
             RecordingListener listener = fixture.execute(fixture.tlsTransport(), get(https(server)));
             exchange.complete(listener);
@@ -222,41 +224,6 @@ class ConnectTest {
             new Socket(server.uri("/").getHost(), server.uri("/").getPort()).close();
             fixture.timeouts().await(server.ended(), "a connection has ended");
             fixture.timeouts().await(() -> server.openConnections() == 0, "all connections are closed");
-        }
-    }
-
-    /** Cancels an exchange while OkHttp waits for its new socket. */
-    private static final class CancellingSockets extends SocketFactory {
-        private final CompletableFuture<RecordingListener> exchange;
-
-        CancellingSockets(CompletableFuture<RecordingListener> exchange) {
-            this.exchange = exchange;
-        }
-
-        @Override
-        public Socket createSocket() {
-            exchange.join().cancel();
-            return new Socket();
-        }
-
-        @Override
-        public Socket createSocket(String host, int port) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public Socket createSocket(InetAddress host, int port) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public Socket createSocket(String host, int port, InetAddress from, int fromPort) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public Socket createSocket(InetAddress host, int port, InetAddress from, int fromPort) {
-            throw new UnsupportedOperationException();
         }
     }
 

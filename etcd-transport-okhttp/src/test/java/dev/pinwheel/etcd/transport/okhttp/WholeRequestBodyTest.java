@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.transport.okhttp;
 
 import static dev.pinwheel.etcd.tck.fixture.Requests.get;
 import static dev.pinwheel.etcd.tck.fixture.Requests.put;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.embedded.wire.http2.Frame;
 import dev.pinwheel.etcd.spi.Http2;
@@ -9,6 +10,8 @@ import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.tck.fixture.Fixture;
 import dev.pinwheel.etcd.tck.server.Http2Peer;
 import dev.pinwheel.etcd.tck.server.RawServer;
+import java.net.Socket;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -33,6 +36,24 @@ class WholeRequestBodyTest {
             fixture.execute(transport, get(server.uri("/"))).awaitBody("");
 
             fixture.execute(transport, put(server.uri("/"), "x".repeat(length))).awaitBody(length + " bytes");
+        }
+    }
+
+    /** Otherwise the last byte of a flushed body waits for the server's delayed ACK. */
+    @Test
+    void socketOfACustomizer_sendsWithoutDelay() throws Exception {
+        try (Socket socket = new Socket();
+                Fixture fixture = Given.fixture(builder -> builder.socketFactory(new SuppliedSockets(() -> socket)))) {
+            RawServer server =
+                    fixture.plain(Http2Peer.speaking(Frame.ofSetting(Frame.INITIAL_WINDOW_SIZE, 65_535), peer -> {
+                        peer.emptyResponse(peer.awaitRequest());
+                        peer.stall();
+                    }));
+            Transport transport = fixture.transport(options -> options.http2(Http2.PRIOR_KNOWLEDGE));
+
+            fixture.execute(transport, get(server.uri("/"))).awaitBody("");
+
+            assertThat(socket.getTcpNoDelay()).isTrue();
         }
     }
 }
