@@ -34,8 +34,7 @@ final class ComplianceReport {
 
     void publish() {
         ReportFile file = new ReportFile(settings.factory(), settings.reports());
-        String verdict = file.publishRules(verdict(), markdown());
-        System.out.println("etcd-tck: " + settings.factory().name() + " is " + verdict + " (" + file.path() + ")");
+        file.print(file.publishRules(verdict(), markdown()));
     }
 
     private String markdown() {

@@ -55,16 +55,21 @@ public final class ReportFile {
         publish(test, "passed " + Plural.of(samples, "sample"));
     }
 
+    /** Also prints the verdict, because the tests of the rules may have printed a better one. */
     public void publishFailed(RandomTest test, String seed) {
-        publish(test, FAILED + " with the seed " + seed);
+        print(publish(test, FAILED + " with the seed " + seed));
     }
 
     public void publishSkipped(RandomTest test, String reason) {
         publish(test, "skipped: " + reason);
     }
 
-    private void publish(RandomTest test, String result) {
-        publish(Map.of(test.name(), result + " | " + now()));
+    void print(String verdict) {
+        System.out.println("etcd-tck: " + factory.name() + " is " + verdict + " (" + path() + ")");
+    }
+
+    private String publish(RandomTest test, String result) {
+        return publish(Map.of(test.name(), result + " | " + now()));
     }
 
     private String publish(Map<String, String> results) {

@@ -12,7 +12,17 @@ public final class Rerun {
 
     /** Returns the seed of the random tests; empty if the system property is not set. */
     public static Optional<String> configuredSeed() {
-        return Optional.ofNullable(System.getProperty(SEED));
+        return Optional.ofNullable(System.getProperty(SEED)).map(Rerun::parseSeed);
+    }
+
+    static String parseSeed(String value) {
+        try {
+            return Long.toString(Long.parseLong(value));
+        } catch (NumberFormatException invalid) {
+            throw new IllegalArgumentException(
+                    SEED + " is \"" + value + "\"; give the whole number that a failed test has printed, such as -42",
+                    invalid);
+        }
     }
 
     /** Returns a command that names no class, because Surefire would compare the name with the suite's own classes. */

@@ -9,18 +9,22 @@ import dev.pinwheel.etcd.tck.fixture.Timeouts;
 import dev.pinwheel.etcd.tck.rule.BrokenRuleError;
 import dev.pinwheel.etcd.tck.rule.Rule;
 import dev.pinwheel.etcd.tck.server.TlsOptions;
+import java.util.Collections;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import net.jqwik.api.Arbitrary;
+import org.opentest4j.TestAbortedException;
 
 /**
  * Runs random exchanges on a transport. Every byte must arrive once, unchanged and in order, and afterwards the
  * transport must be able to do as much as a new one.
  */
 public final class ExchangeCheck {
-    /** The rules that these exchanges test or rely on. */
+    /** The rules that all exchanges test or rely on. */
     public static final Set<Rule> RULES = Set.of(
             Rule.T2_1,
+            Rule.T2_2,
             Rule.T2_3,
             Rule.T2_4,
             Rule.T2_5,
@@ -40,13 +44,11 @@ public final class ExchangeCheck {
             Rule.T6_1,
             Rule.T6_2,
             Rule.T6_7,
-            Rule.T7_1,
-            Rule.T8_1,
-            Rule.T8_2,
-            Rule.T8_3,
-            Rule.T8_4,
-            Rule.T8_5,
-            Rule.T8_6);
+            Rule.T7_1);
+
+    /** The further rules that the exchanges with the protocol GRPC test or rely on. */
+    private static final Set<Rule> GRPC_RULES =
+            Set.of(Rule.T8_1, Rule.T8_2, Rule.T8_3, Rule.T8_4, Rule.T8_5, Rule.T8_6);
 
     private final TransportFactory factory;
     private final Timeouts timeouts;
@@ -63,9 +65,21 @@ public final class ExchangeCheck {
         }
     }
 
-    /** Returns samples for the protocols that the transport speaks, and the options that it accepts. */
-    public Arbitrary<Sample> samples() {
-        return RandomExchanges.samples(Setup.supportedBy(factory, clientTls));
+    /**
+     * Returns samples for the protocols that the transport speaks, and the options that it accepts. Leaves out the
+     * protocol GRPC if it needs a skipped rule, and aborts the test if nothing remains.
+     */
+    public Arbitrary<Sample> samples(Set<Rule> skipped) {
+        boolean playsGrpc = Collections.disjoint(skipped, GRPC_RULES);
+        try (Fixture fixture = newFixture()) {
+            List<Setup> setups = Setup.supportedBy(fixture, clientTls).stream()
+                    .filter(setup -> playsGrpc || setup.protocol() != Setup.Protocol.GRPC)
+                    .toList();
+            if (setups.isEmpty()) {
+                throw new TestAbortedException("each sample needs a skipped rule or a refused option");
+            }
+            return RandomExchanges.samples(setups);
+        }
     }
 
     /** Plays a sample, and throws a {@link BrokenRuleError} if the transport breaks a rule. */

@@ -122,10 +122,13 @@ record PlayedExchange(int number, ExchangeScript script, ClientSide client, Serv
         if (expected.contains(failure.kind())) {
             return Optional.empty();
         }
+        boolean endedByClient = expected.contains(Kind.CANCELLED) || expected.contains(Kind.CLOSED);
+        if (!endedByClient && server.requests() == 0) {
+            return broken(Rule.T7_1, "expected the request to arrive, but got " + failure);
+        }
         if (expected.isEmpty()) {
             return broken(Rule.T3_7, "expected the whole response, but got " + failure);
         }
-        boolean endedByClient = expected.contains(Kind.CANCELLED) || expected.contains(Kind.CLOSED);
         return broken(
                 endedByClient ? Rule.T4_2 : Rule.T5_2,
                 "expected " + (mayComplete() ? "onComplete or " : "") + expected + ", but got " + failure);

@@ -34,7 +34,7 @@ final class RandomExchanges {
         Arbitrary<ExchangeScript> script = setup.protocol() == Protocol.GRPC
                 ? Arbitraries.oneOf(scriptsWithWholeBody(), scriptsWithOpenBody())
                 : scriptsWithWholeBody();
-        return Combinators.combine(limits(), upToThree(upToThree(script)))
+        return Combinators.combine(limits(setup.protocol()), upToThree(upToThree(script)))
                 .as((limits, rounds) -> new Sample(setup, limits, rounds));
     }
 
@@ -43,19 +43,21 @@ final class RandomExchanges {
     }
 
     /** Only the first window can be tiny, because it lasts for a few frames. A later one would take too long. */
-    private static Arbitrary<Http2Limits> limits() {
+    private static Arbitrary<Http2Limits> limits(Protocol protocol) {
+        // Only the rules of GRPC require a transport to cope with a low limit of streams.
+        Arbitrary<Integer> streams = protocol == Protocol.GRPC ? Arbitraries.of(100, 2, 1) : Arbitraries.just(100);
         Arbitrary<Integer> firstWindows = Arbitraries.of(65_535, 1, 1_000, 16_384, 1 << 20);
         Arbitrary<Integer> laterWindows = Arbitraries.of(65_535, 5_000, 200_000, 1 << 20);
         return Combinators.combine(
                         Arbitraries.of(65_535, 1 << 24),
-                        settings(firstWindows),
+                        settings(firstWindows, streams),
                         Arbitraries.of(1, 2, 3, 5, 10, 30),
-                        settings(laterWindows))
+                        settings(laterWindows, streams))
                 .as(Http2Limits::new);
     }
 
-    private static Arbitrary<Http2Limits.Settings> settings(Arbitrary<Integer> windows) {
-        return Combinators.combine(windows, Arbitraries.of(100, 2, 1)).as(Http2Limits.Settings::new);
+    private static Arbitrary<Http2Limits.Settings> settings(Arbitrary<Integer> windows, Arbitrary<Integer> streams) {
+        return Combinators.combine(windows, streams).as(Http2Limits.Settings::new);
     }
 
     private static Arbitrary<ExchangeScript> scriptsWithWholeBody() {

@@ -14,11 +14,11 @@ public record Sample(Setup setup, Http2Limits limits, List<List<ExchangeScript>>
 
     /** Returns how many exchanges a new transport must be able to keep open at once. */
     int capacity() {
+        if (setup.protocol() != Protocol.GRPC) {
+            return setup.hasOneConnection() ? 1 : Integer.MAX_VALUE;
+        }
         // If the limit falls, a request may already have its connection, and wait there.
         boolean limitFalls = limits.later().streams() < limits.first().streams();
-        if (!setup.hasOneConnection() && (setup.protocol() == Protocol.HTTP_1 || !limitFalls)) {
-            return Integer.MAX_VALUE;
-        }
-        return setup.protocol() == Protocol.GRPC ? limits.minStreams() : 1;
+        return setup.hasOneConnection() || limitFalls ? limits.minStreams() : Integer.MAX_VALUE;
     }
 }

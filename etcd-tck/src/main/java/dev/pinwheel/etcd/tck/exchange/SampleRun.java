@@ -91,7 +91,22 @@ final class SampleRun {
         }
     }
 
-    private List<PlayedExchange> start(List<ExchangeScript> scripts, Transport transport) {
+    /** Starts the exchanges on another thread, because {@code execute} may wait for the end of an earlier one. */
+    private List<PlayedExchange> start(List<ExchangeScript> scripts, Transport transport) throws InterruptedException {
+        FutureTask<List<PlayedExchange>> task = new FutureTask<>(() -> execute(scripts, transport));
+        DaemonThread.start("tck-starter", task);
+        try {
+            return task.get(fixture.timeouts().longTimeout().toNanos(), TimeUnit.NANOSECONDS);
+        } catch (TimeoutException hung) {
+            throw broken(Rule.T2_2, "execute does not return", hung);
+        } catch (ExecutionException failed) {
+            throw broken(Rule.T2_2, "execute threw " + failed.getCause(), failed);
+        } finally {
+            task.cancel(true);
+        }
+    }
+
+    private List<PlayedExchange> execute(List<ExchangeScript> scripts, Transport transport) {
         List<PlayedExchange> exchanges = new ArrayList<>();
         for (ExchangeScript script : scripts) {
             int number = serverSides.size() + 1;
@@ -142,6 +157,10 @@ final class SampleRun {
     }
 
     private BrokenRuleError broken(Rule rule, String seen) {
-        return new BrokenRuleError(Set.of(rule), seen + "\n  sample: " + sample, new AssertionError(seen));
+        return broken(rule, seen, new AssertionError(seen));
+    }
+
+    private BrokenRuleError broken(Rule rule, String seen, Throwable cause) {
+        return new BrokenRuleError(Set.of(rule), seen + "\n  sample: " + sample, cause);
     }
 }

@@ -53,10 +53,10 @@ record Setup(Protocol protocol, Security security, boolean hasOneConnection) {
     }
 
     /** Returns the setups whose protocol the transport speaks, and whose options it accepts. */
-    static List<Setup> supportedBy(TransportFactory factory, TlsConfig tls) {
+    static List<Setup> supportedBy(Fixture fixture, TlsConfig tls) {
         List<Setup> all = new ArrayList<>();
         for (Protocol protocol : Protocol.values()) {
-            if (protocol.isSpokenBy(factory)) {
+            if (protocol.isSpokenBy(fixture.factory())) {
                 for (Security security : Security.values()) {
                     all.add(new Setup(protocol, security, false));
                     all.add(new Setup(protocol, security, true));
@@ -64,12 +64,13 @@ record Setup(Protocol protocol, Security security, boolean hasOneConnection) {
             }
         }
         all.removeIf(setup -> setup.protocol == Protocol.NEGOTIATED_HTTP_2 && setup.security == Security.PLAIN);
-        return all.stream().filter(setup -> setup.isAcceptedBy(factory, tls)).toList();
+        return all.stream().filter(setup -> setup.isAcceptedBy(fixture, tls)).toList();
     }
 
-    private boolean isAcceptedBy(TransportFactory factory, TlsConfig tls) {
+    private boolean isAcceptedBy(Fixture fixture, TlsConfig tls) {
         try {
-            factory.create(configure(TransportConfig.builder(), tls).build()).close();
+            fixture.closing(fixture.factory()
+                    .create(configure(TransportConfig.builder(), tls).build()));
             return true;
         } catch (UnsupportedOptionException refused) {
             return false;

@@ -19,6 +19,8 @@ import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /**
  * Lets neighbours give their exchanges up, while a bystander uses the same transport. At the end, the network holds the
@@ -43,6 +45,9 @@ public final class NeighbourCheck {
 
     private static final int PARTS_IN_PAUSE = 10;
 
+    /** A sample takes about two seconds, so only a call that hangs reaches this limit. */
+    private static final int MAX_LONG_TIMEOUTS = 4;
+
     private final Fixture fixture;
     private final PausingLink link;
     private final RawServer server;
@@ -57,16 +62,36 @@ public final class NeighbourCheck {
 
     /** Plays one sample, and throws a {@link BrokenRuleError} if the bystander is disturbed. */
     public void run(List<Neighbour> neighbours) throws InterruptedException {
+        FutureTask<Void> task = new FutureTask<>(() -> {
+            playSample(neighbours);
+            return null;
+        });
+        DaemonThread.start("tck-bystander", task);
         try {
-            Bystander bystander = new Bystander(server, transport, fixture);
-            bystander.work();
-            workBeside(neighbours, bystander);
-            giveUpDuringPause(neighbours.get(0).habit(), bystander);
-            bystander.work();
-            bystander.finish();
-        } catch (AssertionError disturbed) {
-            throw new BrokenRuleError(Set.of(Rule.T4_4), HINT, String.valueOf(disturbed.getMessage()), disturbed);
+            task.get(MAX_LONG_TIMEOUTS * fixture.timeouts().longTimeout().toNanos(), TimeUnit.NANOSECONDS);
+        } catch (TimeoutException hung) {
+            throw broken("a call of execute, send or cancel does not return", hung);
+        } catch (ExecutionException failed) {
+            if (failed.getCause() instanceof AssertionError disturbed) {
+                throw broken(String.valueOf(disturbed.getMessage()), disturbed);
+            }
+            throw new IllegalStateException("the sample has ended with " + failed.getCause(), failed);
+        } finally {
+            task.cancel(true);
         }
+    }
+
+    private static BrokenRuleError broken(String seen, Throwable cause) {
+        return new BrokenRuleError(Set.of(Rule.T4_4), HINT, seen, cause);
+    }
+
+    private void playSample(List<Neighbour> neighbours) throws InterruptedException {
+        Bystander bystander = new Bystander(server, transport, fixture);
+        bystander.work();
+        workBeside(neighbours, bystander);
+        giveUpDuringPause(neighbours.get(0).habit(), bystander);
+        bystander.work();
+        bystander.finish();
     }
 
     private void workBeside(List<Neighbour> neighbours, Bystander bystander) throws InterruptedException {

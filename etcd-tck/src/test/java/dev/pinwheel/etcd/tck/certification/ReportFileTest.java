@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.tck.certification;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.spi.Capability;
@@ -7,7 +8,9 @@ import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportConfig;
 import dev.pinwheel.etcd.spi.TransportFactory;
 import dev.pinwheel.etcd.spi.UnsupportedOptionException;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
@@ -61,6 +64,21 @@ class ReportFileTest {
         assertThat(report().publishRules("compliant, but for T7.4", "")).isEqualTo("not compliant: fails isolation");
         assertThat(report().publishRules("not compliant: breaks T6.1", ""))
                 .isEqualTo("not compliant: breaks T6.1; fails isolation");
+    }
+
+    @Test
+    void failureAfterTheRules_printsTheNewVerdict() {
+        report().publishRules("compliant", "");
+        ByteArrayOutputStream printed = new ByteArrayOutputStream();
+        PrintStream console = System.out;
+        System.setOut(new PrintStream(printed, true, UTF_8));
+        try {
+            report().publishFailed(RandomTest.EXCHANGES, "7");
+        } finally {
+            System.setOut(console);
+        }
+
+        assertThat(printed.toString(UTF_8)).contains("etcd-tck: mine is not compliant: fails random exchanges (");
     }
 
     @Test

@@ -3,11 +3,16 @@ package dev.pinwheel.etcd.tck.reference;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectMethod;
 
+import dev.pinwheel.etcd.spi.Capability;
+import dev.pinwheel.etcd.spi.Transport;
+import dev.pinwheel.etcd.spi.TransportConfig;
 import dev.pinwheel.etcd.spi.TransportFactory;
+import dev.pinwheel.etcd.spi.UnsupportedOptionException;
 import dev.pinwheel.etcd.tck.TransportTck;
 import dev.pinwheel.etcd.tck.exchange.Sample;
 import dev.pinwheel.etcd.tck.rule.BrokenRuleError;
 import dev.pinwheel.etcd.tck.rule.Rule;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.platform.engine.TestExecutionResult;
@@ -51,6 +56,63 @@ class RandomExchangesTest {
         protected TransportFactory factory() {
             return new ReferenceTransportFactory(Flaws.only(Flaw.REUSES_THE_BUFFER_OF_A_WAITING_BODY));
         }
+    }
+
+    static class WaitsInExecute extends TransportTck {
+        @Override
+        protected TransportFactory factory() {
+            return new ReferenceTransportFactory(Flaws.only(Flaw.WAITS_FOR_A_CONNECTION_IN_EXECUTE));
+        }
+
+        @Override
+        protected double timeFactor() {
+            return 0.3;
+        }
+    }
+
+    static class SkipsRuleOfGrpc extends HidesTruncation {
+        SkipsRuleOfGrpc() {
+            skip("T8.3", "the stack buffers open requests");
+        }
+    }
+
+    static class SkipsRuleOfItsOnlyProtocol extends SkipsRuleOfGrpc {
+        @Override
+        protected TransportFactory factory() {
+            return new TransportFactory() {
+                @Override
+                public String name() {
+                    return "only-grpc";
+                }
+
+                @Override
+                public Set<Capability> capabilities() {
+                    return Set.of(Capability.GRPC);
+                }
+
+                @Override
+                public Transport create(TransportConfig config) {
+                    if (config.http2() != dev.pinwheel.etcd.spi.Http2.PRIOR_KNOWLEDGE) {
+                        throw new UnsupportedOptionException("http2", "only HTTP/2");
+                    }
+                    return new Http2Transport(config, Flaws.none());
+                }
+            };
+        }
+    }
+
+    @Test
+    void executeThatWaitsForThePool_failsWithoutHanging() {
+        assertThat(failureOf(play(WaitsInExecute.class)))
+                .hasMessageStartingWith("T2.2: ")
+                .hasMessageContaining("execute does not return");
+    }
+
+    @Test
+    void skippedRuleOfGrpc_leavesTheOtherProtocols() {
+        assertThat(failureOf(play(SkipsRuleOfGrpc.class)).rules()).containsExactly(Rule.T3_11);
+        play(SkipsRuleOfItsOnlyProtocol.class)
+                .assertStatistics(tests -> tests.aborted(1).failed(0));
     }
 
     @Test
