@@ -42,22 +42,28 @@ final class RandomExchanges {
         return element.list().ofMinSize(1).ofMaxSize(3);
     }
 
-    /** Only the first window can be tiny, because it lasts for a few frames. A later one would take too long. */
+    /** Only the rules of GRPC require a transport to cope with a low limit of streams, or with windows that change. */
     private static Arbitrary<Http2Limits> limits(Protocol protocol) {
-        // Only the rules of GRPC require a transport to cope with a low limit of streams.
-        Arbitrary<Integer> streams = protocol == Protocol.GRPC ? Arbitraries.of(100, 2, 1) : Arbitraries.just(100);
+        Arbitrary<Integer> connectionWindows = Arbitraries.of(65_535, 1 << 24);
+        Arbitrary<Integer> lastingWindows = Arbitraries.of(65_535, 5_000, 200_000, 1 << 20);
+        if (protocol != Protocol.GRPC) {
+            Arbitrary<Http2Limits.Settings> lasting =
+                    lastingWindows.map(window -> new Http2Limits.Settings(window, 100));
+            return Combinators.combine(connectionWindows, lasting)
+                    .as((connectionWindow, settings) -> new Http2Limits(connectionWindow, settings, 1, settings));
+        }
+        // Only the first window can be tiny, because it lasts for a few frames. A later one would take too long.
         Arbitrary<Integer> firstWindows = Arbitraries.of(65_535, 1, 1_000, 16_384, 1 << 20);
-        Arbitrary<Integer> laterWindows = Arbitraries.of(65_535, 5_000, 200_000, 1 << 20);
         return Combinators.combine(
-                        Arbitraries.of(65_535, 1 << 24),
-                        settings(firstWindows, streams),
+                        connectionWindows,
+                        settings(firstWindows),
                         Arbitraries.of(1, 2, 3, 5, 10, 30),
-                        settings(laterWindows, streams))
+                        settings(lastingWindows))
                 .as(Http2Limits::new);
     }
 
-    private static Arbitrary<Http2Limits.Settings> settings(Arbitrary<Integer> windows, Arbitrary<Integer> streams) {
-        return Combinators.combine(windows, streams).as(Http2Limits.Settings::new);
+    private static Arbitrary<Http2Limits.Settings> settings(Arbitrary<Integer> windows) {
+        return Combinators.combine(windows, Arbitraries.of(100, 2, 1)).as(Http2Limits.Settings::new);
     }
 
     private static Arbitrary<ExchangeScript> scriptsWithWholeBody() {
