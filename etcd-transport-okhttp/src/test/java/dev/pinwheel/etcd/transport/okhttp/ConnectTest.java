@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.pinwheel.etcd.spi.Http2;
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportException;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
@@ -15,6 +16,7 @@ import dev.pinwheel.etcd.tck.fixture.RecordingListener;
 import dev.pinwheel.etcd.tck.fixture.Timeouts;
 import dev.pinwheel.etcd.tck.server.RawServer;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.lang.reflect.Method;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -224,6 +226,49 @@ class ConnectTest {
             new Socket(server.uri("/").getHost(), server.uri("/").getPort()).close();
             fixture.timeouts().await(server.ended(), "a connection has ended");
             fixture.timeouts().await(() -> server.openConnections() == 0, "all connections are closed");
+        }
+    }
+
+    /** In the pool, other calls would take the connection before the cancellation has closed it. */
+    @Test
+    void cancelThatIsSlowToClose_keepsTheConnectionUnpooled() throws Exception {
+        // T4.4
+        CompletableFuture<RecordingListener> exchange = new CompletableFuture<>();
+        try (Socket socket = new CancellingSocket(exchange);
+                Fixture fixture = Given.fixture(builder -> builder.socketFactory(new SuppliedSockets(() -> socket)))) {
+            RawServer server = fixture.plain(connection -> connection.stall());
+            Transport transport = fixture.transport(options -> options.http2(Http2.PRIOR_KNOWLEDGE));
+            RecordingListener listener = fixture.execute(transport, get(server.uri("/")));
+            exchange.complete(listener);
+
+            listener.awaitFailure(Kind.CANCELLED);
+
+            fixture.timeouts().await(socket::isClosed, "the socket is closed");
+        }
+    }
+
+    /** Cancels an exchange once it is connected, and ignores the close that the cancellation causes. */
+    private static final class CancellingSocket extends Socket {
+        private final CompletableFuture<RecordingListener> exchange;
+        private volatile boolean isCancelling;
+
+        CancellingSocket(CompletableFuture<RecordingListener> exchange) {
+            this.exchange = exchange;
+        }
+
+        @Override
+        public OutputStream getOutputStream() throws IOException {
+            isCancelling = true;
+            exchange.join().cancel();
+            isCancelling = false;
+            return super.getOutputStream();
+        }
+
+        @Override
+        public synchronized void close() throws IOException {
+            if (!isCancelling) {
+                super.close();
+            }
         }
     }
 
