@@ -57,7 +57,7 @@ class FlawedFailoverTest {
         assertThat(failures).hasSize(1);
         assertThat(failures.get(0)).isInstanceOf(AssertionError.class).hasMessageFindingMatch(flaw.symptom);
         assertThat(Files.readString(REPORTS.resolve(flaw + ".md")))
-                .contains("not certified; fails failover with the v3 API");
+                .contains("not compliant: fails failover with the v3 API");
     }
 
     @AddLifecycleHook(value = UntilItFails.class, propagateTo = PropagationMode.DIRECT_DESCENDANTS)
