@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * may then wait for those bytes forever. So a body that might have to wait is flushed part by part.
  */
 final class WholeRequestBody extends RequestBody {
-    /** OkHttp does not wait for the window before it has 16,384 bytes, or is told to flush. */
+    /** OkHttp buffers up to 16,384 bytes. A part stays below that size, so OkHttp sends it only when we flush. */
     private static final int MAX_PART_BYTES = 16_000;
 
     private final byte[] bytes;
@@ -50,7 +50,8 @@ final class WholeRequestBody extends RequestBody {
             sink.write(bytes);
             return;
         }
-        int last = bytes.length - 1; // Leaves with the end of the stream, so that the server cannot answer before.
+        // The last byte leaves with the end of the stream, so that the server cannot answer before the request ends.
+        int last = bytes.length - 1;
         for (int from = 0; from < last; from += MAX_PART_BYTES) {
             sink.write(bytes, from, Math.min(MAX_PART_BYTES, last - from));
             sink.flush();
