@@ -215,7 +215,7 @@ class PollProbesTest {
                 false,
                 runtime(),
                 new ProbeSettings(livenessAfter, quorumInterval),
-                new Random(),
+                new Random(1),
                 Runnable::run,
                 List.of(),
                 List.of());

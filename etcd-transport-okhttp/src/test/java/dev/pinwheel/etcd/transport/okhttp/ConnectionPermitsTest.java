@@ -16,6 +16,7 @@ import java.util.Random;
 import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -91,9 +92,9 @@ class ConnectionPermitsTest {
 
     @RepeatedTest(20)
     @Tag("slow")
-    void noPermitIsLost_howeverExchangesEnd() throws Exception {
+    void noPermitIsLost_howeverExchangesEnd(RepetitionInfo repetition) throws Exception {
         // T7.1
-        Random random = new Random();
+        Random random = new Random(repetition.getCurrentRepetition());
         try (Fixture fixture = Given.fixture()) {
             RawServer server = fixture.plain(connection -> {
                 while (true) {
