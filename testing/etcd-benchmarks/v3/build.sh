@@ -16,6 +16,7 @@ done
 
 jetcd=$here/../peers/jetcd
 if [ ! -x "$build/jetcd" ] || [ -n "$(find "$jetcd" "$here/../src/main" -newer "$build/jetcd" -print -quit)" ]; then
+    rm -rf "$build/jetcd-lib" # Maven would keep the jars of earlier versions.
     mvn -q -B -ntp -f "$jetcd/pom.xml" dependency:copy-dependencies -DincludeScope=runtime -DoutputDirectory="$build/jetcd-lib" >&2
     javac -sourcepath "$here/../src/main/java" -cp "$build/jetcd-lib/*" -d "$build/jetcd-classes" "$jetcd"/*.java
     cat >"$build/jetcd" <<SCRIPT

@@ -33,6 +33,11 @@ public final class Project {
                 .orElseThrow(() -> new IllegalArgumentException("there is no module " + artifact + " in " + ROOT));
     }
 
+    /** Returns the version that the poms have. */
+    public static String version() throws IOException {
+        return Files.readString(file("pom.xml")).split("</?version>", 3)[1];
+    }
+
     /** Returns the commands in {@code bin}. Their first line tells, because Windows has no permission to execute. */
     public static List<Path> commands() {
         try (Stream<Path> files = Files.list(file("bin"))) {

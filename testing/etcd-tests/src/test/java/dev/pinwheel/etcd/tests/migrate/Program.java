@@ -41,19 +41,16 @@ record Program(Process process, Path log) implements AutoCloseable {
 
     private static Program migrate(Path dir, List<String> ofJvm, List<String> options, String... more)
             throws IOException {
-        try (Stream<Path> files = Files.list(Project.module("etcd-migrate").resolve("target"))) {
-            String jar = files.map(Path::toString)
-                    .filter(file -> file.endsWith("-all.jar"))
-                    .findFirst()
-                    .orElseThrow(
-                            () -> new IllegalStateException("etcd-migrate has no jar; run mvn verify, not mvn test"));
-            List<String> command = new ArrayList<>(List.of(System.getProperty("java.home") + "/bin/java"));
-            command.addAll(ofJvm);
-            command.addAll(List.of("-jar", jar));
-            command.addAll(options);
-            command.addAll(List.of(more));
-            return start(dir, command);
+        Path jar = Project.module("etcd-migrate").resolve("target/etcd-migrate-" + Project.version() + "-all.jar");
+        if (!Files.exists(jar)) {
+            throw new IllegalStateException("etcd-migrate has no jar; run mvn verify, not mvn test");
         }
+        List<String> command = new ArrayList<>(List.of(System.getProperty("java.home") + "/bin/java"));
+        command.addAll(ofJvm);
+        command.addAll(List.of("-jar", jar.toString()));
+        command.addAll(options);
+        command.addAll(List.of(more));
+        return start(dir, command);
     }
 
     String output() throws IOException {
