@@ -25,6 +25,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -153,6 +154,7 @@ class BlockedCallbacksTest {
     }
 
     @Test
+    @Tag("slow")
     void stagesThatBlockEveryThread_deadlineStillFires() {
         try (EtcdClient client = etcd.builder().maxConcurrentCalls(1).build()) {
             CompletableFuture<?> all = runStages(client, 400, release::join);

@@ -6,6 +6,7 @@ import dev.pinwheel.etcd.EndpointFailure;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.internal.failover.FailoverCall.Reason;
 import dev.pinwheel.etcd.internal.failover.Results.Failed;
+import dev.pinwheel.etcd.testing.Sampled;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,8 +19,10 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 
 /** Random ends of attempts against a simple model of the rules F3 to F8, F12 and F14. */
+@Tag(Sampled.TAG)
 class FailoverCallProperties {
 
     /** How an attempt of a script ends. */

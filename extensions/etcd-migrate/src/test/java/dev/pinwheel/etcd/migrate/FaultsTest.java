@@ -21,6 +21,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -74,6 +75,7 @@ class FaultsTest extends WithCluster {
     }
 
     @Test
+    @Tag("slow")
     void gap_isClosedWithASnapshot() {
         set("gone/a=1");
         V2Migration copy = stuckAt("a=1");
@@ -118,6 +120,7 @@ class FaultsTest extends WithCluster {
     }
 
     @Test
+    @Tag("slow")
     void failedRenewal_isReported_andARefusalEndsTheCopy() {
         keys.set("/app/a", "1", SetOptions.ttl(HOUR));
         Leases failing = replace(Leases.class, v3.leases(), "renew", id -> {

@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -88,6 +89,7 @@ class LeaseWarningTest extends WithCluster {
     }
 
     @Test
+    @Tag("slow")
     void command_withManyKeysWithTtl_warnsOnlyIfItCopiesThem(@TempDir Path dir) throws IOException {
         enableAuthentication();
         set("permanent=1");

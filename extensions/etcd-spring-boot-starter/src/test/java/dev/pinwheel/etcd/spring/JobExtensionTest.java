@@ -30,6 +30,7 @@ import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.support.LockException;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.system.CapturedOutput;
 
@@ -72,6 +73,7 @@ class JobExtensionTest extends ApplicationFixture {
     }
 
     @Test
+    @Tag("slow")
     void extend_inALongOutage_warnsAtTheClientsDeadline(CapturedOutput output) {
         lock(provider).unlock(); // The first write loads classes, which can take longer than the deadline.
         SimpleLock lock = lock(new EtcdLockProvider(client.withDeadline(SHORT), "jobs/"));
@@ -81,6 +83,7 @@ class JobExtensionTest extends ApplicationFixture {
     }
 
     @Test
+    @Tag("slow")
     void extend_atAFrozenMember_endsWithTheLock(CapturedOutput output) {
         SimpleLock lock = lock(provider);
         ClockProvider.setClock(Clock.fixed(storedEnd().minus(SHORT), ZoneOffset.UTC));
@@ -131,6 +134,7 @@ class JobExtensionTest extends ApplicationFixture {
     }
 
     @Test
+    @Tag("slow")
     void extend_whenTheJobUnlocksInTheOutage_ends() {
         SimpleLock lock = lock(provider);
         Extension extension = extendInOutage(lock);

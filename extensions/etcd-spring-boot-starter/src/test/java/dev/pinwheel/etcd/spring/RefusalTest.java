@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.pinwheel.etcd.testing.Sampled;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import jakarta.validation.constraints.Max;
 import java.time.Duration;
@@ -13,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.apache.commons.logging.LogFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
@@ -96,9 +98,10 @@ class RefusalTest extends ApplicationFixture {
     }
 
     @Test
+    @Tag(Sampled.TAG)
     void valueThatFailsTheNextStart_isRefusedAndReloadGoesOn(CapturedOutput output) {
         ApplicationContext context = startBeans();
-        for (List<String> change : List.of(
+        for (List<String> change : Sampled.rows(List.of(
                 List.of("logging/level/noisy", SECRET, "is not a valid"),
                 List.of("spring/main/lazy-initialization", SECRET, "is not a valid boolean"),
                 List.of("field", SECRET, "field is missing or is not a valid int"),
@@ -114,7 +117,7 @@ class RefusalTest extends ApplicationFixture {
                 List.of("pool/size", SECRET, "pool.size in etcd key"),
                 List.of("pool/size", "0", "pool.size in etcd key"),
                 List.of("feature", "on", "NoClassDefFoundError"),
-                List.of("all.yaml", "a: &a\n  b: *a", "an alias that contains itself"))) {
+                List.of("all.yaml", "a: &a\n  b: *a", "an alias that contains itself")))) {
             assertThat(logOf(output, () -> etcd.kv().put("app/" + change.get(0), change.get(1))))
                     .contains("configuration refused", change.get(2));
             assertThat(states(context)).containsExactly("refused");

@@ -29,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -169,6 +170,7 @@ class RepeatedPollsTest {
     }
 
     @Test
+    @Tag("slow")
     void restartWithPassword_watchesReturnAndEtcdServesOthers() {
         cluster.set(DOWN, "a");
         try (EtcdV2Client etcd = warm(withPassword("a"))) {
@@ -201,6 +203,7 @@ class RepeatedPollsTest {
 
     @ParameterizedTest
     @CsvSource({"true, 40, 10000", "true, 300, 55000", "false, 40, 2000"})
+    @Tag("slow")
     void timeoutOfUser_growsOnlyForPasswords(boolean hasPassword, int watches, long millis) {
         cluster.set(WITHHOLDING, "a");
         EtcdV2Client.Builder builder = hasPassword ? withPassword("a") : cluster.builder("a");

@@ -9,6 +9,7 @@ import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.WatchPosition.ApiVersion;
 import dev.pinwheel.etcd.internal.observe.ClientEvents;
 import dev.pinwheel.etcd.internal.runtime.SystemRuntime;
+import dev.pinwheel.etcd.testing.Sampled;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.watch.KeyChange;
 import dev.pinwheel.etcd.v3.watch.Mirror;
@@ -25,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The changes that a listener gets, key by key (V5.3). Callbacks run only when a test lets them. */
@@ -133,6 +135,7 @@ class KeyListenerTest {
     }
 
     @Test
+    @Tag("slow")
     void stalledListener_keepsLittleAndGetsTheDifference() {
         var unused = listen(heard::add);
         String large = "x".repeat(100_000);
@@ -151,10 +154,11 @@ class KeyListenerTest {
     }
 
     @Test
+    @Tag(Sampled.TAG)
     void anyChangesAndStalls_leadToTheEntriesOfTheCopy() {
         Random random = new Random(1);
         var unused = listen(heard::add);
-        for (int round = 0; round < 20; round++) {
+        for (int round = 0; round < Sampled.count(20); round++) {
             for (int i = random.nextInt(3000); i > 0; i--) {
                 String key = "key" + random.nextInt(2000);
                 if (random.nextInt(3) == 0) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.pinwheel.etcd.testing.Sampled;
 import dev.pinwheel.etcd.v3.admin.Maintenance.Status;
 import dev.pinwheel.etcd.v3.kv.Delete;
 import dev.pinwheel.etcd.v3.kv.Get;
@@ -21,12 +22,14 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import org.junit.platform.commons.support.ReflectionSupport;
 
 /**
  * Reads random responses, with fields that we do not know, and compares the results with what protobuf-java reads. Does
  * the same with every start of each response.
  */
+@Tag(Sampled.TAG)
 class ResponsesProperties {
     private static final int TRIES = 50;
     private static final KvResponses RESPONSES = new KvResponses(Namespace.NONE);

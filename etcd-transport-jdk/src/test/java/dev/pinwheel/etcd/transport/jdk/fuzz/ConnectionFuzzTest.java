@@ -4,6 +4,7 @@ import com.code_intelligence.jazzer.api.BugDetectors;
 import com.code_intelligence.jazzer.api.SilentCloseable;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import dev.pinwheel.etcd.spi.Headers;
+import dev.pinwheel.etcd.testing.Sampled;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -11,6 +12,7 @@ import java.net.URI;
 import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -20,7 +22,7 @@ class ConnectionFuzzTest {
     private static final String HOST = "127.0.0.1";
 
     static IntStream seeds() {
-        return IntStream.range(0, 20);
+        return IntStream.range(0, Sampled.count(20));
     }
 
     static Stream<byte[]> inputs() {
@@ -35,6 +37,7 @@ class ConnectionFuzzTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag(Sampled.TAG)
     void legalServer_seesNoBrokenRule(int seed) throws IOException {
         try (ServerSocket listening = listen()) {
             legal(listening, input(seed));
@@ -43,6 +46,7 @@ class ConnectionFuzzTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag(Sampled.TAG)
     void brokenServer_endsEachCallOnce(int seed) throws IOException {
         try (ServerSocket listening = listen()) {
             broken(listening, input(seed));

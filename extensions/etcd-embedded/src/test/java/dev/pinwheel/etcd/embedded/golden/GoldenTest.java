@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.embedded.SettableClock;
+import dev.pinwheel.etcd.testing.Sampled;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.net.URL;
@@ -19,6 +20,7 @@ import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /** Compares the responses of an embedded cluster with recorded ones of etcd. Plays several scenarios at once. */
@@ -31,6 +33,7 @@ final class GoldenTest {
     }
 
     @TestFactory
+    @Tag(Sampled.TAG)
     Stream<DynamicTest> everyRecordedScenario_isAnsweredAlike() throws IOException, URISyntaxException {
         URL folder = Objects.requireNonNull(GoldenTest.class.getResource("/golden"), "no goldens");
         List<Path> files;
@@ -39,7 +42,7 @@ final class GoldenTest {
         }
         assertThat(files).hasSizeGreaterThan(70);
         List<DynamicTest> tests = new ArrayList<>();
-        for (Path file : files) {
+        for (Path file : Sampled.rows(files)) {
             Future<?> replayed = executor.submit(() -> {
                 replay(file);
                 return file;

@@ -7,6 +7,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -15,7 +17,7 @@ class ShardPlanTest {
     private final Map<Integer, ShardPlan.Owner> owners = new HashMap<>();
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 7, 100, 1024})
+    @ValueSource(ints = {1, 7, 100})
     void joinsAndDepartures_moveOnlyTheShareOfThatWorker(int count) {
         Random random = new Random(count);
         for (long worker = 1; worker <= 100; worker++) {
@@ -28,6 +30,12 @@ class ShardPlanTest {
             owners.values().removeIf(owner -> owner.worker() == worker);
             assertThat(settle(count)).isEqualTo(share);
         }
+    }
+
+    @Test
+    @Tag("slow")
+    void joinsAndDepartures_withManyShards_doTheSame() {
+        joinsAndDepartures_moveOnlyTheShareOfThatWorker(1024);
     }
 
     /** Lets all workers release, and then claim from one revision. Returns how many shards have moved. */

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.tests.simulation;
 
+import dev.pinwheel.etcd.testing.Sampled;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -14,11 +15,12 @@ class SweepTest {
     private final Search search = new Search("SweepTest");
 
     @Test
+    @Tag(Sampled.TAG)
     void eachUsage_keepsAllPromises() {
         String only = System.getProperty("simulation.case", "");
         if (only.isEmpty()) {
             SplittableRandom random = new SplittableRandom(1);
-            Usage.all()
+            Sampled.rows(Usage.all())
                     .forEach(usage -> Sweep.random(usage, random)
                             .sample(search, usage.kind() == Usage.Kind.LOAD ? 1 : 2, random));
         } else {

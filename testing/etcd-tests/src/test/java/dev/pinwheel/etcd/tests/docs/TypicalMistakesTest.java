@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Execution;
@@ -44,6 +45,7 @@ class TypicalMistakesTest {
     }
 
     @Test
+    @Tag("slow")
     void ignoredGap_failsItsTest(EmbeddedEtcd cluster) {
         assertThatThrownBy(() -> mistakes.gap_hidesNoChange(cluster))
                 .isInstanceOf(AssertionError.class)

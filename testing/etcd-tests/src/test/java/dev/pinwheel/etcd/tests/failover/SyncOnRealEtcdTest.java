@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Timeout;
 /** Sync and leader selection on a real cluster of three. */
 @Tag("real-etcd")
 @Timeout(180)
+@Tag("slow")
 class SyncOnRealEtcdTest {
     private static final URI NONE_YET = URI.create("http://none:2379");
 

@@ -60,6 +60,7 @@ class MigrationOnRealEtcdTest {
     }
 
     @Test
+    @Tag("slow")
     void batchesFitTheLimits_andTooLargeAValueIsNamed() {
         try (RealEtcd etcd = RealEtcd.startWithV2(1, "--max-request-bytes=100000", "--max-txn-ops=8");
                 EtcdV2Client v2 = Clients.v2(etcd);

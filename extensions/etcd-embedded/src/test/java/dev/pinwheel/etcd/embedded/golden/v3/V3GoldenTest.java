@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.embedded.SettableClock;
 import dev.pinwheel.etcd.embedded.golden.JsonValues;
+import dev.pinwheel.etcd.testing.Sampled;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.net.URL;
@@ -36,6 +37,7 @@ final class V3GoldenTest {
     private final ExecutorService executor = Executors.newFixedThreadPool(12);
 
     @TestFactory
+    @Tag(Sampled.TAG)
     Stream<DynamicTest> everyScenario_isAnsweredLikeByEtcd36() throws Exception {
         return tests("3.6");
     }
@@ -83,7 +85,7 @@ final class V3GoldenTest {
         assertThat(files).hasSizeGreaterThan(50);
         Schema schema = Schema.read();
         List<DynamicTest> tests = new ArrayList<>();
-        for (Path file : files) {
+        for (Path file : Sampled.rows(files)) {
             Future<List<String>> differences = executor.submit(() -> replay(schema, file, version, Duration.ofDays(1)));
             tests.add(DynamicTest.dynamicTest(
                     file.getFileName().toString(),

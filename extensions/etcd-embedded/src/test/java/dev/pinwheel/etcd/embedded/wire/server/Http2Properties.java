@@ -6,6 +6,7 @@ import dev.pinwheel.etcd.embedded.version.EtcdVersion;
 import dev.pinwheel.etcd.embedded.wire.grpc.GrpcTestServer;
 import dev.pinwheel.etcd.embedded.wire.http2.Frame;
 import dev.pinwheel.etcd.embedded.wire.http2.FrameClient;
+import dev.pinwheel.etcd.testing.Sampled;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -20,10 +21,12 @@ import net.jqwik.api.EdgeCasesMode;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import net.jqwik.api.lifecycle.AfterContainer;
 import net.jqwik.api.lifecycle.BeforeContainer;
 
 /** Whatever a client sends, the server serves the next one, and no handler or thread fails. */
+@Tag(Sampled.TAG)
 class Http2Properties {
     private static final Queue<Throwable> FAILURES = new ConcurrentLinkedQueue<>();
     private static final GrpcTestServer SERVERS = new GrpcTestServer();

@@ -46,6 +46,7 @@ final class TlsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {TLS_1_2, TLS_1_3})
+    @Tag("slow")
     void bodies_ofAnySize_areExchanged(String protocol) throws Exception {
         String large = "x".repeat(3_000_000);
         HttpServer server = start(ClientAuth.NONE, Servers::echo);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.spring.internal.client.EtcdProperties;
+import dev.pinwheel.etcd.testing.Sampled;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,6 +17,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.context.config.ConfigDataEnvironmentPostProcessor;
@@ -31,7 +33,7 @@ import org.springframework.core.env.MapPropertySource;
 
 /** Random files and profiles give the same objects from etcd as from disk, where Boot alone reads them. */
 class SameAsOnDiskTest {
-    private static final int RUNS = Integer.getInteger("runs", 100);
+    private static final int RUNS = Integer.getInteger("runs", Sampled.count(100));
     private static final List<String> PROFILES = List.of("dev", "prod", "eu-west", "default");
     private static final Map<String, Bindable<?>> TARGETS = Map.of(
             "max-size", Bindable.of(Integer.class),
@@ -72,6 +74,7 @@ class SameAsOnDiskTest {
     record Server(String hostName, Integer port) {}
 
     @Test
+    @Tag(Sampled.TAG)
     void randomFilesAndProfiles_bindAsOnDisk(@TempDir Path root) throws IOException {
         try (EmbeddedEtcd cluster = EmbeddedEtcd.start(1);
                 EtcdClient etcd = EtcdClient.builder()

@@ -18,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.IntFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A recipe that has served a load before a backlog also serves it afterwards. */
@@ -26,6 +27,7 @@ class BacklogTest {
     private static final Duration ROUND_TRIP = ofMillis(250);
 
     @Test
+    @Tag("slow")
     void semaphore_afterItsHoldersHung_servesTheSameLoad() {
         run(world -> {
             EtcdSemaphore exports = Recipes.of(world.client("a")).semaphore("exports", 20);
@@ -35,6 +37,7 @@ class BacklogTest {
     }
 
     @Test
+    @Tag("slow")
     void readers_afterAWriterHung_areServedAsBefore() {
         run(world -> {
             EtcdReadWriteLock index = Recipes.of(world.client("a")).readWriteLock("index");

@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.tests.simulation.world;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.embedded.state.Bytes;
+import dev.pinwheel.etcd.testing.Sampled;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.v3.kv.Put;
@@ -16,6 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -25,9 +27,10 @@ class ReplayTest {
     private static final Duration MINUTE = Duration.ofMinutes(1);
 
     @Test
+    @Tag(Sampled.TAG)
     void sameSeedTwice_givesTheSameTrace() {
         Set<Long> digests = new HashSet<>();
-        int seeds = Integer.getInteger("replay.seeds", 3);
+        int seeds = Integer.getInteger("replay.seeds", Sampled.count(3));
         for (long seed = 0; seed < seeds; seed++) {
             Trace first = World.run(WorldOptions.random(seed), ReplayTest::useEverything);
             Trace second = World.run(WorldOptions.random(seed), ReplayTest::useEverything);
