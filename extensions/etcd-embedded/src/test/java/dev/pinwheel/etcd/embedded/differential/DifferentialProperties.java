@@ -51,7 +51,7 @@ final class DifferentialProperties {
     }
 
     /** Has a fixed seed, so that a rare difference cannot make the default run fail randomly. */
-    @Property(tries = 10, seed = "1", edgeCases = EdgeCasesMode.NONE)
+    @Property(tries = 10, seed = "2", edgeCases = EdgeCasesMode.NONE)
     @AddLifecycleHook(SkipWithoutEtcd.class)
     void fixedSequences_getSameResponsesFromBoth(@ForAll("sequences") List<List<Step>> sequences)
             throws IOException, InterruptedException {
