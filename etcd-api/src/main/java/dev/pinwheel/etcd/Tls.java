@@ -21,7 +21,8 @@ import javax.net.ssl.X509TrustManager;
  * <p>The files may be in the formats PEM or DER, as OpenSSL, Windows and Kubernetes write them. The client reads them
  * again before it opens a connection, and logs at INFO if they have changed, which can be long after the change. New
  * connections then use the new content, and do not resume earlier TLS sessions. Open connections go on. If the new
- * content cannot be used, the client logs one warning and goes on with what it had.
+ * content cannot be used, the client logs one warning and goes on with what it had. If the files are in a jar, you may
+ * close its file system once you have these settings.
  *
  * <p>A client without these settings uses {@link SSLContext#getDefault()}, which obeys the system properties
  * {@code javax.net.ssl.trustStore} and {@code javax.net.ssl.keyStore}.

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
+import java.nio.file.ClosedFileSystemException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,7 +56,7 @@ final class FileContent<T> {
     /** Returns the same object until the files change. */
     T get() {
         Version<T> last = requireNonNull(current.get());
-        Reading now = files.stream().anyMatch(FileBytes::isReadableOnce) ? last.reading() : read();
+        Reading now = readAgain(last.reading());
         if (now.equals(last.reading())) {
             return last.value();
         }
@@ -82,9 +83,14 @@ final class FileContent<T> {
         }
     }
 
-    private Reading read() {
+    private Reading readAgain(Reading last) {
         try {
+            if (files.stream().anyMatch(FileBytes::isReadableOnce)) {
+                return last;
+            }
             return new Reading(files.stream().map(FileBytes::read).toList(), "");
+        } catch (ClosedFileSystemException closed) {
+            return last; // It is normal to close a jar after reading from it, so this needs no warning.
         } catch (IllegalArgumentException unreadable) {
             return new Reading(List.of(), String.valueOf(unreadable.getMessage()));
         }

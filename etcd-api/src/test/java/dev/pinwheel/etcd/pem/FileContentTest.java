@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import dev.pinwheel.etcd.testing.Programs;
 import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.logging.Handler;
 import java.util.logging.Level;
@@ -97,6 +100,18 @@ class FileContentTest {
 
         FileContent<String> content = new FileContent<>(List.of(pipe), FileContentTest::type);
         assertThat(writer.waitFor()).isZero();
+        assertThat(content.get()).isEqualTo("ONE KEY");
+        assertThat(logged).isEmpty();
+    }
+
+    @Test
+    void closedJar_keepsItsContent() throws IOException {
+        FileContent<String> content;
+        try (FileSystem jar = FileSystems.newFileSystem(dir.resolve("a.jar"), Map.of("create", "true"))) {
+            write(jar.getPath("a.pem"), "ONE");
+            content = new FileContent<>(List.of(jar.getPath("a.pem")), FileContentTest::type);
+        }
+
         assertThat(content.get()).isEqualTo("ONE KEY");
         assertThat(logged).isEmpty();
     }
