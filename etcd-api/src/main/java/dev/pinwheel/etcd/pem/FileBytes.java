@@ -21,6 +21,7 @@ final class FileBytes {
      * @throws IllegalArgumentException if it cannot be read; the message says why
      */
     static ByteBuffer read(Path file) {
+        PemPaths.requireNoKey(file);
         if (Files.isDirectory(file)) {
             throw new IllegalArgumentException(file + " is a directory; give the path of a file in it");
         }
