@@ -13,7 +13,8 @@ module dev.pinwheel.etcd.api {
     exports dev.pinwheel.etcd;
     exports dev.pinwheel.etcd.auth;
     exports dev.pinwheel.etcd.pem to
-            dev.pinwheel.etcd.core;
+            dev.pinwheel.etcd.core,
+            dev.pinwheel.etcd.migrate;
     exports dev.pinwheel.etcd.provider to
             dev.pinwheel.etcd.core,
             dev.pinwheel.etcd.recipes,

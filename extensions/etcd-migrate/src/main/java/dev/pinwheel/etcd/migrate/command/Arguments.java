@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.migrate.command;
 
 import dev.pinwheel.etcd.migrate.internal.Text;
+import dev.pinwheel.etcd.pem.PemPaths;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -10,7 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The options of the command. Messages never repeat a value that could be a password. */
+/** The options of the command. Messages never repeat a value that could be a password or a key. */
 final class Arguments {
     static final String HELP = """
             migrate-v2 --endpoints URL,... --from DIRECTORY [--verify | --delete-source | --check-upgrade] [OPTION...]
@@ -57,7 +58,9 @@ final class Arguments {
         while (!rest.isEmpty()) {
             String[] word = rest.remove().split("=", 2);
             String name = word[0];
-            require(name.startsWith("--"), "argument " + (words.size() - rest.size()) + " is not an option");
+            require(
+                    name.startsWith("--") && !PemPaths.mayContainKey(name),
+                    "argument " + (words.size() - rest.size()) + " is not an option");
             require(FLAGS.contains(name) || WITH_VALUE.contains(name), "there is no option " + name);
             require(!has(name) || name.equals("--hidden"), "option " + name + " is given twice");
             String value = "";

@@ -5,17 +5,23 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pinwheel.etcd.ClientBuilder;
 import dev.pinwheel.etcd.Tls;
+import dev.pinwheel.etcd.pem.PemPaths;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 
 /** Builds the clients of both sides. The options of a side begin with "--" or "--to-". */
-record Clients(Arguments arguments) {
+final class Clients {
     private static final String V2 = "--";
     private static final String V3 = "--to-";
 
@@ -25,6 +31,15 @@ record Clients(Arguments arguments) {
     /** etcd hashes a v2 password for each request, so more calls at a time would slow down the applications. */
     private static final int MAX_CALLS_WITH_PASSWORD = 8;
 
+    private final Arguments arguments;
+    private final Output output;
+    private final Set<URI> warnedOf = new HashSet<>();
+
+    Clients(Arguments arguments, Output output) {
+        this.arguments = arguments;
+        this.output = output;
+    }
+
     EtcdV2Client v2() {
         EtcdV2Client.Builder builder = EtcdV2Client.builder();
         connection(builder, V2, V2);
@@ -32,15 +47,31 @@ record Clients(Arguments arguments) {
         if (arguments.has("--user")) {
             builder.maxConcurrentCalls(MAX_CALLS_WITH_PASSWORD);
         }
-        return builder.build();
+        EtcdV2Client client = builder.build();
+        warnOfClearText(client.endpoints(), V2);
+        return client;
     }
 
     EtcdClient v3() {
         EtcdClient.Builder builder = EtcdClient.builder().deadline(timeout().multipliedBy(2));
         String cluster = arguments.has("--to-endpoints") ? V3 : V2;
-        connection(builder, cluster, hasTls(V3) ? V3 : cluster);
+        String tlsSide = hasTls(V3) ? V3 : cluster;
+        connection(builder, cluster, tlsSide);
         credentials(builder, V3); // Even in one cluster, each API has its own users.
-        return builder.build();
+        EtcdClient client = builder.build();
+        warnOfClearText(client.endpoints(), tlsSide);
+        return client;
+    }
+
+    /** Replaces the client's own warning, because the command hides the client's log. */
+    private void warnOfClearText(List<URI> endpoints, String tlsSide) {
+        List<URI> http = endpoints.stream()
+                .filter(endpoint -> endpoint.getScheme().equals("http"))
+                .toList();
+        if (hasTls(tlsSide) && warnedOf.addAll(http)) {
+            output.warning(tlsSide + "cacert does not apply to " + http
+                    + ", so passwords and data go there in clear text; write https:// to use TLS");
+        }
     }
 
     private void connection(ClientBuilder<?, ?> builder, String side, String tlsSide) {
@@ -66,7 +97,7 @@ record Clients(Arguments arguments) {
                     side + "user has a colon; give only the name, and the password with " + option);
             try {
                 builder.credentials(user, firstLineOf(file(option)));
-            } catch (IOException e) {
+            } catch (IOException | InvalidPathException e) {
                 throw new IllegalArgumentException(
                         "the file of " + option + " cannot be read; give a text file whose first line is the password",
                         e);
@@ -92,7 +123,7 @@ record Clients(Arguments arguments) {
     }
 
     private Path file(String option) {
-        return Path.of(arguments.get(option));
+        return PemPaths.parse(arguments.get(option));
     }
 
     private Duration timeout() {

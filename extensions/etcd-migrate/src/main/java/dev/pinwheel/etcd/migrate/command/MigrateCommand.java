@@ -64,7 +64,7 @@ public final class MigrateCommand {
                 out.print(Arguments.HELP);
                 return DONE;
             }
-            Clients clients = new Clients(arguments);
+            Clients clients = new Clients(arguments, output);
             if (arguments.has("--check-upgrade")) {
                 return checkUpgrade(clients, output);
             }

@@ -1,0 +1,102 @@
+package dev.pinwheel.etcd.migrate.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
+import dev.pinwheel.etcd.embedded.tls.CertificateAuthority;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The command warns before it sends secrets in clear text, and prints none. */
+class SecretsTest {
+    private static final CertificateAuthority CA = CertificateAuthority.create();
+
+    @AutoClose
+    private static final EmbeddedEtcd ETCD = EmbeddedEtcd.start(1);
+
+    private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+    private final ByteArrayOutputStream err = new ByteArrayOutputStream();
+
+    @TempDir
+    private Path dir;
+
+    @BeforeEach
+    void writeCa() throws IOException {
+        Files.writeString(dir.resolve("ca.pem"), CA.certificatePem());
+    }
+
+    /** Without --from, the command builds both clients, and ends before its first request. */
+    @ParameterizedTest
+    @CsvSource({
+        "--endpoints=http://HOST --cacert=CA, 1",
+        "--endpoints=http://HOST --to-cacert=CA, 1",
+        "--endpoints=https://HOST --to-endpoints=http://HOST --to-cacert=CA, 1",
+        "--endpoints=http://HOST --to-endpoints=https://HOST --to-cacert=CA, 0",
+        "--endpoints=HOST --cacert=CA --to-endpoints=http://HOST, 0"
+    })
+    void tlsOptionForHttp_warnsOnce(String options, int warnings) {
+        run(options.split(" ", -1));
+
+        assertThat(errors()).contains("--from is missing");
+        assertThat(errors().lines())
+                .filteredOn(line -> line.contains("clear text"))
+                .hasSize(warnings);
+    }
+
+    @Test
+    void warning_changesNeitherStatusNorJson() {
+        int status = run("--endpoints=http://HOST", "--cacert=CA", "--verify", "--from=/", "--json");
+
+        assertThat(status).as("the status without an earlier copy").isEqualTo(3);
+        assertThat(errors()).startsWith("warning: --cacert does not apply to " + ETCD.endpoints());
+        assertThat(out.toString(StandardCharsets.UTF_8))
+                .hasLineCount(1)
+                .contains("no such copy")
+                .doesNotContain("clear text");
+    }
+
+    /** Every system refuses the character 0 in a path, as Windows refuses a line end. */
+    @ParameterizedTest(name = "{index}") // E9
+    @ValueSource(strings = {"--key=", "--key=\0", "--key ", ""})
+    void keyInPlaceOfAPath_isNotPrinted(String option) {
+        int status =
+                run("--endpoints=HOST", "--cacert=CA", "--cert=CA", option + "-----BEGIN PRIVATE KEY-----\ns3cret");
+
+        assertThat(status).isEqualTo(2);
+        assertThat(errors()).doesNotContain("s3cret");
+    }
+
+    @Test // E9
+    void passwordThatIsNoValidPath_isNotPrinted() {
+        assertThat(run("--endpoints=HOST", "--user=ann", "--password-file=s3cret\0"))
+                .isEqualTo(2);
+        assertThat(errors()).contains("--password-file").doesNotContain("s3cret");
+    }
+
+    private int run(String... options) {
+        List<String> words = new ArrayList<>(List.of(options));
+        words.replaceAll(word -> word.replace("HOST", ETCD.endpoints().get(0).getAuthority()));
+        words.replaceAll(word -> word.replace("=CA", "=" + dir.resolve("ca.pem")));
+        return MigrateCommand.run(
+                words,
+                new PrintStream(out, true, StandardCharsets.UTF_8),
+                new PrintStream(err, true, StandardCharsets.UTF_8));
+    }
+
+    private String errors() {
+        return err.toString(StandardCharsets.UTF_8);
+    }
+}
