@@ -57,6 +57,11 @@ final class CurrentContext extends SSLContextSpi implements Supplier<SSLContext>
         return last.compareAndSet(known, next) ? next.context() : get();
     }
 
+    /** Returns the source of the client's certificate and key. */
+    Supplier<Optional<ClientKey>> key() {
+        return key;
+    }
+
     /** Returns the requests of servers for a client certificate. */
     CertificateRequests requests() {
         return requests;

@@ -1,5 +1,7 @@
 package dev.pinwheel.etcd.pem;
 
+import java.util.Optional;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
 /** A TLS context that uses the content that its PEM files have when a connection begins. */
@@ -9,6 +11,11 @@ final class PemContext extends SSLContext {
     PemContext(CurrentContext files) {
         super(files, files.get().getProvider(), files.get().getProtocol());
         this.files = files;
+    }
+
+    /** Returns the source of the client's certificate and key. */
+    Supplier<Optional<ClientKey>> key() {
+        return files.key();
     }
 
     /** Returns the requests of servers for a client certificate. */

@@ -54,6 +54,11 @@ public final class PemContexts {
         return new PemContext(new CurrentContext(current, key));
     }
 
+    /** Returns a context with the same client certificate; empty if the context does not come from this class. */
+    public static Optional<SSLContext> withOtherTrust(SSLContext context, X509TrustManager trust) {
+        return context instanceof PemContext files ? Optional.of(context(trust, files.key())) : Optional.empty();
+    }
+
     private static ClientKey clientKey(PemFile certificate, PemFile privateKey) {
         List<X509Certificate> certificates = Certificates.in(certificate);
         return ClientKey.of(PrivateKeys.in(privateKey), certificates)

@@ -4,12 +4,15 @@ import dev.pinwheel.etcd.ClientBuilder;
 import dev.pinwheel.etcd.Credentials;
 import dev.pinwheel.etcd.Tls;
 import dev.pinwheel.etcd.pem.PemContexts;
+import dev.pinwheel.etcd.pem.PemPaths;
+import java.lang.System.Logger.Level;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.X509TrustManager;
 
 /**
  * Configures a client with the environment variables of {@code etcdctl}. As there, an empty variable counts as not set.
@@ -30,9 +33,10 @@ record EtcdctlVariables(Map<String, String> environment) {
     /**
      * Sets the options for which there is a variable.
      *
+     * @param earlier the TLS settings that the builder has so far
      * @throws IllegalArgumentException if a variable is not usable; the message has its name
      */
-    void configure(ClientBuilder<?, ?> builder) {
+    void configure(ClientBuilder<?, ?> builder, Optional<Tls> earlier) {
         if (has(ENDPOINTS)) {
             use(ENDPOINTS, () -> builder.endpoints(value(ENDPOINTS)));
         }
@@ -40,14 +44,27 @@ record EtcdctlVariables(Map<String, String> environment) {
             use(USER, () -> builder.credentials(credentials()));
         }
         if (has(AUTHORITIES) || has(CERTIFICATE) || has(KEY)) {
-            builder.tls(tls());
+            builder.tls(tls(earlier));
         }
-        List<String> used = ALL.stream().filter(this::has).toList();
-        LOG.log(
-                System.Logger.Level.INFO,
-                used.isEmpty()
-                        ? "fromEnvironment() has found none of " + String.join(", ", ALL)
-                        : "fromEnvironment() uses " + String.join(", ", used));
+        logVariables();
+    }
+
+    private void logVariables() {
+        List<String> used = ALL.stream()
+                .filter(this::has)
+                .filter(variable -> has(USER) || !variable.equals(PASSWORD))
+                .toList();
+        if (!used.isEmpty()) {
+            LOG.log(Level.INFO, "fromEnvironment() uses " + String.join(", ", used));
+        } else if (!has(PASSWORD)) {
+            LOG.log(Level.INFO, "fromEnvironment() has found none of " + String.join(", ", ALL));
+        }
+        if (has(PASSWORD) && !has(USER)) {
+            LOG.log(
+                    Level.WARNING,
+                    "fromEnvironment() ignores " + PASSWORD + ", because " + USER
+                            + " is not set; the client uses the credentials in the code, if there are any");
+        }
     }
 
     private Credentials credentials() {
@@ -62,27 +79,63 @@ record EtcdctlVariables(Map<String, String> environment) {
         return new Credentials(user.substring(0, colon), user.substring(colon + 1));
     }
 
-    private Tls tls() {
-        Tls tls = has(AUTHORITIES)
-                ? use(AUTHORITIES, () -> Tls.trusting(Path.of(value(AUTHORITIES))))
-                : trustingPlatform();
+    private Tls tls(Optional<Tls> earlier) {
         if (has(CERTIFICATE) != has(KEY)) {
             throw new IllegalArgumentException(
                     "only one of " + CERTIFICATE + " and " + KEY + " is set; a client certificate needs both");
         }
-        return has(KEY)
-                ? use(
-                        CERTIFICATE + " and " + KEY,
-                        () -> tls.withClientCertificate(Path.of(value(CERTIFICATE)), Path.of(value(KEY))))
-                : tls;
+        Tls trusted = has(AUTHORITIES)
+                ? use(AUTHORITIES, () -> Tls.trusting(path(AUTHORITIES)))
+                : earlier.orElseGet(EtcdctlVariables::trustingPlatform);
+        SSLContext context = has(CERTIFICATE)
+                ? use(CERTIFICATE + " and " + KEY, () -> withNewCertificate(trusted))
+                : earlier.flatMap(given -> withCertificateOf(given, trusted)).orElseGet(trusted::context);
+        Tls merged = Tls.of(context, trusted.trustManager());
+
+        if (earlier.isPresent() && !earlier.get().isHostnameVerified()) {
+            LOG.log(
+                    Level.WARNING,
+                    (has(AUTHORITIES) ? AUTHORITIES : CERTIFICATE)
+                            + " undoes withoutHostnameVerification(), so the client checks the names in the members' certificates");
+        }
+        // A server name belongs to the endpoints in the code.
+        Optional<String> serverName = has(ENDPOINTS) ? Optional.empty() : earlier.flatMap(Tls::serverName);
+        return serverName.map(merged::withServerName).orElse(merged);
+    }
+
+    private SSLContext withNewCertificate(Tls trusted) {
+        // The JVM's own context trusts the platform's CAs. A context from SSLContext.setDefault may trust others.
+        if (trusted.context().getProtocol().equalsIgnoreCase("Default")) {
+            return PemContexts.context(trusted.trustManager(), path(CERTIFICATE), path(KEY));
+        }
+        try {
+            return trusted.withClientCertificate(path(CERTIFICATE), path(KEY)).context();
+        } catch (IllegalStateException unknownTrust) {
+            throw new IllegalArgumentException(
+                    "the client cannot tell which CAs Tls.of(context) trusts; set " + AUTHORITIES
+                            + ", too, or pass the trust manager with Tls.of(context, trustManager)",
+                    unknownTrust);
+        }
+    }
+
+    private static Optional<SSLContext> withCertificateOf(Tls earlier, Tls trusted) {
+        Optional<SSLContext> context = PemContexts.withOtherTrust(earlier.context(), trusted.trustManager());
+        if (context.isEmpty()) {
+            LOG.log(
+                    Level.WARNING,
+                    AUTHORITIES + " replaces the whole SSLContext of tls(…), so the client presents no certificate;"
+                            + " if it needs one, set " + CERTIFICATE + " and " + KEY + ", too");
+        }
+        return context;
     }
 
     private static Tls trustingPlatform() {
-        try {
-            return Tls.of(SSLContext.getDefault(), PemContexts.trustingPlatform());
-        } catch (GeneralSecurityException broken) {
-            throw new IllegalStateException("the platform's certificate authorities cannot be read", broken);
-        }
+        X509TrustManager trust = PemContexts.trustingPlatform();
+        return Tls.of(PemContexts.context(trust), trust);
+    }
+
+    private Path path(String variable) {
+        return PemPaths.parse(value(variable));
     }
 
     private boolean has(String variable) {

@@ -5,9 +5,11 @@ import static dev.pinwheel.etcd.internal.client.ScriptedTransport.bar;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pinwheel.etcd.testing.ClientLog;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import java.net.URI;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** {@code EnvironmentTest} in the examples compares the variables with etcdctl. */
@@ -49,6 +51,34 @@ class EtcdctlVariablesTest {
                 .hasMessageContaining("no-such-file.pem");
     }
 
+    @Test
+    void passwordWithoutUser_isIgnoredWithAWarning() {
+        try (ClientLog log = new ClientLog()) {
+            client(Map.of("ETCDCTL_ENDPOINTS", "b", "ETCDCTL_PASSWORD", "secret"))
+                    .close();
+
+            assertThat(log.lines())
+                    .filteredOn(line -> line.contains("ETCDCTL"))
+                    .containsExactly(
+                            "INFO fromEnvironment() uses ETCDCTL_ENDPOINTS",
+                            "WARNING fromEnvironment() ignores ETCDCTL_PASSWORD, because ETCDCTL_USER is not set;"
+                                    + " the client uses the credentials in the code, if there are any");
+        }
+    }
+
+    @Test // E9
+    void keyThatIsNoValidPath_isNotQuoted() {
+        // Every system refuses the last character in a path, as Windows refuses a line end.
+        String key = "-----BEGIN PRIVATE KEY-----\nsecret\0";
+
+        assertThatThrownBy(() -> client(Map.of("ETCDCTL_CERT", "client.pem", "ETCDCTL_KEY", key)))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("ETCDCTL_KEY")
+                .hasMessageNotContaining("secret")
+                .rootCause()
+                .hasMessageNotContaining("secret");
+    }
+
     private static void assertRefused(Map<String, String> environment, String message) {
         assertThatThrownBy(() -> client(environment))
                 .isInstanceOf(IllegalArgumentException.class)
@@ -70,7 +100,7 @@ class EtcdctlVariablesTest {
 
     private static EtcdV2Client client(Map<String, String> environment, ScriptedTransport transport) {
         EtcdV2Client.Builder builder = clientOf(transport, "a");
-        new EtcdctlVariables(environment).configure(builder);
+        new EtcdctlVariables(environment).configure(builder, Optional.empty());
         return builder.build();
     }
 }

@@ -1,0 +1,202 @@
+package dev.pinwheel.etcd.internal.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import dev.pinwheel.etcd.ClusterException;
+import dev.pinwheel.etcd.Tls;
+import dev.pinwheel.etcd.embedded.tls.CertificateAuthority;
+import dev.pinwheel.etcd.embedded.tls.CertificateSpec;
+import dev.pinwheel.etcd.embedded.tls.Identity;
+import dev.pinwheel.etcd.embedded.tls.PemFiles;
+import dev.pinwheel.etcd.spi.support.DefaultTls;
+import dev.pinwheel.etcd.testing.ClientLog;
+import dev.pinwheel.etcd.v2.EtcdV2Client;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyStore;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Combines each form of {@link Tls} with each subset of the TLS variables, on real sockets. The code, the environment
+ * and the JVM each name another CA, and each CA has a server. The code's certificate is Ann's, and the environment's is
+ * Bob's. This test is in the builder's package, because a JVM cannot change its own environment.
+ */
+@Isolated("changes the JVM's trust store")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class TlsAndEnvironmentTest {
+    private final CertificateAuthority codeCa = CertificateAuthority.create();
+    private final Identity ann = codeCa.issue(CertificateSpec.client("ann"));
+    private final Map<String, IdentityServer> servers = new LinkedHashMap<>();
+    private final Properties systemProperties =
+            (Properties) System.getProperties().clone();
+    private SSLContext defaultContext;
+    private PemFiles code;
+    private PemFiles environment;
+
+    /** Has a certificate of the code's CA that is valid only for etcd.test. */
+    @AutoClose
+    private IdentityServer named;
+
+    @BeforeAll
+    void start(@TempDir Path dir) throws Exception {
+        CertificateAuthority environmentCa = CertificateAuthority.create();
+        CertificateAuthority jvmCa = CertificateAuthority.create();
+        code = PemFiles.write(dir.resolve("code"), codeCa, ann);
+        environment = PemFiles.write(dir.resolve("env"), environmentCa, codeCa.issue(CertificateSpec.client("bob")));
+        servers.put("code", server(codeCa, "127.0.0.1"));
+        servers.put("env", server(environmentCa, "127.0.0.1"));
+        servers.put("jvm", server(jvmCa, "127.0.0.1"));
+        named = server(codeCa);
+
+        // The default context reads its CAs once, and later tests need the real ones. So it trusts none of our servers.
+        defaultContext = SSLContext.getDefault();
+        KeyStore store = KeyStore.getInstance("JKS");
+        store.load(null, null);
+        store.setCertificateEntry("ca", jvmCa.certificate());
+        try (OutputStream out = Files.newOutputStream(dir.resolve("jvm.jks"))) {
+            store.store(out, "secret".toCharArray());
+        }
+        System.setProperty("javax.net.ssl.trustStore", dir.resolve("jvm.jks").toString());
+        System.setProperty("javax.net.ssl.trustStorePassword", "secret");
+    }
+
+    private IdentityServer server(CertificateAuthority issuer, String... addresses) throws Exception {
+        return new IdentityServer(codeCa.serverContext(issuer.issue(CertificateSpec.server("etcd.test", addresses))));
+    }
+
+    @AfterAll
+    void stop() {
+        System.setProperties(systemProperties);
+        servers.values().forEach(IdentityServer::close);
+    }
+
+    /** A cell names each server that the client accepts, with the user that it sees, and then each warning. */
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(delimiter = '|', textBlock = """
+            # in the code        | no variable | CACERT             | CERT, KEY      | all three
+            nothing              | ''          | nobody@env         | bob@jvm        | bob@env
+            CA                   | nobody@code | nobody@env         | bob@code       | bob@env
+            CA, cert             | ann@code    | ann@env            | bob@code       | bob@env
+            server name          | ann@code    | ann@env            | bob@code       | bob@env
+            any host             | ann@code    | ann@env hosts      | bob@code hosts | bob@env hosts
+            context              | ann@code    | nobody@env context | refused        | bob@env
+            context, trust       | ann@code    | nobody@env context | bob@code       | bob@env
+            context, trust, cert | ann@code    | ann@env            | bob@code       | bob@env
+            default context      | ''          | nobody@env context | bob@jvm        | bob@env
+            """)
+    void variable_replacesOnlyItsOwnPart(String form, String none, String ca, String certificate, String all) {
+        assertThat(List.of("", "CACERT", "CERT KEY", "CACERT CERT KEY"))
+                .map(variables -> result(form, variables))
+                .containsExactly(none, ca, certificate, all);
+        for (String half : List.of("CERT", "KEY", "CACERT CERT", "CACERT KEY")) {
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> builder(form, half))
+                    .withMessageContaining("needs both");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "server name, ENDPOINTS, true",
+        "server name, CERT KEY, true",
+        "server name, ENDPOINTS CERT KEY, false",
+        "any host, ENDPOINTS, true",
+        "any host, CERT KEY, false"
+    })
+    void serverOfAnotherName_needsASettingThatRemains(String form, String variables, boolean isAccepted) {
+        assertThat(userAt(named, builder(form, variables)).isPresent()).isEqualTo(isAccepted);
+    }
+
+    @Test
+    void ownContextAsTheDefault_isRefusedWithBothRemedies() {
+        SSLContext.setDefault(codeCa.clientContext());
+        try {
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> builder("default context", "CERT KEY"))
+                    .withMessageContainingAll("set ETCDCTL_CACERT", "Tls.of(context, trustManager)");
+        } finally {
+            SSLContext.setDefault(defaultContext);
+        }
+    }
+
+    private String result(String form, String variables) {
+        try (ClientLog log = new ClientLog()) {
+            EtcdV2Client.Builder builder = builder(form, variables);
+            List<String> words = new ArrayList<>();
+            servers.forEach((name, server) -> userAt(server, builder).ifPresent(user -> words.add(user + "@" + name)));
+            log.lines().stream()
+                    .filter(line -> line.startsWith("WARNING ETCDCTL"))
+                    .map(line -> line.replaceFirst(".*SSLContext.*presents no certificate.*", "context"))
+                    .map(line -> line.replaceFirst(".*undoes withoutHostnameVerification.*", "hosts"))
+                    .forEach(words::add);
+            return String.join(" ", words);
+        } catch (IllegalArgumentException refusal) {
+            assertThat(refusal).hasMessageContaining("cannot tell which CAs");
+            return "refused";
+        }
+    }
+
+    private static Optional<String> userAt(IdentityServer server, EtcdV2Client.Builder builder) {
+        try (EtcdV2Client client = builder.endpoints(server.endpoint()).build()) {
+            return Optional.of(client.keys().get("/user").node().value());
+        } catch (ClusterException refusal) {
+            assertThat(refusal).hasMessageContaining("certificate");
+            return Optional.empty();
+        }
+    }
+
+    private EtcdV2Client.Builder builder(String form, String variables) {
+        EtcdV2Client.Builder builder = EtcdV2Client.builder()
+                .transport("okhttp")
+                .responseTimeout(Duration.ofSeconds(30))
+                .livenessProbeAfter(Duration.ZERO)
+                .quorumProbeInterval(Duration.ZERO);
+        if (!form.equals("nothing")) {
+            builder.tls(tls(form));
+        }
+        Map<String, String> values = new HashMap<>(Map.of(
+                "ETCDCTL_ENDPOINTS", named.endpoint(),
+                "ETCDCTL_CACERT", environment.authority().toString(),
+                "ETCDCTL_CERT", environment.certificate().toString(),
+                "ETCDCTL_KEY", environment.privateKey().toString()));
+        List<String> set = List.of(variables.split(" ", -1));
+        values.keySet().removeIf(name -> !set.contains(name.replace("ETCDCTL_", "")));
+        ((SharedClientBuilder<?, ?>) builder).fromEnvironment(values);
+        return builder;
+    }
+
+    private Tls tls(String form) {
+        return switch (form) {
+            case "CA" -> Tls.trusting(code.authority());
+            case "CA, cert" -> tls("CA").withClientCertificate(code.certificate(), code.privateKey());
+            case "server name" -> tls("CA, cert").withServerName("etcd.test");
+            case "any host" -> tls("CA, cert").withoutHostnameVerification();
+            case "context" -> Tls.of(codeCa.clientContext(ann));
+            case "context, trust" -> Tls.of(codeCa.clientContext(ann), codeCa.trustManager());
+            case "context, trust, cert" ->
+                Tls.of(codeCa.clientContext(), codeCa.trustManager())
+                        .withClientCertificate(code.certificate(), code.privateKey());
+            case "default context" -> Tls.of(DefaultTls.context());
+            default -> throw new AssertionError(form);
+        };
+    }
+}
