@@ -11,6 +11,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.Collections;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
@@ -18,6 +19,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSessionContext;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
@@ -28,12 +30,16 @@ import org.springframework.boot.ssl.SslBundle;
 /** TLS settings that follow an SSL bundle: new connections use its current certificates. */
 final class BundleTls {
     private final AtomicReference<Managers> current;
+    private final AtomicBoolean mayWarn = new AtomicBoolean(true);
     private final Tls tls;
 
-    private record Managers(X509ExtendedKeyManager keys, X509ExtendedTrustManager trust) {
-        static Managers of(SslBundle bundle) {
+    private record Managers(X509ExtendedKeyManager keys, KeyChoice choice, X509ExtendedTrustManager trust) {
+        static Managers of(SslBundle bundle, AtomicBoolean mayWarn) {
+            X509ExtendedKeyManager keys =
+                    first(X509ExtendedKeyManager.class, bundle.getManagers().getKeyManagers());
             return new Managers(
-                    first(X509ExtendedKeyManager.class, bundle.getManagers().getKeyManagers()),
+                    keys,
+                    new KeyChoice(keys, bundle.getKey().getAlias(), mayWarn),
                     first(X509ExtendedTrustManager.class, bundle.getManagers().getTrustManagers()));
         }
 
@@ -52,7 +58,7 @@ final class BundleTls {
                     .warn("the etcd client ignores the ciphers and enabled protocols of its SSL bundle;"
                             + " set the system properties jdk.tls.client.cipherSuites and jdk.tls.client.protocols");
         }
-        current = new AtomicReference<>(Managers.of(bundle));
+        current = new AtomicReference<>(Managers.of(bundle, mayWarn));
         try {
             Trust trust = new Trust();
             SSLContext context = SSLContext.getInstance(bundle.getProtocol());
@@ -68,7 +74,7 @@ final class BundleTls {
     }
 
     void update(SslBundle bundle) {
-        current.set(Managers.of(bundle));
+        current.set(Managers.of(bundle, mayWarn));
         // A resumed session would go on with the old certificates.
         SSLSessionContext sessions = tls.context().getClientSessionContext();
         Collections.list(sessions.getIds()).stream()
@@ -83,13 +89,23 @@ final class BundleTls {
 
     private final class Keys extends X509ExtendedKeyManager {
         @Override
-        public String chooseEngineClientAlias(String[] types, Principal[] issuers, SSLEngine engine) {
-            return managers().keys().chooseEngineClientAlias(types, issuers, engine);
+        public @Nullable String chooseEngineClientAlias(String[] types, Principal[] issuers, SSLEngine engine) {
+            Managers now = managers();
+            SSLSession handshake = engine == null ? null : engine.getHandshakeSession();
+            return now.choice()
+                    .choose(
+                            types,
+                            issuers,
+                            handshake,
+                            () -> now.keys().chooseEngineClientAlias(types, issuers, engine));
         }
 
         @Override
-        public String chooseClientAlias(String[] types, Principal[] issuers, Socket socket) {
-            return managers().keys().chooseClientAlias(types, issuers, socket);
+        public @Nullable String chooseClientAlias(String[] types, Principal[] issuers, Socket socket) {
+            Managers now = managers();
+            SSLSession handshake = socket instanceof SSLSocket secure ? secure.getHandshakeSession() : null;
+            return now.choice()
+                    .choose(types, issuers, handshake, () -> now.keys().chooseClientAlias(types, issuers, socket));
         }
 
         @Override

@@ -1,0 +1,100 @@
+package dev.pinwheel.etcd.spring.internal.client;
+
+import java.security.Principal;
+import java.security.cert.CertificateParsingException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import javax.net.ssl.ExtendedSSLSession;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.X509KeyManager;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses the key that an SSL bundle names with {@code key.alias}, which Boot obeys only for servers. If the server
+ * does not accept that key, the key manager chooses, because the alias may be meant for the application's web server.
+ * Thread-safe.
+ */
+final class KeyChoice {
+    private static final String CLIENT_USAGE = "1.3.6.1.5.5.7.3.2";
+    private static final String ANY_USAGE = "2.5.29.37.0";
+
+    /** The types of keys that etcd supports, by a part of the names of their signature algorithms. */
+    private static final Map<String, String> KEY_TYPES = Map.of("RSA", "RSA", "ECDSA", "EC", "Ed25519", "EdDSA");
+
+    private final X509KeyManager keys;
+    private final String alias;
+    private final AtomicBoolean mayWarn;
+
+    /** All versions of a bundle share {@code mayWarn}, so that a renewal does not repeat the warning. */
+    KeyChoice(X509KeyManager keys, @Nullable String alias, AtomicBoolean mayWarn) {
+        this.keys = keys;
+        this.alias = Objects.requireNonNullElse(alias, "");
+        this.mayWarn = mayWarn;
+    }
+
+    /**
+     * Returns the key manager's name for the key to present, or null for no key of these types.
+     *
+     * @param fallback returns the key manager's own choice
+     */
+    @Nullable
+    String choose(
+            String[] types, Principal[] issuers, @Nullable SSLSession handshake, Supplier<@Nullable String> fallback) {
+        if (alias.isEmpty()) {
+            return fallback.get();
+        }
+        Optional<String> named = findNamed(Stream.of(types), issuers);
+        if (named.isPresent()) {
+            return named.get();
+        }
+        if (types.length == 1 && findNamed(acceptedTypes(handshake), issuers).isPresent()) {
+            return null; // JDK 17 asks for one type after the other, and takes the first key that it gets.
+        }
+        String other = fallback.get();
+        if (other != null && !isNamed(other) && mayWarn.getAndSet(false)) {
+            LogFactory.getLog(getClass())
+                    .warn("etcd does not accept the key \"" + alias + "\" of the SSL bundle, so the client presents "
+                            + keys.getCertificateChain(other)[0].getSubjectX500Principal()
+                            + "; give the client a bundle whose key.alias names its key for etcd");
+        }
+        return other;
+    }
+
+    private Optional<String> findNamed(Stream<String> types, Principal[] issuers) {
+        return types.flatMap(type -> Stream.ofNullable(keys.getClientAliases(type, issuers)))
+                .flatMap(Stream::of)
+                .filter(key -> isNamed(key) && isForClients(key))
+                .findFirst();
+    }
+
+    /** Key stores ignore the case of an alias, and the key manager PKIX puts two numbers before it. */
+    private boolean isNamed(String key) {
+        return key.matches("(?iu)(\\d+\\.\\d+\\.)?" + Pattern.quote(alias));
+    }
+
+    private boolean isForClients(String key) {
+        try {
+            List<String> usages = keys.getCertificateChain(key)[0].getExtendedKeyUsage();
+            return usages == null || usages.contains(CLIENT_USAGE) || usages.contains(ANY_USAGE);
+        } catch (CertificateParsingException invalid) {
+            return false; // The server could not read this certificate either.
+        }
+    }
+
+    private static Stream<String> acceptedTypes(@Nullable SSLSession handshake) {
+        if (!(handshake instanceof ExtendedSSLSession session)) {
+            return Stream.empty();
+        }
+        String algorithms = String.join(",", session.getPeerSupportedSignatureAlgorithms());
+        return KEY_TYPES.entrySet().stream()
+                .filter(type -> algorithms.contains(type.getKey()))
+                .map(Map.Entry::getValue);
+    }
+}
