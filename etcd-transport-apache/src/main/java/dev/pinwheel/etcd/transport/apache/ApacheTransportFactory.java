@@ -57,13 +57,15 @@ public final class ApacheTransportFactory implements TransportFactory {
      * customizer changes. The builder's settings for HTTP/1.1 messages, such as limits and the reuse strategy, have no
      * effect. Several customizers run in the order in which they were added.
      *
-     * <p>It is safe to add interceptors that observe or add headers, and for the v2 API to set a connection manager or
-     * an HTTP proxy. If a request or response interceptor throws an exception, only its own request fails. An
-     * interceptor must not block, because it can run on the caller's thread or on an I/O thread. The strategies for
-     * retries and redirects have no effect. An interceptor can retry only as long as nothing was sent; after that the
-     * transport refuses the repetition, and the outcome of a write is unknown. It is not safe to replace a request's
-     * context or its response, to throw from the callback of an exec interceptor, or to send the request with another
-     * client.
+     * <p>It is safe to add interceptors that observe or add headers, and for the v2 API to set an HTTP proxy. If a
+     * request or response interceptor throws an exception, only its own request fails. An interceptor must not block,
+     * because it can run on the caller's thread or on an I/O thread. The strategies for retries and redirects have no
+     * effect. An interceptor can retry only as long as nothing was sent; after that the transport refuses the
+     * repetition, and the outcome of a write is unknown. It is not safe to replace a request's context or its response,
+     * to throw from the callback of an exec interceptor, or to send the request with another client.
+     *
+     * <p>A connection manager is safe only for the v2 API over http. It ignores the client's {@code tls(…)}: unless you
+     * configure TLS in the manager itself, it trusts the CAs of the platform, and lacks your client certificate.
      *
      * <p>Do not set a connection manager for the v3 API. Its connections lack this transport's corrections of HTTP/2.
      * For example, they fail over https, because HttpClient rejects etcd's default limit of concurrent streams.
