@@ -55,7 +55,7 @@ final class KeyChoice {
             return named.get();
         }
         if (types.length == 1 && findNamed(acceptedTypes(handshake), issuers).isPresent()) {
-            return null; // JDK 17 asks for one type after the other, and takes the first key that it gets.
+            return null; // Early updates of JDK 17 ask for one type at a time, and take the first key they get.
         }
         String other = fallback.get();
         if (other != null && !isNamed(other) && mayWarn.getAndSet(false)) {
