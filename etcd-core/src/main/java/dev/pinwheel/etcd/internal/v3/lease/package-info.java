@@ -25,7 +25,7 @@
  *       margin has passed.
  *   <li><i>A late grant cannot bring back a kept lease.</i> It could create the lease again after a revocation, and
  *       renewals would then succeed although the keys are gone. So the client chooses the ids, and takes a new one
- *       after each attempt in doubt. The lease of such an attempt has no keys. It is revoked later, or expires.
+ *       after each attempt in doubt. The lease of such an attempt has no keys, and is revoked after the next grant.
  * </ul>
  *
  * <p><b>Threads.</b> The client's timer starts the renewals, and the transport's threads deliver the responses. A loss
