@@ -101,13 +101,17 @@ final class OnceWrite implements PendingWrite {
     }
 
     private void begin(Optional<GuardKey> taken) {
-        if (!hasEnded && limits.forWriting().filter(overload()::shouldShed).isEmpty()) {
+        if (hasEnded) {
+            client.pool().release(taken); // The caller has not waited so long.
+        } else if (limits.forWriting().filter(overload()::shouldShed).isPresent()) {
+            client.pool().release(taken);
+            // A shed write stops itself, because all callers of joined puts may leave before their deadlines (F22.7).
+            work.pause(calls.timer(), limits.deadline().orElseThrow().left(), () -> stop(""));
+        } else {
             hasBegun = true;
             beganAt = calls.runtime().nanoTime();
             state = guard.take(taken);
             next();
-        } else {
-            client.pool().release(taken); // The caller has not waited so long, or the write fails at its deadline.
         }
     }
 
