@@ -138,7 +138,7 @@ final class Actor {
         return asyncKv(etcd());
     }
 
-    private AsyncKv asyncKv(EtcdClient etcd) {
+    AsyncKv asyncKv(EtcdClient etcd) {
         AsyncKv kv = etcd.async().kv();
         for (Lock guard : guards) {
             kv = kv.guardedBy(guard);

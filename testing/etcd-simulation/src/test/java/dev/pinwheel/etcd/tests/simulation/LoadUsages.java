@@ -1,10 +1,15 @@
 package dev.pinwheel.etcd.tests.simulation;
 
+import dev.pinwheel.etcd.v3.kv.AsyncKv;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.v3.kv.Put;
+import dev.pinwheel.etcd.v3.kv.Txn;
 import dev.pinwheel.etcd.v3.watch.WatchOptions;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -43,7 +48,52 @@ final class LoadUsages {
     private static void manyPutsAtOnce(Actor actor) {
         Duration now = actor.run.stage.now();
         actor.journal.disturb(Disturbance.Kind.OVERLOAD, actor.client, now, now.plus(Run.DEADLINE));
-        KeyUsages.putsAtOnce(actor, puts(actor, CALLS, 100, put -> put));
+        if (actor.view.joinsPuts() && actor.random.nextBoolean()) {
+            cancelInAnOverload(actor);
+        } else {
+            KeyUsages.putsAtOnce(actor, puts(actor, CALLS, 100, put -> put));
+        }
+    }
+
+    /**
+     * Starts more transactions than fit into their short deadline. Joined puts queue behind them, and their callers
+     * leave one after the other.
+     */
+    private static void cancelInAnOverload(Actor actor) {
+        KeyUsages.put(actor, KeyUsages.newPut(actor, actor.dataKey())); // The client connects, and grants its lease.
+        actor.run.performNow(actor.client, new Script.Disturb(Fault.SLOW_NETWORK, 0));
+        Duration deadline = Duration.ofMillis(actor.random.nextInt(200, 400));
+        AsyncKv kv = actor.asyncKv(actor.etcd().withDeadline(deadline));
+        List<CompletableFuture<?>> commits = new ArrayList<>();
+        for (Put put : puts(actor, CALLS, 100, put -> put)) {
+            commits.add(start(
+                    actor, "commit", put, deadline, () -> kv.commit(Txn.when().then(put))));
+        }
+        List<CompletableFuture<?>> joined = new ArrayList<>();
+        for (Put put : puts(actor, 12, 12, put -> put)) {
+            joined.add(start(actor, "put", put, deadline, () -> kv.put(put)));
+        }
+        for (CompletableFuture<?> put : joined) {
+            actor.rest(Duration.ofMillis(actor.random.nextInt(20)));
+            put.cancel(true);
+        }
+        actor.run.stage.await(CompletableFuture.allOf(commits.toArray(CompletableFuture<?>[]::new)), Run.DEADLINE);
+    }
+
+    /** Starts a write whose future the usage may cancel. */
+    @SuppressWarnings("FutureReturnValueIgnored") // The judge objects to a call whose end was not noted.
+    private static CompletableFuture<?> start(
+            Actor actor, String name, Put put, Duration deadline, Callable<CompletableFuture<?>> write) {
+        Call call = actor.begin(name, 1);
+        call.parts = List.of(Txn.when().then(put));
+        call.limit = deadline;
+        CompletableFuture<?> future = actor.make(call, write);
+        call.end = Moment.NEVER;
+        future.whenComplete((result, failure) -> {
+            call.wasCancelled |= future.isCancelled();
+            actor.finish(call, Optional.ofNullable(future.isCancelled() ? new Actor.Stop() : failure));
+        });
+        return future;
     }
 
     /** Between the pages, others often change both of them, and then often compact the history. */
