@@ -76,6 +76,9 @@ public interface Leases {
     /**
      * Keeps an existing lease alive, for example after a restart.
      *
+     * <p>Each call returns a new handle. If one of this client's handles of a lease is closed or lost, the client
+     * revokes the lease, and the others then count as lost at once. {@link Lease#detach()} ends only its own handle.
+     *
      * <p>Use this only for a lease from {@link #grant} or {@link #grantOnce}. For the lease of {@link Put#withTtl}, or
      * of another etcd client, the grant may have been sent twice with the same id. If someone revokes such a lease and
      * the delayed copy then arrives, etcd creates the lease again without its keys, so renewals succeed and report no

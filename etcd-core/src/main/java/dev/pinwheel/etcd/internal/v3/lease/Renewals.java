@@ -96,12 +96,15 @@ final class Renewals {
      * open until then, because the end of a request also ends the work of a proxy.
      */
     private final class RenewalStream implements GrpcStream.Listener {
-        private final Map<Long, Due> unanswered = new LinkedHashMap<>();
+        /** The handles that wait for each lease. They share one message and its response. */
+        private final Map<Long, List<Due>> unanswered;
+
         private @Nullable GrpcStream stream;
         private Timer.Task timeout = Timer.Task.NEVER;
 
         RenewalStream(List<Due> leases) {
-            leases.forEach(due -> unanswered.put(due.lease().id(), due));
+            unanswered = leases.stream()
+                    .collect(Collectors.groupingBy(due -> due.lease().id(), LinkedHashMap::new, Collectors.toList()));
         }
 
         void open(URI endpoint) {
@@ -125,17 +128,17 @@ final class Renewals {
             GrpcStream open = requireNonNull(stream, "messages are fetched after the stream was opened");
             try {
                 Renewal answer = LeaseMessages.renewal(message);
-                Due due = unanswered.remove(answer.id());
-                if (due == null) {
+                List<Due> answered = unanswered.remove(answer.id());
+                if (answered == null) {
                     throw new MalformedMessageException("the renewal of a lease that was not asked for");
                 }
-                due.lease().renewed(due.sentAt(), answer);
+                answered.forEach(due -> due.lease().renewed(due.sentAt(), answer));
                 if (unanswered.isEmpty()) {
                     open.finish();
                 }
             } catch (MalformedMessageException invalid) {
                 String reason = "the response to its renewal was invalid: " + invalid.getMessage();
-                unanswered.values().forEach(due -> due.lease().refused(due.sentAt(), reason));
+                unanswered.values().forEach(handles -> refuse(handles, reason));
                 unanswered.clear();
                 open.close();
             }
@@ -155,20 +158,24 @@ final class Renewals {
          * leases only have to try again.
          */
         private void refuseFirst(GrpcStream.End end) {
-            Iterator<Due> rest = unanswered.values().iterator();
+            Iterator<List<Due>> rest = unanswered.values().iterator();
             if (rest.hasNext()) {
-                Due refused = rest.next();
+                List<Due> refused = rest.next();
                 rest.remove();
-                refused.lease()
-                        .refused(
-                                refused.sentAt(),
-                                "etcd refuses to renew it: "
-                                        + end.exception().get().getMessage());
+                refuse(
+                        refused,
+                        "etcd refuses to renew it: " + end.exception().get().getMessage());
             }
         }
 
+        private static void refuse(List<Due> handles, String reason) {
+            handles.forEach(due -> due.lease().refused(due.sentAt(), reason));
+        }
+
         private void fail() {
-            unanswered.values().forEach(due -> due.lease().failed(due.sentAt()));
+            unanswered.values().stream()
+                    .flatMap(List::stream)
+                    .forEach(due -> due.lease().failed(due.sentAt()));
             unanswered.clear();
         }
     }

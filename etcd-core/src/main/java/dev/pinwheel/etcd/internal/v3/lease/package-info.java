@@ -3,8 +3,9 @@
  *
  * <p>etcd does not tell a client that its lease has expired, and a client that is cut off cannot ask. But the holder of
  * a lock has to stop before its successor begins. So the client decides by its own clock. {@link LeaseTiming} computes
- * the times, without I/O, and one {@link KeptLease} for each lease follows them. {@link KeptLeases} has all leases of a
- * client, and uses {@link Grants}, {@link Renewals} and {@link Revocations} for the requests.
+ * the times, without I/O, and one {@link KeptLease} for each lease follows them. Each {@code keepAlive} of the same id
+ * adds another one. {@link KeptLeases} has all leases of a client, and uses {@link Grants}, {@link Renewals} and
+ * {@link Revocations} for the requests.
  *
  * <p><b>States.</b> A lease is <i>alive</i> until it is <i>ended</i> on purpose, or <i>lost</i>. It is lost, for
  * example, when no renewal is answered in time, when etcd says that it is gone, or when the client follows another

@@ -1,0 +1,37 @@
+package dev.pinwheel.etcd.internal.v3.lease;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The leases that a client keeps, by their ids. One lease can have several handles, because each {@code keepAlive} adds
+ * one. Returns only copies. Thread-safe.
+ */
+final class LeaseHandles {
+    private final Map<Long, List<KeptLease>> byId = new LinkedHashMap<>();
+
+    synchronized void add(KeptLease handle) {
+        byId.computeIfAbsent(handle.id(), id -> new ArrayList<>(1)).add(handle);
+    }
+
+    synchronized void remove(KeptLease handle) {
+        List<KeptLease> handles = byId.get(handle.id());
+        if (handles != null && handles.remove(handle) && handles.isEmpty()) {
+            byId.remove(handle.id());
+        }
+    }
+
+    synchronized boolean contains(KeptLease handle) {
+        return byId.getOrDefault(handle.id(), List.of()).contains(handle);
+    }
+
+    synchronized List<KeptLease> withId(long id) {
+        return List.copyOf(byId.getOrDefault(id, List.of()));
+    }
+
+    synchronized List<KeptLease> all() {
+        return byId.values().stream().flatMap(List::stream).toList();
+    }
+}

@@ -1,0 +1,120 @@
+package dev.pinwheel.etcd.tests.scenarios.leases;
+
+import static dev.pinwheel.etcd.tests.scenarios.Timing.ONE_MEMBER;
+import static dev.pinwheel.etcd.tests.scenarios.Timing.hitNext;
+import static dev.pinwheel.etcd.tests.scenarios.Timing.sent;
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pinwheel.etcd.tests.simulation.world.Job;
+import dev.pinwheel.etcd.tests.simulation.world.Mishap;
+import dev.pinwheel.etcd.tests.simulation.world.World;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.v3.lease.Lease;
+import dev.pinwheel.etcd.v3.lease.Leases;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** One client has several handles of one lease (L1.14). */
+class SharedLeaseTest {
+    private static final Duration TTL = ofSeconds(10);
+    private static final String REVOKE = "Lease/LeaseRevoke";
+
+    @Test
+    void handlesThatRenewTogether_allStayAlive() {
+        World.run(ONE_MEMBER, world -> {
+            List<Lease> handles = handles(world, world.client("a"), 16);
+            hitNext(world, 1, "Lease/LeaseKeepAlive", Mishap.RESPONSE_LOST);
+
+            world.sleep(TTL.multipliedBy(3));
+
+            assertThat(handles).allMatch(Lease::isAlive);
+            assertThat(world.history().leases()).hasSize(1);
+        });
+    }
+
+    @Test
+    void close_losesTheOthersBeforeItRevokesOnce() {
+        World.run(ONE_MEMBER, world -> {
+            List<Lease> handles = handles(world, world.client("a"), 3);
+            List<Lease> lost = new ArrayList<>();
+            handles.forEach(handle -> handle.onLost(() -> lost.add(handle)));
+            List<Lease> aliveAtRequest = new ArrayList<>();
+            world.network()
+                    .beforeRequest(
+                            request -> handles.stream().filter(Lease::isAlive).forEach(aliveAtRequest::add));
+
+            handles.get(1).close();
+
+            assertThat(aliveAtRequest).isEmpty();
+            assertThat(lost).containsExactlyInAnyOrder(handles.get(0), handles.get(2));
+            assertThat(world.history().leases()).isEmpty();
+            handles.get(0).close();
+            world.sleep(TTL);
+            assertThat(sent(world, REVOKE)).isOne();
+        });
+    }
+
+    @Test
+    void detach_endsOnlyItsOwnHandle() {
+        World.run(ONE_MEMBER, world -> {
+            EtcdClient client = world.client("a");
+            List<Lease> handles = handles(world, client, 2);
+
+            assertThat(handles.get(0).detach()).isTrue();
+            handles.get(0).close();
+            world.sleep(TTL.multipliedBy(2));
+
+            assertThat(handles).extracting(Lease::isAlive).containsExactly(false, true);
+            assertThat(handles.get(1).detach()).isTrue();
+            client.close();
+            assertThat(world.history().leases()).hasSize(1);
+        });
+    }
+
+    @Test
+    void revocationOfALostHandle_losesTheOthers() {
+        World.run(ONE_MEMBER, world -> {
+            Leases leases = world.client("a").leases();
+            Lease first = world.keep(leases.grant(TTL));
+            hitNext(world, Integer.MAX_VALUE, "Lease/LeaseKeepAlive", Mishap.RESPONSE_LOST);
+            world.sleep(TTL.minusMillis(500));
+            assertThat(first.isAlive()).isFalse();
+            world.heal();
+            Lease second = world.keep(leases.keepAlive(first.id()));
+
+            world.sleep(ofMillis(550));
+
+            assertThat(world.history().leases()).isEmpty();
+            assertThat(second.isAlive()).isFalse();
+        });
+    }
+
+    @Test
+    void keepAlive_whileARevocationIsRetried_isLostAtOnce() {
+        World.run(ONE_MEMBER, world -> {
+            Leases leases = world.client("a").leases();
+            Lease first = leases.grant(ofSeconds(60));
+            hitNext(world, Integer.MAX_VALUE, REVOKE, Mishap.REQUEST_LOST);
+            first.close();
+
+            try (Lease second = leases.keepAlive(first.id())) {
+                assertThat(second.isAlive()).isFalse();
+            }
+        });
+    }
+
+    private static List<Lease> handles(World world, EtcdClient client, int count) {
+        long id = client.leases().grantOnce(TTL);
+        List<Job<Lease>> jobs = Stream.generate(
+                        () -> world.spawn("a", () -> client.leases().keepAlive(id)))
+                .limit(count)
+                .toList();
+        assertThat(jobs).allMatch(job -> world.await(job.result(), TTL));
+        return jobs.stream().map(job -> job.result().join()).toList();
+    }
+}
