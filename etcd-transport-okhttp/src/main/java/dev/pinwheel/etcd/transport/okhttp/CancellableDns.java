@@ -16,8 +16,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import okhttp3.Dns;
 import okhttp3.EventListener;
 import okhttp3.Protocol;
@@ -29,8 +27,6 @@ import org.jspecify.annotations.Nullable;
  * after the one that failed last.
  */
 final class CancellableDns extends EventListener implements Dns {
-    private static final int LOOK_UP_MILLIS = 100;
-
     private final Dns resolver;
     private final Executor threads;
     private final Map<Thread, okhttp3.Call> calling = new ConcurrentHashMap<>(); // OkHttp does not pass the call.
@@ -67,20 +63,21 @@ final class CancellableDns extends EventListener implements Dns {
                 addresses.completeExceptionally(unknown);
             }
         });
-        while (!call.isCanceled()) {
-            try {
-                return afterTheFailed(host, addresses.get(LOOK_UP_MILLIS, TimeUnit.MILLISECONDS));
-            } catch (TimeoutException stillWaiting) {
-                // Unless it has been cancelled.
-            } catch (ExecutionException failed) {
-                Throwable cause = requireNonNullElse(failed.getCause(), failed);
-                throw unknown(host + ": " + cause.getMessage(), cause);
-            } catch (InterruptedException interrupted) {
-                Thread.currentThread().interrupt();
-                throw unknown(host + ": interrupted while it was looked up", interrupted);
+        try {
+            if (!addresses.isDone()) {
+                ExchangeProgress.of(call).endOrCancellation(addresses).await();
             }
+            if (call.isCanceled()) {
+                throw new UnknownHostException(host + ": cancelled while it was looked up");
+            }
+            return afterTheFailed(host, addresses.get());
+        } catch (ExecutionException failed) {
+            Throwable cause = requireNonNullElse(failed.getCause(), failed);
+            throw unknown(host + ": " + cause.getMessage(), cause);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw unknown(host + ": interrupted while it was looked up", interrupted);
         }
-        throw new UnknownHostException(host + ": cancelled while it was looked up");
     }
 
     private List<InetAddress> afterTheFailed(String host, List<InetAddress> addresses) {

@@ -1,8 +1,7 @@
 package dev.pinwheel.etcd.transport.okhttp;
 
 import java.io.IOException;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import okhttp3.Call;
 import okhttp3.Connection;
@@ -15,21 +14,17 @@ import org.jspecify.annotations.Nullable;
  * connection for each of them. Only for HTTP/2, and for one origin and route. Thread-safe.
  */
 final class ConnectQueue extends EventListener {
-    private static final int CANCEL_CHECK_MILLIS = 100;
-
-    private record Connecting(Call call, CountDownLatch end) {}
+    private record Connecting(Call call, CompletableFuture<Boolean> end) {}
 
     private final AtomicReference<@Nullable Connecting> connecting = new AtomicReference<>();
 
     /** The last event before OkHttp looks for a pooled connection again. The first time it has found none. */
     @Override
     public void proxySelectStart(Call call, HttpUrl url) {
-        Connecting other = connecting.compareAndExchange(null, new Connecting(call, new CountDownLatch(1)));
+        Connecting other = connecting.compareAndExchange(null, new Connecting(call, new CompletableFuture<>()));
         try {
-            while (other != null && other.call() != call && !call.isCanceled()) {
-                if (other.end().await(CANCEL_CHECK_MILLIS, TimeUnit.MILLISECONDS)) {
-                    return;
-                }
+            if (other != null && other.call() != call) {
+                ExchangeProgress.of(call).endOrCancellation(other.end()).await();
             }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt(); // OkHttp then fails to connect.
@@ -56,7 +51,7 @@ final class ConnectQueue extends EventListener {
         Connecting current = connecting.get();
         if (current != null && current.call() == call) {
             connecting.set(null);
-            current.end().countDown();
+            current.end().complete(true);
         }
     }
 }

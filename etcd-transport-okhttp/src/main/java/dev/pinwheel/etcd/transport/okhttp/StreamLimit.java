@@ -7,6 +7,7 @@ import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import okhttp3.Call;
@@ -21,12 +22,13 @@ import org.jspecify.annotations.Nullable;
  * accepts the connection and closes it. Thread-safe.
  */
 final class StreamLimit {
-    private static final int CANCEL_CHECK_MILLIS = 100;
+    /** If the server sends anything but settings, OkHttp closes the socket without another read or any event. */
+    private static final int CLOSE_CHECK_MILLIS = 100;
 
     /** How long a cancelled stream still counts. OkHttp writes its reset on another thread, without any event. */
     private static final long RESET_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    private final CountDownLatch known = new CountDownLatch(1);
+    private final CompletableFuture<Boolean> known = new CompletableFuture<>();
     private final Set<Call> streams = new HashSet<>(); // Guarded by this, like the next two.
     private final Queue<Long> cancelledAt = new ArrayDeque<>();
     private boolean isGivenUp;
@@ -36,19 +38,21 @@ final class StreamLimit {
     /** Sets the limit, which is at least 1. */
     void set(int announced) {
         limit = Math.max(1, announced);
-        known.countDown();
+        known.complete(true);
     }
 
     /** Lets the exchanges fail that wait for the server's settings. */
     void end(IOException cause) {
         end = cause;
-        known.countDown();
+        known.complete(true);
     }
 
     /** Takes a stream. Waits for the server's settings, and for resets. Returns false if the connection is full. */
     boolean acquire(Call call, Socket socket) throws IOException {
         try {
-            awaitSettings(call, socket);
+            if (limit == 0) {
+                awaitSettings(call, socket);
+            }
             while (!tryAcquire(call)) {
                 Thread.sleep(1); // OkHttp learns the limit on another thread, and offers this connection until then.
                 if (call.isCanceled() || isFullAfterResets()) {
@@ -63,11 +67,14 @@ final class StreamLimit {
     }
 
     private void awaitSettings(Call call, Socket socket) throws IOException, InterruptedException {
-        // OkHttp closes the socket without another read if the server sends anything else.
-        while (!known.await(CANCEL_CHECK_MILLIS, TimeUnit.MILLISECONDS) && !socket.isClosed()) {
-            if (call.isCanceled()) {
-                throw new IOException("cancelled before the server had sent its settings");
+        CountDownLatch over = ExchangeProgress.of(call).endOrCancellation(known);
+        while (!over.await(CLOSE_CHECK_MILLIS, TimeUnit.MILLISECONDS)) {
+            if (socket.isClosed()) {
+                break;
             }
+        }
+        if (call.isCanceled()) {
+            throw new IOException("cancelled before the server had sent its settings");
         }
         if (limit == 0) {
             IOException cause = end;
