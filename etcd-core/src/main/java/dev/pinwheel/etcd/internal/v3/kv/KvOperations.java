@@ -109,7 +109,18 @@ public final class KvOperations {
                 && !txn.conditions().isEmpty()) {
             return compare(txn);
         }
+        if (hasOnlySerializableGets(txn)) {
+            return unguarded(txn, CallKind.LOCAL_READ);
+        }
         return isReadOnly(txn) ? unguarded(txn, CallKind.READ) : commit(txn, CallKind.WRITE);
+    }
+
+    /** Returns whether the caller accepts old data for all of a transaction, so that it needs no leader (K3.9). */
+    private static boolean hasOnlySerializableGets(Txn txn) {
+        return txn.conditions().isEmpty()
+                && !txn.thenBranch().isEmpty()
+                && Stream.concat(txn.thenBranch().stream(), txn.otherwiseBranch().stream())
+                        .allMatch(operation -> operation instanceof Get get && get.isSerializable());
     }
 
     /** Adds a read, because etcd treats a transaction without one as serializable. It needs no further rights. */
