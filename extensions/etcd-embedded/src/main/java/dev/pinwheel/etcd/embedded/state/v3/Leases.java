@@ -1,8 +1,8 @@
 package dev.pinwheel.etcd.embedded.state.v3;
 
 import dev.pinwheel.etcd.embedded.state.Bytes;
-import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -10,7 +10,7 @@ import java.util.Set;
 
 /** The leases and the keys that are attached to them. */
 final class Leases {
-    private final Map<Long, Entry> all = new HashMap<>();
+    private final Map<Long, Entry> all = new LinkedHashMap<>();
 
     private record Entry(Lease lease, Set<Bytes> keys) {}
 
@@ -26,6 +26,7 @@ final class Leases {
         return Optional.ofNullable(all.get(id)).map(Entry::lease);
     }
 
+    /** Returns the leases in the order of their grants, as etcd's leader lists those with one time to live. */
     List<Lease> all() {
         return all.values().stream().map(Entry::lease).toList();
     }

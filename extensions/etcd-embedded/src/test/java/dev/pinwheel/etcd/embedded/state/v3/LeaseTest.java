@@ -20,6 +20,14 @@ final class LeaseTest {
     }
 
     @Test
+    void equalLeases_areListedInTheOrderOfTheirGrants() throws RequestException {
+        store.execute(new LeaseGrant(9, 100));
+        store.execute(new LeaseGrant(3, 100));
+
+        assertThat(store.store().leases()).extracting(Lease::id).containsExactly(1L, 2L, 9L, 3L);
+    }
+
+    @Test
     void key_belongsToTheLeaseOfItsLastWrite() throws RequestException {
         store.execute(put("moved", 1));
         store.execute(put("moved", 2));
