@@ -59,6 +59,12 @@ record Failures(URI asked) {
         return isRefusedStream(failure) || isTooLate(failure);
     }
 
+    /** Returns whether Jetty has opened no stream, because the server allows no more. Only the message tells. */
+    static boolean isOverStreamLimit(Throwable failure) {
+        return failure instanceof IllegalStateException
+                && String.valueOf(failure.getMessage()).startsWith("Max local stream count");
+    }
+
     private static Kind beforeBegin(Throwable failure) {
         if (failure instanceof SocketTimeoutException || failure instanceof TimeoutException) {
             return Kind.CONNECT_TIMEOUT; // Of TCP and TLS, or of HTTP/2, whose first frames have not arrived.

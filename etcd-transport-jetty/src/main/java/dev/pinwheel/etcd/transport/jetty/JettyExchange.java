@@ -4,11 +4,9 @@ import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import dev.pinwheel.etcd.spi.Headers;
-import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.ResponseHead;
 import dev.pinwheel.etcd.spi.TransportException;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
-import dev.pinwheel.etcd.spi.support.RoutePools;
 import dev.pinwheel.etcd.spi.support.SerialExchange;
 import java.io.EOFException;
 import java.io.IOException;
@@ -17,9 +15,9 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.eclipse.jetty.client.AsyncRequestContent;
 import org.eclipse.jetty.client.Connection;
-import org.eclipse.jetty.client.HttpClient;
 import org.eclipse.jetty.client.Request;
 import org.eclipse.jetty.client.Response;
 import org.eclipse.jetty.client.Result;
@@ -28,13 +26,11 @@ import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.io.Content;
-import org.eclipse.jetty.util.Callback;
 import org.jspecify.annotations.Nullable;
 
 /** One exchange on Jetty: passes demand and cancellation on to it, and its response to {@link SerialExchange}. */
 final class JettyExchange
-        implements SerialExchange.Stack,
-                Response.ContentSourceListener,
+        implements Response.ContentSourceListener,
                 Response.SuccessListener,
                 Response.FailureListener,
                 Response.CompleteListener {
@@ -45,36 +41,32 @@ final class JettyExchange
     private final Request request;
     private final Failures failures;
     private final WaitingExchanges waiting;
+    private final Runnable requeue;
+    private final AtomicBoolean hasFailed = new AtomicBoolean();
     private volatile boolean begun;
     private volatile @Nullable ConnectionInput input; // Null for HTTP/2, and until the request begins.
     private volatile boolean connectionEnded;
     private volatile Content.@Nullable Source body;
 
-    private JettyExchange(SerialExchange exchange, Request request, Failures failures, WaitingExchanges waiting) {
+    /**
+     * Prepares an exchange.
+     *
+     * @param requeue runs in place of a failure if the server's limit of streams has kept the request from leaving
+     */
+    JettyExchange(
+            SerialExchange exchange, Request request, Failures failures, WaitingExchanges waiting, Runnable requeue) {
         this.exchange = exchange;
         this.request = request;
         this.failures = failures;
         this.waiting = waiting;
+        this.requeue = requeue;
     }
 
-    /** Sends the request of an exchange that has started, and reports every failure to the exchange (T2.2). */
-    static void send(
-            HttpClient client,
-            RoutePools<JettyRoute> routes,
-            HttpRequest wanted,
-            SerialExchange exchange,
-            WaitingExchanges waiting) {
-        Failures failures = new Failures(wanted.uri());
-        try {
-            new JettyExchange(
-                            exchange, NativeRequest.of(client, wanted, routes.use(wanted, exchange)), failures, waiting)
-                    .send();
-        } catch (RuntimeException | Error refused) {
-            exchange.fail(failures.unsendable(refused));
+    /** Gives the request to Jetty, unless it has been aborted. */
+    void send() {
+        if (hasFailed.get()) {
+            return;
         }
-    }
-
-    private void send() {
         // Not onRequestCommit, which comes after the write: the server may have the request before that.
         request.onRequestBegin(any -> {
                     begun = true;
@@ -89,7 +81,6 @@ final class JettyExchange
                     }
                 })
                 .send(this);
-        exchange.attach(this);
     }
 
     /** The connection has ended. If it had this exchange, and no response, Jetty has lost the failure. */
@@ -103,8 +94,15 @@ final class JettyExchange
 
     private void fail(Throwable failure, boolean hasConnectionEnded) {
         endStream();
+        if (hasFailed.getAndSet(true)) {
+            return; // A copy of the request may be on its way, so this one must not report "not sent".
+        }
         boolean isUnanswered = begun && body == null && !(failure instanceof TransportException);
-        if (isUnanswered && request.getTrailersSupplier() instanceof Http2Stream stream && stream.isBeyondGoAway()) {
+        if (isUnanswered && Failures.isOverStreamLimit(failure)) {
+            requeue.run();
+        } else if (isUnanswered
+                && request.getTrailersSupplier() instanceof Http2Stream stream
+                && stream.isBeyondGoAway()) {
             exchange.fail(failures.afterGoAway(failure));
         } else if (isUnanswered && Failures.isRefusal(failure)) {
             boolean isCut = request.getBody() instanceof KnownBody known && known.withholdEnd();
@@ -126,28 +124,19 @@ final class JettyExchange
         }
     }
 
-    @Override
-    public void read() {
+    void read() {
         // Uses demand, so that Jetty never runs a read at the same time as its own events, such as an abort.
         requireNonNull(body, "read before headers").demand(this::take);
     }
 
-    @Override
     @SuppressWarnings("FutureReturnValueIgnored") // onComplete() reports the result.
-    public void abort(TransportException reason) {
+    void abort(TransportException reason) {
         request.abort(reason).thenAccept(isAborted -> {
             if (!isAborted) { // Jetty may have lost the end of a stream whose connection was closed.
                 waiting.remove(this);
                 fail(reason, connectionEnded);
             }
         });
-    }
-
-    @Override
-    public void send(byte[] data, boolean isLast) {
-        if (request.getBody() instanceof AsyncRequestContent open) {
-            open.write(isLast, ByteBuffer.wrap(data), Callback.NOOP); // onComplete() reports a failure.
-        }
     }
 
     @Override

@@ -42,7 +42,7 @@ final class JettyTransport implements Transport {
     @Override
     public void execute(HttpRequest request, ResponseListener listener) {
         requireNonNull(request, "request");
-        open.start(listener).ifPresent(exchange -> JettyExchange.send(client, routes, request, exchange, waiting));
+        open.start(listener).ifPresent(exchange -> RequestSender.start(client, routes, request, exchange, waiting));
     }
 
     @Override

@@ -6,7 +6,6 @@ import java.net.URI;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
-import org.eclipse.jetty.client.AsyncRequestContent;
 import org.eclipse.jetty.client.HttpClient;
 import org.eclipse.jetty.client.Request;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +17,7 @@ final class NativeRequest {
 
     private NativeRequest() {}
 
-    /** Creates the native request. */
+    /** Creates the native request. The caller adds an open body. */
     static Request of(HttpClient client, HttpRequest wanted, JettyRoute route) {
         Request request = requestTo(client, wanted.uri())
                 .tag(route)
@@ -27,7 +26,7 @@ final class NativeRequest {
                 .headers(headers ->
                         wanted.headers().fields().forEach(field -> headers.add(field.name(), field.value())));
         if (wanted.hasOpenBody()) {
-            return request.body(new AsyncRequestContent((String) null));
+            return request;
         }
         byte[] body = bodyOf(wanted);
         return body == null ? request : request.body(new KnownBody(body));
