@@ -1,14 +1,18 @@
 package dev.pinwheel.etcd.tck;
 
+import dev.pinwheel.etcd.tck.chapter.AddressChapter;
 import dev.pinwheel.etcd.tck.chapter.CancelChapter;
 import dev.pinwheel.etcd.tck.chapter.CancelRaceChapter;
 import dev.pinwheel.etcd.tck.chapter.CloseChapter;
+import dev.pinwheel.etcd.tck.chapter.CrowdChapter;
 import dev.pinwheel.etcd.tck.chapter.DemandChapter;
 import dev.pinwheel.etcd.tck.chapter.EarlyEndChapter;
 import dev.pinwheel.etcd.tck.chapter.FailureChapter;
 import org.junit.jupiter.api.Nested;
 
-/** The chapters about demand, cancelling, closing and "not sent". They run on each protocol of the transport. */
+/**
+ * The chapters about demand, cancelling, closing, failures and addresses. They run on each protocol of the transport.
+ */
 abstract class EachProtocolChapters {
 
     @Nested
@@ -28,4 +32,10 @@ abstract class EachProtocolChapters {
 
     @Nested
     class Failure extends FailureChapter {}
+
+    @Nested
+    class Crowd extends CrowdChapter {}
+
+    @Nested
+    class Address extends AddressChapter {}
 }

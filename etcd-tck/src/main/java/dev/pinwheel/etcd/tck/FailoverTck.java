@@ -41,9 +41,9 @@ import net.jqwik.api.Tag;
  *       for the half of its clients that send none.
  * </ul>
  *
- * <p>Both are jqwik properties. If one fails, jqwik prints the smallest list of steps that fails, and runs these steps
- * first the next time. The report of {@link TransportTck} lists their results. Each plays 15 lists of steps, or as many
- * as the system property {@code etcd.tck.tries} says.
+ * <p>Both are jqwik properties. If one fails, jqwik prints the shortest failing list of steps that it finds, and runs
+ * these steps first the next time. The report of {@link TransportTck} lists their results. Each plays 15 lists of
+ * steps, or as many as the system property {@code etcd.tck.tries} says.
  */
 public abstract class FailoverTck {
 

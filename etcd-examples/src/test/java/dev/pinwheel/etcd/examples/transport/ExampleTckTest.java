@@ -49,6 +49,7 @@ class ExampleTckTest extends TransportTck {
                 "CancelRace",
                 "Close",
                 "Connection",
+                "Crowd",
                 "Delay",
                 "EarlyEnd",
                 "Http2",

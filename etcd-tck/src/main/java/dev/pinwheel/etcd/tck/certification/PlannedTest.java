@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.tck.certification;
 
 import dev.pinwheel.etcd.tck.rule.Certifies;
+import dev.pinwheel.etcd.tck.rule.Hints;
 import dev.pinwheel.etcd.tck.rule.Rule;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
@@ -46,8 +47,9 @@ record PlannedTest(Class<?> chapter, Method method, Variant variant, Set<Rule> r
         return rules.contains(rule);
     }
 
-    /** Returns the test's own hint, or an empty text if those of its rules fit. */
-    String hint() {
-        return method.getAnnotation(Certifies.class).hint();
+    /** Returns what to check if the test fails. */
+    List<String> hints(boolean hasExchangeFailed) {
+        Certifies test = method.getAnnotation(Certifies.class);
+        return hasExchangeFailed ? Hints.afterFailure(rules, test.failureHint()) : Hints.of(rules, test.hint());
     }
 }

@@ -21,11 +21,6 @@ import dev.pinwheel.etcd.tck.fixture.RecordingListener;
 import dev.pinwheel.etcd.tck.rule.Certifies;
 import dev.pinwheel.etcd.tck.rule.Rule;
 import dev.pinwheel.etcd.tck.server.RawServer;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Set;
@@ -36,25 +31,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** T5 over plain TCP: what went wrong, and whether the request was sent. */
 public abstract class FailureChapter {
 
-    /**
-     * Returns a URI that refuses connections. Its port is bound, so that no other server can listen there. The socket
-     * is connected, because macOS is reported to ignore connects to a port that is only bound.
-     */
-    private static URI refusing(Fixture fixture) throws IOException {
-        Socket mute = fixture.closing(new Socket());
-        mute.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-        mute.connect(fixture.closing(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()))
-                .getLocalSocketAddress());
-        return URI.create("http://127.0.0.1:" + mute.getLocalPort() + "/");
-    }
-
     @Test
     @Certifies(Rule.T5_1)
     void failure_hasCauseFromStack(Fixture fixture) throws Exception {
         RawServer server = fixture.plain(answeringOnce(""));
         Transport transport = fixture.transport();
         assertNotNull(
-                fixture.execute(transport, get(refusing(fixture)))
+                fixture.execute(transport, get(fixture.refusingUri("http")))
                         .awaitFailure()
                         .getCause(),
                 "cause when refused");
@@ -65,7 +48,7 @@ public abstract class FailureChapter {
     @Test
     @Certifies(Rule.T5_2)
     void refusedConnect_failsWithConnectFailed(Fixture fixture) throws Exception {
-        fixture.execute(fixture.transport(), get(refusing(fixture))).awaitFailure(Kind.CONNECT_FAILED);
+        fixture.execute(fixture.transport(), get(fixture.refusingUri("http"))).awaitFailure(Kind.CONNECT_FAILED);
     }
 
     @Test

@@ -10,6 +10,7 @@ import dev.pinwheel.etcd.tck.fixture.Fixture;
 import dev.pinwheel.etcd.tck.fixture.RecordingListener;
 import dev.pinwheel.etcd.tck.rule.Certifies;
 import dev.pinwheel.etcd.tck.rule.Rule;
+import dev.pinwheel.etcd.tck.server.Host;
 import dev.pinwheel.etcd.tck.server.RawServer;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -80,11 +81,15 @@ public abstract class RouteChapter {
     void address_replacesTheHostsOwn(Mode mode, Fixture fixture) throws Exception {
         Transport transport = mode.transport(fixture);
         TellingServer server = TellingServer.plain(mode, fixture);
-        for (String host : List.of("etcd.invalid", "127.0.0.2")) {
+        List<String> hosts = List.of("etcd.invalid", "127.0.0.2", "[::1]");
+        for (String host : hosts) {
             mode.execute(fixture, transport, server.get(host, "/", new Route(LOOPBACK, 0)))
                     .awaitBody();
         }
-        assertEquals(List.of(server.authority("etcd.invalid"), server.authority("127.0.0.2")), server.hosts(), "Host");
+        assertEquals(
+                hosts.stream().map(server::authority).toList(),
+                server.hosts().stream().map(Host::normalized).toList(),
+                "Host");
     }
 
     @ParameterizedTest

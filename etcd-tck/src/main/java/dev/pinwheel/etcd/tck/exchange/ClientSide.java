@@ -27,6 +27,7 @@ final class ClientSide {
     private final CountDownLatch headOrFailure = new CountDownLatch(1);
     private final AtomicInteger sentBytes = new AtomicInteger();
     private volatile boolean hasClosedTransport;
+    private volatile boolean hasCancelledBeforeEnd;
 
     /** Gives the parts of an open body an order. The last part keeps the permit. */
     private final Semaphore sending = new Semaphore(1);
@@ -50,6 +51,10 @@ final class ClientSide {
 
     boolean hasClosedTransport() {
         return hasClosedTransport;
+    }
+
+    boolean hasCancelledBeforeEnd() {
+        return hasCancelledBeforeEnd;
     }
 
     void start(URI uri) {
@@ -89,7 +94,7 @@ final class ClientSide {
         }
         listener.request(Long.MAX_VALUE);
         if (script.end().isEmpty()) {
-            listener.cancel();
+            cancel();
         } else if (script.hasOpenBody()) {
             sending.acquire();
             listener.exchange().send(new byte[0], true);
@@ -106,13 +111,20 @@ final class ClientSide {
         } else if (step instanceof ExchangeScript.Pause pause) {
             timeouts.pause(scaled(pause.micros()));
         } else if (step instanceof ExchangeScript.Cancel) {
-            listener.cancel();
+            cancel();
         } else if (step instanceof ExchangeScript.Close) {
             hasClosedTransport = true;
             transport.close();
         } else {
             server.accept(step);
         }
+    }
+
+    private void cancel() {
+        if (listener.failure().isEmpty()) {
+            hasCancelledBeforeEnd = true;
+        }
+        listener.cancel();
     }
 
     private void onHeaders() {

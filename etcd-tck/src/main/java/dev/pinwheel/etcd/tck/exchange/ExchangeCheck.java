@@ -78,7 +78,7 @@ public final class ExchangeCheck {
             if (setups.isEmpty()) {
                 throw new TestAbortedException("each sample needs a skipped rule or a refused option");
             }
-            return RandomExchanges.samples(setups);
+            return RandomExchanges.samples(setups, skipped);
         }
     }
 

@@ -4,7 +4,13 @@ import java.util.List;
 import java.util.Optional;
 
 /** What the caller, its listener and the server do during one exchange. */
-record ExchangeScript(RequestBody body, Framing framing, Listener listener, List<Step> steps) {
+record ExchangeScript(Connect connect, RequestBody body, Framing framing, Listener listener, List<Step> steps) {
+
+    /** Whether the request goes to the server, or to a port that refuses connections. */
+    enum Connect {
+        ACCEPTED,
+        REFUSED
+    }
 
     sealed interface RequestBody {}
 
@@ -66,7 +72,12 @@ record ExchangeScript(RequestBody body, Framing framing, Listener listener, List
     /** Returns a script in which nothing goes wrong, with bodies of this size in both directions. */
     static ExchangeScript ordinary(int bytes) {
         List<Step> steps = List.of(new Write(bytes, true), new EndResponse(End.COMPLETE));
-        return new ExchangeScript(new WholeBody(bytes), Framing.CONTENT_LENGTH, new Listener(0, 0), steps);
+        return new ExchangeScript(
+                Connect.ACCEPTED, new WholeBody(bytes), Framing.CONTENT_LENGTH, new Listener(0, 0), steps);
+    }
+
+    boolean isRefused() {
+        return connect == Connect.REFUSED;
     }
 
     boolean hasOpenBody() {

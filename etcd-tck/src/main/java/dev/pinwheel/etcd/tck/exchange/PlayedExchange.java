@@ -7,17 +7,22 @@ import dev.pinwheel.etcd.tck.exchange.ExchangeScript.Framing;
 import dev.pinwheel.etcd.tck.fixture.RecordingListener;
 import dev.pinwheel.etcd.tck.fixture.Signal;
 import dev.pinwheel.etcd.tck.fixture.Violation;
+import dev.pinwheel.etcd.tck.rule.Hints;
 import dev.pinwheel.etcd.tck.rule.Rule;
+import java.net.URI;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Compares what the two sides of an exchange have seen with its script.
  *
  * @param number the position among the exchanges of the sample, from 1
  */
-record PlayedExchange(int number, ExchangeScript script, ClientSide client, ServerSide server) {
+record PlayedExchange(int number, URI uri, ExchangeScript script, ClientSide client, ServerSide server) {
 
     /**
      * Returns the first rule that the exchange shows to be broken.
@@ -39,6 +44,25 @@ record PlayedExchange(int number, ExchangeScript script, ClientSide client, Serv
         return isComplete() ? wrongCompletion() : wrongFailure(listener.awaitFailure(), isClosed);
     }
 
+    /** Returns whether the exchange has failed in a way that its script does not explain. */
+    boolean hasFailedUnexpectedly(boolean isClosed) {
+        return client.listener()
+                .failure()
+                .flatMap(failure -> wrongFailure(failure, isClosed))
+                .isPresent();
+    }
+
+    /** Returns the hints that fit a violation of this exchange. */
+    List<String> hints(Rule broken, boolean isClosed) {
+        if (broken == Rule.T6_3) {
+            return List.of("take Host and :authority from the URI, with the brackets of an IPv6 address");
+        }
+        if (script.isRefused() && broken == Rule.T2_4 && !client.listener().isEnded()) {
+            return List.of("does a failed connect end every exchange that waits for it?");
+        }
+        return hasFailedUnexpectedly(isClosed) ? Hints.afterFailure(Set.of(broken), "") : List.of(broken.hint());
+    }
+
     private boolean isComplete() {
         return client.listener().signals().contains(Signal.COMPLETE);
     }
@@ -46,6 +70,10 @@ record PlayedExchange(int number, ExchangeScript script, ClientSide client, Serv
     private Optional<Violation> wrongRequest() {
         if (server.requests() > 1) {
             return broken(Rule.T6_1, "the request has arrived " + server.requests() + " times");
+        }
+        Optional<String> wrongHost = server.host().filter(host -> !host.equals(uri.getRawAuthority()));
+        if (wrongHost.isPresent()) {
+            return broken(Rule.T6_3, "expected the Host " + uri.getRawAuthority() + ", but got " + wrongHost.get());
         }
         Rule rule = script.hasOpenBody() ? Rule.T8_3 : Rule.T6_2;
         String body = server.body().orElse("");
@@ -71,6 +99,9 @@ record PlayedExchange(int number, ExchangeScript script, ClientSide client, Serv
         if (isClosed) {
             return new Violation(Rule.T2_4, "no terminal signal, although the transport was closed");
         }
+        if (script.isRefused()) {
+            return new Violation(Rule.T2_4, "no terminal signal, although the connect was refused");
+        }
         if (server.requests() == 0) {
             return new Violation(Rule.T7_1, "the request does not arrive, although the limits leave room for it");
         }
@@ -93,6 +124,9 @@ record PlayedExchange(int number, ExchangeScript script, ClientSide client, Serv
 
     /** Without length and chunks, FIN completes the body, and some stacks cannot tell RST from FIN. */
     private boolean mayComplete() {
+        if (script.isRefused()) {
+            return false;
+        }
         return script.endsWith(End.COMPLETE)
                 || (script.end().isPresent() && script.framing() == Framing.CONNECTION_END);
     }
@@ -116,22 +150,40 @@ record PlayedExchange(int number, ExchangeScript script, ClientSide client, Serv
         if (isClosed) {
             expected.add(Kind.CLOSED);
         }
-        if (script.endsWith(End.TRUNCATED_BY_RST) || (script.end().isPresent() && !mayComplete())) {
+        if (script.isRefused()) {
+            expected.add(Kind.CONNECT_FAILED);
+        } else if (script.endsWith(End.TRUNCATED_BY_RST) || (script.end().isPresent() && !mayComplete())) {
             expected.add(Kind.CONNECTION_LOST);
         }
         if (expected.contains(failure.kind())) {
             return Optional.empty();
         }
-        boolean endedByClient = expected.contains(Kind.CANCELLED) || expected.contains(Kind.CLOSED);
-        if (!endedByClient && server.requests() == 0) {
-            return broken(Rule.T7_1, "expected the request to arrive, but got " + failure);
-        }
-        if (expected.isEmpty()) {
-            return broken(Rule.T3_7, "expected the whole response, but got " + failure);
-        }
+        String allowed = Stream.concat(
+                        mayComplete() ? Stream.of("onComplete") : Stream.<String>empty(),
+                        expected.stream().map(Kind::name))
+                .collect(Collectors.joining(" or "));
+        String phase = server.requests() == 0 ? "before" : "after";
         return broken(
-                endedByClient ? Rule.T4_2 : Rule.T5_2,
-                "expected " + (mayComplete() ? "onComplete or " : "") + expected + ", but got " + failure);
+                ruleOf(failure.kind(), expected),
+                "it has failed " + phase + " the server saw it, with " + failure + "; expected " + allowed);
+    }
+
+    /** Names the rule by the failure and its moment. A cancellation that came later has no part in it. */
+    private Rule ruleOf(Kind seen, Set<Kind> expected) {
+        if (seen == Kind.CANCELLED) {
+            return Rule.T4_4;
+        }
+        boolean isOfConnect = seen == Kind.CONNECT_FAILED || seen == Kind.CONNECT_TIMEOUT || seen == Kind.TLS;
+        if (isOfConnect || script.isRefused() || client.hasCancelledBeforeEnd()) {
+            return Rule.T5_2;
+        }
+        if (expected.contains(Kind.CLOSED)) {
+            return Rule.T4_6;
+        }
+        if (server.requests() == 0) {
+            return Rule.T7_1;
+        }
+        return expected.contains(Kind.CONNECTION_LOST) ? Rule.T5_2 : Rule.T3_7;
     }
 
     private static Optional<Violation> broken(Rule rule, String seen) {

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.tck.exchange;
 
+import dev.pinwheel.etcd.tck.exchange.ExchangeScript.Connect;
 import dev.pinwheel.etcd.tck.exchange.ExchangeScript.End;
 import dev.pinwheel.etcd.tck.exchange.ExchangeScript.Framing;
 import dev.pinwheel.etcd.tck.exchange.ExchangeScript.Listener;
@@ -7,8 +8,11 @@ import dev.pinwheel.etcd.tck.exchange.ExchangeScript.RequestBody;
 import dev.pinwheel.etcd.tck.exchange.ExchangeScript.Step;
 import dev.pinwheel.etcd.tck.exchange.Setup.Protocol;
 import dev.pinwheel.etcd.tck.exchange.Setup.Security;
+import dev.pinwheel.etcd.tck.rule.Rule;
+import dev.pinwheel.etcd.tck.server.Host;
 import dev.pinwheel.etcd.tck.server.Http2Limits;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
@@ -23,19 +27,30 @@ final class RandomExchanges {
     private RandomExchanges() {}
 
     /** Chooses TLS less often, because it takes most of the time. */
-    static Arbitrary<Sample> samples(List<Setup> setups) {
+    static Arbitrary<Sample> samples(List<Setup> setups, Set<Rule> skipped) {
         List<Tuple.Tuple2<Integer, Setup>> weighted = setups.stream()
                 .map(setup -> Tuple.of(setup.security() == Security.PLAIN ? 3 : 1, setup))
                 .toList();
-        return Arbitraries.frequency(weighted).flatMap(RandomExchanges::samples).withoutEdgeCases();
+        Arbitrary<Host> hosts = skipped.contains(Rule.T6_3) ? Arbitraries.just(Host.IPV4) : hosts();
+        Arbitrary<Connect> connects = skipped.contains(Rule.T5_8)
+                ? Arbitraries.just(Connect.ACCEPTED)
+                : Arbitraries.frequency(Tuple.of(9, Connect.ACCEPTED), Tuple.of(1, Connect.REFUSED));
+        return Arbitraries.frequency(weighted)
+                .flatMap(setup -> samples(setup, hosts, connects))
+                .withoutEdgeCases();
     }
 
-    private static Arbitrary<Sample> samples(Setup setup) {
+    private static Arbitrary<Sample> samples(Setup setup, Arbitrary<Host> hosts, Arbitrary<Connect> connects) {
         Arbitrary<ExchangeScript> script = setup.protocol() == Protocol.GRPC
-                ? Arbitraries.oneOf(scriptsWithWholeBody(), scriptsWithOpenBody())
-                : scriptsWithWholeBody();
-        return Combinators.combine(limits(setup.protocol()), upToThree(upToThree(script)))
-                .as((limits, rounds) -> new Sample(setup, limits, rounds));
+                ? Arbitraries.oneOf(scriptsWithWholeBody(connects), scriptsWithOpenBody(connects))
+                : scriptsWithWholeBody(connects);
+        return Combinators.combine(hosts, limits(setup.protocol()), upToThree(upToThree(script)))
+                .as((host, limits, rounds) -> new Sample(setup, host, limits, rounds));
+    }
+
+    /** Replaces a host that the machine lacks, so that a seed gives the same exchanges everywhere. */
+    private static Arbitrary<Host> hosts() {
+        return Arbitraries.of(Host.class).map(host -> host.isAvailable() ? host : Host.IPV4);
     }
 
     private static <T> Arbitrary<List<T>> upToThree(Arbitrary<T> element) {
@@ -66,24 +81,28 @@ final class RandomExchanges {
         return Combinators.combine(windows, Arbitraries.of(100, 2, 1)).as(Http2Limits.Settings::new);
     }
 
-    private static Arbitrary<ExchangeScript> scriptsWithWholeBody() {
+    private static Arbitrary<ExchangeScript> scriptsWithWholeBody(Arbitrary<Connect> connects) {
         Arbitrary<RequestBody> body = Arbitraries.frequencyOf(Tuple.of(1, Arbitraries.just(0)), Tuple.of(3, sizes()))
                 .map(ExchangeScript.WholeBody::new);
-        return scripts(body, Arbitraries.of(Framing.class), steps());
+        return scripts(connects, body, Arbitraries.of(Framing.class), steps());
     }
 
     /** The response has no length, so that it cannot end before the request. */
-    private static Arbitrary<ExchangeScript> scriptsWithOpenBody() {
+    private static Arbitrary<ExchangeScript> scriptsWithOpenBody(Arbitrary<Connect> connects) {
         Arbitrary<RequestBody> body = Arbitraries.of(0, 1, 1_000).map(ExchangeScript.OpenBody::new);
         Arbitrary<Step> send = sizes().map(ExchangeScript.Send::new);
         return scripts(
+                connects,
                 body,
                 Arbitraries.just(Framing.CHUNKED),
                 Arbitraries.frequencyOf(Tuple.of(3, steps()), Tuple.of(1, send)));
     }
 
     private static Arbitrary<ExchangeScript> scripts(
-            Arbitrary<RequestBody> body, Arbitrary<Framing> framing, Arbitrary<Step> step) {
+            Arbitrary<Connect> connects,
+            Arbitrary<RequestBody> body,
+            Arbitrary<Framing> framing,
+            Arbitrary<Step> step) {
         Arbitrary<Listener> listener = Combinators.combine(Arbitraries.of(0, 1, 2), Arbitraries.of(0, 2_000))
                 .as(Listener::new);
         // Half of the responses lie unread for a moment, before the listener demands the rest or cancels.
@@ -91,7 +110,7 @@ final class RandomExchanges {
         Arbitrary<List<Step>> steps = Combinators.combine(step.list().ofMaxSize(14), lastSteps)
                 .as((first, last) ->
                         Stream.concat(first.stream(), last.stream()).toList());
-        return Combinators.combine(body, framing, listener, steps).as(ExchangeScript::new);
+        return Combinators.combine(connects, body, framing, listener, steps).as(ExchangeScript::new);
     }
 
     private static Arbitrary<Step> steps() {

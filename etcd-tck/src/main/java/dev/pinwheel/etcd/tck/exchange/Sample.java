@@ -1,7 +1,9 @@
 package dev.pinwheel.etcd.tck.exchange;
 
 import dev.pinwheel.etcd.tck.exchange.Setup.Protocol;
+import dev.pinwheel.etcd.tck.server.Host;
 import dev.pinwheel.etcd.tck.server.Http2Limits;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -10,7 +12,7 @@ import java.util.List;
  * @param limits those of the server, if the protocol is HTTP/2
  * @param rounds run one after the other. The exchanges of a round run at the same time
  */
-public record Sample(Setup setup, Http2Limits limits, List<List<ExchangeScript>> rounds) {
+public record Sample(Setup setup, Host host, Http2Limits limits, List<List<ExchangeScript>> rounds) {
 
     /** Returns how many exchanges a new transport must be able to keep open at once. */
     int capacity() {
@@ -20,5 +22,22 @@ public record Sample(Setup setup, Http2Limits limits, List<List<ExchangeScript>>
         // If the limit falls, a request may already have its connection, and wait there.
         boolean limitFalls = limits.later().streams() < limits.first().streams();
         return setup.hasOneConnection() || limitFalls ? limits.minStreams() : Integer.MAX_VALUE;
+    }
+
+    /** Returns the setup, and then one line for each exchange. */
+    @Override
+    public String toString() {
+        List<String> lines = new ArrayList<>(List.of(setup + ", host " + host));
+        if (setup.protocol() != Protocol.HTTP_1) {
+            lines.add(limits.toString());
+        }
+        int number = 0;
+        for (int round = 0; round < rounds.size(); round++) {
+            for (ExchangeScript script : rounds.get(round)) {
+                number++;
+                lines.add("exchange " + number + " in round " + (round + 1) + ": " + ScriptText.of(script));
+            }
+        }
+        return String.join("\n  ", lines);
     }
 }

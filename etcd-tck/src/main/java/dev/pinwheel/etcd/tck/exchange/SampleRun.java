@@ -12,6 +12,7 @@ import dev.pinwheel.etcd.tck.server.ReceivedRequest;
 import dev.pinwheel.etcd.tck.server.ServerConnection;
 import dev.pinwheel.etcd.tck.server.TlsOptions;
 import java.io.IOException;
+import java.net.URI;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -41,12 +42,15 @@ final class SampleRun {
     private final TlsConfig clientTls;
     private final Map<String, ServerSide> serverSides = new ConcurrentHashMap<>();
     private final RawServer server;
+    private final URI refusing;
 
     SampleRun(Sample sample, Fixture fixture, TlsConfig clientTls, TlsOptions serverTls) {
         this.sample = sample;
         this.fixture = fixture;
         this.clientTls = clientTls;
-        this.server = fixture.closing(sample.setup().startServer(serverTls, sample.limits(), this::serve));
+        this.server =
+                fixture.closing(sample.setup().startServer(sample.host(), serverTls, sample.limits(), this::serve));
+        this.refusing = fixture.refusingUri(server.uri("/").getScheme());
     }
 
     void run() throws InterruptedException, ExecutionException {
@@ -113,8 +117,9 @@ final class SampleRun {
             ServerSide serverSide = new ServerSide(script, Content.ofResponse(number));
             serverSides.put("/" + number, serverSide);
             ClientSide clientSide = new ClientSide(script, Content.ofRequest(number), transport, fixture.timeouts());
-            clientSide.start(server.uri("/" + number));
-            exchanges.add(new PlayedExchange(number, script, clientSide, serverSide));
+            URI uri = script.isRefused() ? refusing : server.uri("/" + number);
+            clientSide.start(uri);
+            exchanges.add(new PlayedExchange(number, uri, script, clientSide, serverSide));
         }
         return exchanges;
     }
@@ -141,17 +146,23 @@ final class SampleRun {
         }
     }
 
-    /** Begins with the exchanges that have reached the server, because the others may only wait for them. */
+    /**
+     * Begins with failed exchanges, and then those that have reached the server, because the others may only wait for
+     * them.
+     */
     private void check(List<PlayedExchange> exchanges, boolean isClosed, String when) throws InterruptedException {
         List<PlayedExchange> ordered = new ArrayList<>(exchanges);
-        ordered.sort(Comparator.comparing(exchange -> exchange.server().requests() == 0));
+        ordered.sort(Comparator.comparing((PlayedExchange exchange) -> !exchange.hasFailedUnexpectedly(isClosed))
+                .thenComparing(exchange -> exchange.server().requests() == 0));
         for (PlayedExchange exchange : ordered) {
             Optional<Violation> found = exchange.violation(isClosed);
             if (found.isPresent()) {
-                throw broken(
-                        found.get().rule(),
-                        "in exchange " + exchange.number() + when + ": "
-                                + found.get().what());
+                Rule rule = found.get().rule();
+                String seen = "in exchange " + exchange.number() + when + ": "
+                        + found.get().what();
+                Throwable cause = new AssertionError(
+                        seen, exchange.client().listener().failure().orElse(null));
+                throw broken(rule, seen, exchange.hints(rule, isClosed), cause);
             }
         }
     }
@@ -161,6 +172,10 @@ final class SampleRun {
     }
 
     private BrokenRuleError broken(Rule rule, String seen, Throwable cause) {
-        return new BrokenRuleError(Set.of(rule), seen + "\n  sample: " + sample, cause);
+        return broken(rule, seen, List.of(rule.hint()), cause);
+    }
+
+    private BrokenRuleError broken(Rule rule, String seen, List<String> hints, Throwable cause) {
+        return new BrokenRuleError(Set.of(rule), seen, hints, "sample: " + sample, cause);
     }
 }

@@ -22,6 +22,7 @@ final class ServerSide {
     private final BlockingQueue<Step> steps = new LinkedBlockingQueue<>();
     private final AtomicInteger requests = new AtomicInteger();
     private volatile boolean awaitsBody;
+    private volatile @Nullable String host;
     private volatile @Nullable String body;
 
     ServerSide(ExchangeScript script, Content response) {
@@ -38,6 +39,11 @@ final class ServerSide {
         return requests.get();
     }
 
+    /** Returns the Host header; empty until the request has arrived. */
+    Optional<String> host() {
+        return Optional.ofNullable(host);
+    }
+
     boolean awaitsBody() {
         return awaitsBody;
     }
@@ -52,6 +58,7 @@ final class ServerSide {
         if (requests.incrementAndGet() > 1) {
             return false;
         }
+        host = head.host();
         if (!script.hasOpenBody()) {
             readBody(head, connection);
         }

@@ -7,6 +7,7 @@ import dev.pinwheel.etcd.spi.TransportConfig;
 import dev.pinwheel.etcd.spi.TransportFactory;
 import dev.pinwheel.etcd.spi.UnsupportedOptionException;
 import dev.pinwheel.etcd.tck.fixture.Fixture;
+import dev.pinwheel.etcd.tck.server.Host;
 import dev.pinwheel.etcd.tck.server.Http2Limits;
 import dev.pinwheel.etcd.tck.server.RawServer;
 import dev.pinwheel.etcd.tck.server.Script;
@@ -83,13 +84,15 @@ record Setup(Protocol protocol, Security security, boolean hasOneConnection) {
         return secured.http2(protocol.option);
     }
 
-    RawServer startServer(TlsOptions tls, Http2Limits limits, Script script) {
+    RawServer startServer(Host host, TlsOptions tls, Http2Limits limits, Script script) {
         if (security == Security.PLAIN) {
-            return protocol == Protocol.HTTP_1 ? RawServer.plain(script) : RawServer.plain(script, limits);
+            return protocol == Protocol.HTTP_1
+                    ? RawServer.plain(host, script, false)
+                    : RawServer.plain(host, script, limits);
         }
         TlsOptions chosen = tls.version(security == Security.TLS_1_2 ? "TLSv1.2" : "TLSv1.3");
         return protocol == Protocol.HTTP_1
-                ? RawServer.tls(chosen, script)
-                : RawServer.tls(chosen.agreeingTo("h2"), script, limits);
+                ? RawServer.tls(host, chosen, script, false)
+                : RawServer.tls(host, chosen.agreeingTo("h2"), script, limits);
     }
 }

@@ -1,18 +1,20 @@
 package dev.pinwheel.etcd.tck.rule;
 
 import java.io.Serial;
+import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.opentest4j.AssertionFailedError;
 
-/** A transport has broken a rule. The message says which, what to check and what the test saw. */
+/** A transport has broken a rule. The message says which, what the test saw, and what to check. */
 public final class BrokenRuleError extends AssertionFailedError {
     @Serial
     private static final long serialVersionUID = 1L;
 
     private final EnumSet<Rule> rules;
     private final String seen;
+    private final String[] hints; // An array, because the error is serializable.
 
     /** Creates an error with the hints of the rules. */
     public BrokenRuleError(Set<Rule> rules, String seen, Throwable cause) {
@@ -21,7 +23,17 @@ public final class BrokenRuleError extends AssertionFailedError {
 
     /** Creates an error with this hint, or with the hints of the rules if it is empty. */
     public BrokenRuleError(Set<Rule> rules, String hint, String seen, Throwable cause) {
-        super(message(rules, hint, seen), cause);
+        this(rules, seen, Hints.of(rules, hint), "", cause);
+    }
+
+    /**
+     * Creates an error with exactly these hints.
+     *
+     * @param replay the last lines of the message, which help to repeat the test; may be empty
+     */
+    public BrokenRuleError(Set<Rule> rules, String seen, List<String> hints, String replay, Throwable cause) {
+        super(message(rules, seen, hints, replay), cause);
+        this.hints = hints.toArray(String[]::new);
         this.rules = EnumSet.copyOf(rules);
         this.seen = seen;
     }
@@ -34,10 +46,16 @@ public final class BrokenRuleError extends AssertionFailedError {
         return seen;
     }
 
-    private static String message(Set<Rule> rules, String hint, String seen) {
-        return rules.stream()
-                .sorted()
-                .map(rule -> rule.id() + ": " + rule.sentence() + "\n  check: " + (hint.isEmpty() ? rule.hint() : hint))
-                .collect(Collectors.joining("\n", "", "\n  seen: " + seen));
+    public List<String> hints() {
+        return List.of(hints);
+    }
+
+    private static String message(Set<Rule> rules, String seen, List<String> hints, String replay) {
+        List<String> lines = new ArrayList<>();
+        EnumSet.copyOf(rules).forEach(rule -> lines.add(rule.id() + ": " + rule.sentence()));
+        lines.add("  seen: " + seen);
+        hints.forEach(hint -> lines.add("  check: " + hint));
+        replay.lines().forEach(line -> lines.add("  " + line));
+        return String.join("\n", lines);
     }
 }

@@ -19,4 +19,7 @@ public @interface Certifies {
 
     /** What to check if the test fails, in place of the hints of its rules. */
     String hint() default "";
+
+    /** What to check instead if an exchange has failed that had to succeed. */
+    String failureHint() default "";
 }

@@ -351,6 +351,15 @@ public enum Rule {
         return sentence;
     }
 
+    /** Returns whether the hint can explain why an exchange has failed that had to succeed. */
+    public boolean hintExplainsFailure() {
+        return switch (this) {
+            case T1_3, T1_4, T1_8, T2_2, T2_7, T3_2, T4_1, T4_4, T4_5, T5_4, T5_8, T6_5, T7_1, T7_2, T7_4 -> true;
+            case T8_1, T8_4, T8_5, T8_7, T8_10, T8_11, T8_12, T9_2 -> true;
+            default -> false;
+        };
+    }
+
     /** Returns what to check when the rule is broken. */
     public String hint() {
         return hint;

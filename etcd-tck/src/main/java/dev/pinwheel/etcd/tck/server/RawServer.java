@@ -3,7 +3,6 @@ package dev.pinwheel.etcd.tck.server;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
@@ -32,6 +31,7 @@ public final class RawServer implements AutoCloseable {
 
     private final ServerSocket listening;
     private final String scheme;
+    private final Host host;
     private final Script script;
     private final boolean isGateway;
     private final Supplier<FlowControl> flowControl;
@@ -45,11 +45,13 @@ public final class RawServer implements AutoCloseable {
     private RawServer(
             ServerSocket listening,
             String scheme,
+            Host host,
             Script script,
             boolean isGateway,
             Supplier<FlowControl> flowControl) {
         this.listening = listening;
         this.scheme = scheme;
+        this.host = host;
         this.script = script;
         this.isGateway = isGateway && !(script instanceof RawScript);
         this.flowControl = flowControl;
@@ -66,18 +68,22 @@ public final class RawServer implements AutoCloseable {
      * @param isGateway whether the client speaks HTTP/2, and scripts for HTTP/1.1 need a {@link Http2Gateway}
      */
     public static RawServer plain(Script script, boolean isGateway) {
-        return plain(script, isGateway, () -> FlowControl.UNLIMITED);
+        return plain(Host.IPV4, script, isGateway);
+    }
+
+    public static RawServer plain(Host host, Script script, boolean isGateway) {
+        return plain(host, script, isGateway, () -> FlowControl.UNLIMITED);
     }
 
     /** Starts a gateway without TLS that announces limits. */
-    public static RawServer plain(Script script, Http2Limits limits) {
-        return plain(script, true, () -> new LimitedFlow(limits));
+    public static RawServer plain(Host host, Script script, Http2Limits limits) {
+        return plain(host, script, true, () -> new LimitedFlow(limits));
     }
 
-    private static RawServer plain(Script script, boolean isGateway, Supplier<FlowControl> flowControl) {
+    private static RawServer plain(Host host, Script script, boolean isGateway, Supplier<FlowControl> flowControl) {
         try {
-            ServerSocket listening = new ServerSocket(0, BACKLOG, InetAddress.getLoopbackAddress());
-            return new RawServer(listening, "http", script, isGateway, flowControl);
+            ServerSocket listening = new ServerSocket(0, BACKLOG, host.address());
+            return new RawServer(listening, "http", host, script, isGateway, flowControl);
         } catch (IOException broken) {
             throw new UncheckedIOException(broken);
         }
@@ -89,17 +95,22 @@ public final class RawServer implements AutoCloseable {
 
     /** Starts a server with TLS. The last parameter is that of {@link #plain(Script, boolean)}. */
     public static RawServer tls(TlsOptions tls, Script script, boolean isGateway) {
-        return tls(tls, script, isGateway, () -> FlowControl.UNLIMITED);
+        return tls(Host.IPV4, tls, script, isGateway);
+    }
+
+    public static RawServer tls(Host host, TlsOptions tls, Script script, boolean isGateway) {
+        return tls(host, tls, script, isGateway, () -> FlowControl.UNLIMITED);
     }
 
     /** Starts a gateway with TLS that announces limits. */
-    public static RawServer tls(TlsOptions tls, Script script, Http2Limits limits) {
-        return tls(tls, script, true, () -> new LimitedFlow(limits));
+    public static RawServer tls(Host host, TlsOptions tls, Script script, Http2Limits limits) {
+        return tls(host, tls, script, true, () -> new LimitedFlow(limits));
     }
 
-    private static RawServer tls(TlsOptions tls, Script script, boolean isGateway, Supplier<FlowControl> flowControl) {
+    private static RawServer tls(
+            Host host, TlsOptions tls, Script script, boolean isGateway, Supplier<FlowControl> flowControl) {
         try {
-            return new RawServer(tls.listen(), "https", script, isGateway, flowControl);
+            return new RawServer(tls.listen(host), "https", host, script, isGateway, flowControl);
         } catch (IOException broken) {
             throw new UncheckedIOException(broken);
         }
@@ -111,7 +122,7 @@ public final class RawServer implements AutoCloseable {
 
     /** Host and port, as in a Host header. */
     public String authority() {
-        return "127.0.0.1:" + listening.getLocalPort();
+        return host.authority(listening.getLocalPort());
     }
 
     /** The requests received so far: a live list. */

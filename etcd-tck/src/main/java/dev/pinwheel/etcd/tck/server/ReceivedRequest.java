@@ -35,6 +35,11 @@ public record ReceivedRequest(String line, Headers headers, String body) {
         return word(1);
     }
 
+    /** Returns the Host header, which is the authority over HTTP/2, or an empty text. */
+    public String host() {
+        return Host.normalized(headers.first("Host").orElse(""));
+    }
+
     public List<String> headerNames() {
         return headers.fields().stream().map(Headers.Field::name).toList();
     }

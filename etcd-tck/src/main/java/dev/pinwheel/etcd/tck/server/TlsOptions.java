@@ -1,7 +1,6 @@
 package dev.pinwheel.etcd.tck.server;
 
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -46,9 +45,9 @@ public record TlsOptions(
         return new TlsOptions(context, needsClientCertificate, versions, List.of(names));
     }
 
-    ServerSocket listen() throws IOException {
-        SSLServerSocket socket = (SSLServerSocket)
-                context.getServerSocketFactory().createServerSocket(0, BACKLOG, InetAddress.getLoopbackAddress());
+    ServerSocket listen(Host host) throws IOException {
+        SSLServerSocket socket =
+                (SSLServerSocket) context.getServerSocketFactory().createServerSocket(0, BACKLOG, host.address());
         SSLParameters parameters = socket.getSSLParameters();
         parameters.setNeedClientAuth(needsClientCertificate);
         if (!versions.isEmpty()) {

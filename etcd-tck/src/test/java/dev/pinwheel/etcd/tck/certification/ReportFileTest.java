@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ReportFileTest {
-    private static final TransportFactory ONLY_GRPC = new TransportFactory() {
+    static final TransportFactory ONLY_GRPC = new TransportFactory() {
         @Override
         public String name() {
             return "mine";

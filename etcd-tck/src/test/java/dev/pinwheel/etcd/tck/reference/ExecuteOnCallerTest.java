@@ -1,7 +1,6 @@
 package dev.pinwheel.etcd.tck.reference;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
 import dev.pinwheel.etcd.spi.Capability;
 import dev.pinwheel.etcd.spi.Transport;
@@ -19,12 +18,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.platform.engine.FilterResult;
-import org.junit.platform.engine.TestDescriptor;
-import org.junit.platform.engine.TestExecutionResult;
-import org.junit.platform.engine.support.descriptor.MethodSource;
-import org.junit.platform.launcher.PostDiscoveryFilter;
-import org.junit.platform.testkit.engine.EngineTestKit;
 
 /** The tests that the suite repeats with {@code executeOnCaller} certify their own rules. */
 class ExecuteOnCallerTest {
@@ -35,7 +28,7 @@ class ExecuteOnCallerTest {
     @ParameterizedTest
     @CsvSource({"LOSES_DUPLICATE_HEADERS, T3_3", "SIGNALS_THE_HEAD_TWICE, T2_3"})
     void failureOnCaller_namesBrokenRuleAndItsHint(Flaw flaw, Rule rule) throws IOException {
-        List<BrokenRuleError> failures = run(flaw, test -> FilterResult.includedIf(isOnCaller(test)));
+        List<BrokenRuleError> failures = run(flaw, "ExecuteOnCaller/Head");
 
         assertThat(failures).hasSize(1);
         assertThat(failures.get(0).rules()).containsExactly(rule);
@@ -49,7 +42,7 @@ class ExecuteOnCallerTest {
 
     @Test
     void flawOfBothMethods_failsWithExecuteFirst() {
-        List<BrokenRuleError> failures = run(Flaw.LOSES_DUPLICATE_HEADERS, test -> FilterResult.included("all"));
+        List<BrokenRuleError> failures = run(Flaw.LOSES_DUPLICATE_HEADERS, "ExecuteOnCaller/Head", "Head");
 
         assertThat(failures).hasSize(2);
         assertThat(failures.get(0)).hasMessageNotContaining("executeOnCaller");
@@ -60,35 +53,15 @@ class ExecuteOnCallerTest {
     void filteredTestsOnCaller_countForTheirOwnRule() throws IOException {
         Flaw unrelated = Flaw.NEVER_EVICTS;
 
-        run(unrelated, test -> FilterResult.includedIf(!isOnCaller(test)));
+        run(unrelated, "Head");
 
         // The rule has two methods, and each of them runs in both ways.
         assertThat(report()).containsPattern("T3\\.3 .*\\| incomplete: passed 1, methods not run 3 ");
     }
 
-    /** Runs the test of headers where the filter allows it, and returns the failures in their order. */
-    private static List<BrokenRuleError> run(Flaw flaw, PostDiscoveryFilter filter) {
-        PostDiscoveryFilter method = test -> FilterResult.includedIf(test.getSource()
-                .filter(source -> source instanceof MethodSource one
-                        && one.getMethodName().equals(TEST_OF_HEADERS))
-                .isPresent());
-        return EngineTestKit.engine("junit-jupiter")
-                .configurationParameter(FlawParameters.FLAW, flaw.name())
-                .selectors(selectClass(Suite.class))
-                .filters(method, filter)
-                .execute()
-                .testEvents()
-                .failed()
-                .map(event -> event.getRequiredPayload(TestExecutionResult.class)
-                        .getThrowable()
-                        .orElseThrow())
-                .map(BrokenRuleError.class::cast)
-                .toList();
-    }
-
-    private static boolean isOnCaller(TestDescriptor test) {
-        return test.getUniqueId().getSegments().stream()
-                .anyMatch(segment -> segment.getValue().equals("ExecuteOnCaller"));
+    /** Runs the test of headers in these chapters, and returns the failures in their order. */
+    private static List<BrokenRuleError> run(Flaw flaw, String... chapters) {
+        return SuiteTests.failures(flaw, SuiteTests.select(Suite.class, Set.of(TEST_OF_HEADERS), chapters));
     }
 
     private static String report() throws IOException {

@@ -1,20 +1,19 @@
 package dev.pinwheel.etcd.tck.reference;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
 import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.platform.engine.FilterResult;
-import org.junit.platform.engine.TestExecutionResult;
-import org.junit.platform.launcher.PostDiscoveryFilter;
-import org.junit.platform.testkit.engine.EngineTestKit;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class FailureMessageTest {
 
     @Test
     void testWithOwnHint_showsItAndHowToRunAgain() {
-        assertThat(failures(Flaw.SENDS_EMPTY_WITHOUT_LENGTH, "emptyPutOrPost_hasLengthZero"))
+        assertThat(failures(Flaw.SENDS_EMPTY_WITHOUT_LENGTH, "emptyPutOrPost_hasLengthZero", "Wire"))
                 .isNotEmpty()
                 .allSatisfy(message -> assertThat(message)
                         .startsWith("T6.2: ")
@@ -25,28 +24,33 @@ class FailureMessageTest {
 
     @Test
     void flawOfHttp2_failsOnlyTheRunOverHttp2() {
-        assertThat(failures(Flaw.CALLS_SENT_REQUESTS_UNPROCESSED_IN_CLOSE, "receivedRequest_isNeverReportedAsNotSent"))
+        assertThat(failures(
+                        Flaw.CALLS_SENT_REQUESTS_UNPROCESSED_IN_CLOSE,
+                        "receivedRequest_isNeverReportedAsNotSent",
+                        "Failure",
+                        "OverHttp2/Failure"))
                 .singleElement()
                 .asString()
                 .startsWith("T5.3: ")
                 .contains("\n  check: set a marker ", "\n  seen: over HTTP/2, closed: ");
     }
 
-    private static List<String> failures(Flaw flaw, String method) {
-        PostDiscoveryFilter filter =
-                test -> FilterResult.includedIf(test.getUniqueId().toString().contains(method));
-        return EngineTestKit.engine("junit-jupiter")
-                .configurationParameter(FlawParameters.FLAW, flaw.name())
-                .configurationParameter(FlawParameters.TIME_FACTOR, "1")
-                .selectors(selectClass(FlawedTransportTck.class))
-                .filters(filter)
-                .execute()
-                .testEvents()
-                .failed()
-                .map(event -> event.getRequiredPayload(TestExecutionResult.class)
-                        .getThrowable()
-                        .orElseThrow()
-                        .getMessage())
+    @Tag("slow")
+    @ParameterizedTest
+    @CsvSource({
+        "LIMITS_RESETS, OverHttp2/Crowd, manyLostResponses_endOnlyTheirOwnExchanges, after many resets",
+        "CANCELS_A_POOLED_CONNECTION, Crowd, manyCancellations_endOnlyTheirOwnExchanges, back to the pool",
+        "LIMITS_PINGS, BusyServer, pingAfterEachRequest_failsNoExchange, limit the pings"
+    })
+    void flawInCrowd_showsFailureAndThenItsCause(Flaw flaw, String chapter, String method, String hint) {
+        assertThat(failures(flaw, method, chapter))
+                .isNotEmpty()
+                .allSatisfy(message -> assertThat(message).containsSubsequence("seen: ", "failed", "check: ", hint));
+    }
+
+    private static List<String> failures(Flaw flaw, String method, String... chapters) {
+        return SuiteTests.failures(flaw, SuiteTests.select(FlawedTransportTck.class, Set.of(method), chapters)).stream()
+                .map(Throwable::getMessage)
                 .toList();
     }
 }

@@ -1,7 +1,6 @@
 package dev.pinwheel.etcd.tck.reference;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
 import dev.pinwheel.etcd.spi.TransportFactory;
 import dev.pinwheel.etcd.tck.TransportTck;
@@ -10,10 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
-import org.junit.platform.engine.FilterResult;
-import org.junit.platform.engine.support.descriptor.MethodSource;
-import org.junit.platform.launcher.PostDiscoveryFilter;
-import org.junit.platform.testkit.engine.EngineTestKit;
 
 class FilteredRunTest {
     private static final Path REPORTS = Path.of("target", "etcd-tck", "filtered");
@@ -21,13 +16,8 @@ class FilteredRunTest {
     @Test
     void ruleWithFilteredTests_isNotReportedAsPassed() throws IOException {
         Set<String> methods = Set.of("create_opensNoConnection", "twoTransports_haveSeparateConnections");
-        PostDiscoveryFilter filter = test -> FilterResult.includedIf(test.getSource()
-                .filter(source -> source instanceof MethodSource method && methods.contains(method.getMethodName()))
-                .isPresent());
 
-        EngineTestKit.engine("junit-jupiter")
-                .selectors(selectClass(Suite.class))
-                .filters(filter)
+        SuiteTests.select(Suite.class, methods, "Factory")
                 .execute()
                 .testEvents()
                 .assertStatistics(tests -> tests.succeeded(2));

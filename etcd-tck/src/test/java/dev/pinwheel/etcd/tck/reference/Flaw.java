@@ -167,6 +167,11 @@ enum Flaw {
     TRUSTS_RESUMED_SESSIONS(T1_5),
     FINISHES_THE_BODY_AFTER_CANCEL(T4_2, T4_3),
 
+    ENDS_ONE_WAITER_OF_A_FAILED_CONNECT(T2_4),
+    LIMITS_RESETS(T5_2),
+    LIMITS_PINGS(T8_8),
+    CANCELS_A_POOLED_CONNECTION(T4_4),
+    DROPS_THE_BRACKETS_OF_IPV6(T6_3),
     INDICATES_ONLY_NAMES_WITH_A_DOT(T1_7, T1_8),
     IGNORES_THE_SERVER_NAME(T1_8),
     IGNORES_GENERATIONS(T9_1, T9_3),
@@ -199,6 +204,8 @@ enum Flaw {
                 || this == SENDS_A_WAITING_REQUEST_AFTER_CANCEL
                 || this == CALLS_SENT_REQUESTS_UNPROCESSED_IN_CLOSE
                 || this == CANCELS_A_SHARED_CONNECT
+                || this == ENDS_ONE_WAITER_OF_A_FAILED_CONNECT
+                || this == LIMITS_RESETS
                 || this == REUSES_THE_BUFFER_OF_A_WAITING_BODY
                 || this == KEEPS_THE_PLACE_OF_A_RESET_STREAM
                 || breaks.stream().anyMatch(rule -> rule.capability().equals(Optional.of(Capability.GRPC)));

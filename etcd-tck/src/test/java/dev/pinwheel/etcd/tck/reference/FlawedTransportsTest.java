@@ -7,6 +7,7 @@ import static org.junit.platform.engine.discovery.DiscoverySelectors.selectUniqu
 import dev.pinwheel.etcd.tck.rule.BrokenRuleError;
 import dev.pinwheel.etcd.tck.rule.Certifies;
 import dev.pinwheel.etcd.tck.rule.Rule;
+import dev.pinwheel.etcd.tck.server.Host;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -68,6 +69,9 @@ class FlawedTransportsTest {
         } else if (!wanted.equals("all")) {
             flaws = EnumSet.copyOf(
                     Arrays.stream(wanted.split(",")).map(Flaw::valueOf).toList());
+        }
+        if (!Host.IPV6.isAvailable()) {
+            flaws.remove(Flaw.DROPS_THE_BRACKETS_OF_IPV6);
         }
         Map<Flaw, Result> results = runAll(flaws, wholeSuite);
         return results.entrySet().stream()

@@ -36,6 +36,7 @@ final class Http2Connection {
     private static final int DEFAULT_WINDOW = 65_535;
     private static final int WIDE_WINDOW = 1 << 30;
     private static final int REFUSED_STREAM = 7;
+    private static final int MAX_FRAMES_OF_A_GUARD = 200;
 
     private final Origin origin;
     private final TransportConfig config;
@@ -50,12 +51,14 @@ final class Http2Connection {
     private @Nullable Deadline eviction;
     private long maxStreams = Long.MAX_VALUE;
     private int lostPlaces;
+    private int guardedFrames;
     private long initialWindow = DEFAULT_WINDOW;
     private byte[] sharedBuffer = {};
     private int nextStream = 1;
     private final long started = System.nanoTime();
     private boolean hasSettings;
     private boolean isLeaving;
+    private boolean isAbandoned;
 
     Http2Connection(Origin origin, TransportConfig config, Loop loop, Flaws flaws) {
         this.origin = origin;
@@ -116,6 +119,11 @@ final class Http2Connection {
         return accepts(wanted) && !hasSettings && isNew && !flaws.has(Flaw.OPENS_STREAMS_BEFORE_THE_SETTINGS);
     }
 
+    /** Returns whether the connection has ended before the server's settings. */
+    boolean hasFailedToConnect() {
+        return isEnded() && !hasSettings && !isAbandoned;
+    }
+
     boolean isEnded() {
         return socket.isClosed();
     }
@@ -173,6 +181,10 @@ final class Http2Connection {
         } catch (ProtocolException malformed) {
             end(malformed);
         }
+        if (isFlood(frame)) {
+            end(new ProtocolException("too many frames of type " + frame.type()));
+            return;
+        }
         switch (frame.type()) {
             case Frame.SETTINGS -> settingsReceived(frame);
             case Frame.WINDOW_UPDATE -> streams.values().forEach(Http2Stream::sendBody);
@@ -181,6 +193,14 @@ final class Http2Connection {
             case Frame.DATA, Frame.HEADERS, Frame.RST_STREAM -> receivedForStream(frame);
             default -> {}
         }
+    }
+
+    private boolean isFlood(Frame frame) {
+        if ((frame.type() == Frame.RST_STREAM && flaws.has(Flaw.LIMITS_RESETS))
+                || (frame.type() == Frame.PING && flaws.has(Flaw.LIMITS_PINGS))) {
+            guardedFrames++;
+        }
+        return guardedFrames > MAX_FRAMES_OF_A_GUARD;
     }
 
     private void undoWidening(Frame settings) throws ProtocolException {
@@ -273,6 +293,7 @@ final class Http2Connection {
 
     /** Tells the server that a stream is cancelled. */
     void cancel(int stream) {
+        isAbandoned = true;
         Frame reset = Frame.ofNumbers(Frame.RST_STREAM, stream, Http2Peer.CANCEL);
         if (flaws.has(Flaw.RESETS_CANCELLED_STREAMS_LATE)) {
             loop.schedule(() -> send(reset), Duration.ofMillis(20));

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -65,12 +66,15 @@ final class Http2Transport implements Transport {
         }
         Origin origin = Origin.of(request, flaws);
         connections.removeIf(Http2Connection::isEnded);
-        if (connections.stream().anyMatch(known -> known.awaitsSettings(origin))) {
+        Optional<Http2Connection> awaited = connections.stream()
+                .filter(known -> known.awaitsSettings(origin))
+                .findFirst();
+        if (awaited.isPresent()) {
             boolean isNew = waiting.add(exchange);
             if (isNew && !request.hasOpenBody() && flaws.has(Flaw.SENDS_A_WAITING_REQUEST_AFTER_CANCEL)) {
                 exchange.attach(new StaysInQueue(exchange));
             }
-            loop.schedule(() -> open(request, exchange), Duration.ofMillis(20));
+            loop.schedule(() -> openAfterWait(request, exchange, awaited.get()), Duration.ofMillis(20));
             return;
         }
         waiting.remove(exchange);
@@ -80,6 +84,12 @@ final class Http2Transport implements Transport {
             openWhenFree(request, exchange, origin, standIn);
         } else {
             openStream(request, exchange, origin, exchange::attach);
+        }
+    }
+
+    private void openAfterWait(HttpRequest request, SerialExchange exchange, Http2Connection awaited) {
+        if (!awaited.hasFailedToConnect() || !flaws.has(Flaw.ENDS_ONE_WAITER_OF_A_FAILED_CONNECT)) {
+            open(request, exchange);
         }
     }
 

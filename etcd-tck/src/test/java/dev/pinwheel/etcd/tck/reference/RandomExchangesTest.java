@@ -12,7 +12,9 @@ import dev.pinwheel.etcd.tck.TransportTck;
 import dev.pinwheel.etcd.tck.exchange.Sample;
 import dev.pinwheel.etcd.tck.rule.BrokenRuleError;
 import dev.pinwheel.etcd.tck.rule.Rule;
+import dev.pinwheel.etcd.tck.server.Host;
 import java.util.Set;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.platform.engine.TestExecutionResult;
@@ -55,6 +57,20 @@ class RandomExchangesTest {
         @Override
         protected TransportFactory factory() {
             return new ReferenceTransportFactory(Flaws.only(Flaw.REUSES_THE_BUFFER_OF_A_WAITING_BODY));
+        }
+    }
+
+    static class DropsBrackets extends TransportTck {
+        @Override
+        protected TransportFactory factory() {
+            return new ReferenceTransportFactory(Flaws.only(Flaw.DROPS_THE_BRACKETS_OF_IPV6));
+        }
+    }
+
+    static class MisnamesRefusals extends TransportTck {
+        @Override
+        protected TransportFactory factory() {
+            return new ReferenceTransportFactory(Flaws.only(Flaw.CALLS_A_REFUSED_CONNECTION_OTHER));
         }
     }
 
@@ -109,6 +125,21 @@ class RandomExchangesTest {
     }
 
     @Test
+    void ipv6HostWithoutBrackets_failsRandomExchanges() {
+        Assumptions.assumeTrue(Host.IPV6.isAvailable(), "this machine has no address ::1");
+        assertThat(failureOf(play(DropsBrackets.class)))
+                .hasMessageStartingWith("T6.3: ")
+                .hasMessageContaining("but got ::1:");
+    }
+
+    @Test
+    void wrongKindOfRefusedConnect_failsRandomExchanges() {
+        assertThat(failureOf(play(MisnamesRefusals.class)))
+                .hasMessageStartingWith("T5.2: ")
+                .hasMessageContaining(": refused connect, ");
+    }
+
+    @Test
     void skippedRuleOfGrpc_leavesTheOtherProtocols() {
         assertThat(failureOf(play(SkipsRuleOfGrpc.class)).rules()).containsExactly(Rule.T3_11);
         play(SkipsRuleOfItsOnlyProtocol.class)
@@ -124,18 +155,25 @@ class RandomExchangesTest {
 
     @Test
     void failureWithGivenSeed_showsSampleAndCommand() {
-        System.setProperty("etcd.tck.seed", "1");
+        String configured = System.setProperty("etcd.tck.seed", "1");
         try {
             Events events = play(ReusesItsBuffer.class);
 
-            assertThat(failureOf(events)).hasMessageStartingWith("T6.2: ").hasMessageContaining("sample: Sample[");
+            assertThat(failureOf(events))
+                    .hasMessageStartingWith("T6.2: ")
+                    .hasMessageContaining("\n  sample: Setup[")
+                    .hasMessageContaining("\n    exchange 1 in round 1: ");
             assertThat(events.reportingEntryPublished().stream())
                     .map(event -> event.getRequiredPayload(ReportEntry.class)
                             .getKeyValuePairs()
                             .get("again"))
                     .contains("mvn test -Dtest='*#randomExchange_endsAsExpected' -Detcd.tck.seed=1");
         } finally {
-            System.clearProperty("etcd.tck.seed");
+            if (configured == null) {
+                System.clearProperty("etcd.tck.seed");
+            } else {
+                System.setProperty("etcd.tck.seed", configured);
+            }
         }
     }
 

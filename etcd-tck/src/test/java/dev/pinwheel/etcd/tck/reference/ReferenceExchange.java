@@ -36,6 +36,7 @@ final class ReferenceExchange implements Exchange {
     private volatile @Nullable Thread signalling;
     private @Nullable ResponseListener listener;
     private boolean headed;
+    private boolean isPooledEarly;
     private boolean allRead; // Known only for responses with a Content-Length.
     private long readAhead; // What a stack that has paused for demand could deliver before it resumes reading.
 
@@ -149,7 +150,9 @@ final class ReferenceExchange implements Exchange {
             state.finish();
             canBeKept = finished;
         } finally {
-            if (connection != null && state.isKeptAfterThrow()) {
+            if (isPooledEarly) {
+                // The pool has the connection already.
+            } else if (connection != null && state.isKeptAfterThrow()) {
                 connection.keepAsItIs();
                 parts.pool().giveBack(connection);
             } else if (connection != null && (canBeKept || isDirtyAndYetKept())) {
@@ -242,6 +245,10 @@ final class ReferenceExchange implements Exchange {
         boolean hasLength = head.headers().first("Content-Length").isPresent();
         for (; chunk != null; chunk = next(body)) {
             allRead = hasLength && body.leavesConnectionOpen();
+            if (allRead && !state.hasDemand() && flaws.has(Flaw.CANCELS_A_POOLED_CONNECTION)) {
+                isPooledEarly = true;
+                parts.pool().giveBack(connection);
+            }
             deliver(chunk);
         }
         if (flaws.has(Flaw.NEEDS_DEMAND_FOR_THE_END)) {

@@ -31,7 +31,9 @@ record RequestText(HttpRequest request, Flaws flaws) {
     private Headers fields() {
         Headers fields = request.headers();
         if (fields.first("Host").isEmpty()) {
-            fields = fields.with("Host", request.uri().getRawAuthority());
+            String host = request.uri().getRawAuthority();
+            fields = fields.with(
+                    "Host", flaws.has(Flaw.DROPS_THE_BRACKETS_OF_IPV6) ? host.replaceAll("[\\[\\]]", "") : host);
         }
         if (flaws.has(Flaw.ADDS_AN_ACCEPT_HEADER)) {
             fields = fields.with("Accept", "*/*");

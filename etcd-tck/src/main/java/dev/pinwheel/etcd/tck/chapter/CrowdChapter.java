@@ -1,0 +1,139 @@
+package dev.pinwheel.etcd.tck.chapter;
+
+import dev.pinwheel.etcd.spi.Transport;
+import dev.pinwheel.etcd.spi.TransportException;
+import dev.pinwheel.etcd.spi.TransportException.Kind;
+import dev.pinwheel.etcd.tck.chapter.CrowdServer.Response;
+import dev.pinwheel.etcd.tck.fixture.Fixture;
+import dev.pinwheel.etcd.tck.fixture.RecordingListener;
+import dev.pinwheel.etcd.tck.fixture.Signal;
+import dev.pinwheel.etcd.tck.fixture.Timeouts;
+import dev.pinwheel.etcd.tck.rule.BrokenRuleError;
+import dev.pinwheel.etcd.tck.rule.Certifies;
+import dev.pinwheel.etcd.tck.rule.Rule;
+import dev.pinwheel.etcd.tck.server.RawScript;
+import dev.pinwheel.etcd.tck.server.RawServer;
+import java.net.URI;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Each bad end of an exchange, for several exchanges at once, many times, and beside others that must succeed. */
+public abstract class CrowdChapter {
+    private static final String ONLY_ONE_WAITER = "does a failed connect end every exchange that waits for it?";
+    private static final String RESET_GUARD =
+            "does the stack close a connection after many resets, as a guard against floods? raise that limit";
+
+    @Test
+    @Certifies({Rule.T2_4, Rule.T5_2, Rule.T5_8})
+    void manyRefusedConnects_endAllTheirWaiters(Fixture fixture) throws Exception {
+        new Waves(fixture, fixture.transport(), Rule.T5_8, "").playConnects(fixture.refusingUri("http"), crowd -> {
+            awaitEnds(crowd, ONLY_ONE_WAITER);
+            assertKind(Kind.CONNECT_FAILED, crowd);
+        });
+    }
+
+    /** A refusal may come before a second exchange waits. This server closes only when the whole wave has started. */
+    @ParameterizedTest
+    @ValueSource(strings = {"http", "https"})
+    @Certifies({Rule.T2_4, Rule.T5_8})
+    void manyDroppedConnects_endAllTheirWaiters(String scheme, Fixture fixture) throws Exception {
+        Semaphore mayClose = new Semaphore(0);
+        RawServer dropping = fixture.plain((RawScript) connection -> {
+            mayClose.acquire();
+            mayClose.release();
+        });
+        URI target = URI.create(scheme + "://" + dropping.authority() + "/");
+        Transport transport = scheme.equals("https") ? fixture.tlsTransport() : fixture.transport();
+        new Waves(fixture, transport, Rule.T5_8, "").playConnects(target, crowd -> {
+            mayClose.release();
+            awaitEnds(crowd, ONLY_ONE_WAITER);
+            mayClose.acquire();
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"LOST_BEFORE_HEAD", "LOST_IN_BODY"})
+    @Certifies({Rule.T2_4, Rule.T5_2, Rule.T5_8})
+    void manyLostResponses_endOnlyTheirOwnExchanges(Response response, Fixture fixture) throws Exception {
+        Waves waves = fixture.isOverHttp2()
+                ? new Waves(fixture, fixture.transport(), Rule.T5_2, RESET_GUARD)
+                : new Waves(fixture, fixture.transport(), Rule.T5_8, "does one lost connection close the whole pool?");
+        waves.play(response, fixture::unlimited, crowd -> {}, crowd -> {
+            awaitEnds(crowd, "does a lost response give its connection or stream back to the limits?");
+            assertKind(Kind.CONNECTION_LOST, crowd);
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"NOTHING", "ONLY_HEAD", "WHOLE"})
+    @Certifies(Rule.T4_4)
+    void manyCancellations_endOnlyTheirOwnExchanges(Response sent, Fixture fixture) throws Exception {
+        String hint = fixture.isOverHttp2()
+                ? "does cancel close the shared connection, at once or after many resets?"
+                : "can cancel close a connection that has gone back to the pool?";
+        Waves waves = new Waves(fixture, fixture.transport(), Rule.T4_4, hint);
+        Timeouts timeouts = fixture.timeouts();
+        Waves.Step awaitServer = crowd -> {
+            for (RecordingListener member : crowd) {
+                if (sent == Response.NOTHING) {
+                    timeouts.await(waves.server().unanswered(), "the server sees all requests");
+                } else {
+                    member.awaitHead();
+                }
+            }
+        };
+        waves.play(sent, fixture::withoutDemand, awaitServer, crowd -> {
+            crowd.forEach(RecordingListener::cancel);
+            for (RecordingListener member : crowd) {
+                member.awaitEnd();
+            }
+        });
+    }
+
+    @Test
+    @Certifies(Rule.T2_7)
+    void manyListenersThatThrow_endOnlyTheirOwnExchanges(Fixture fixture) throws Exception {
+        Supplier<RecordingListener> throwing = () -> fixture.unlimited().on(Signal.HEADERS, () -> {
+            throw new IllegalStateException("thrown by the test");
+        });
+        new Waves(fixture, fixture.transport(), Rule.T2_7, "").play(Response.WHOLE, throwing, crowd -> {}, crowd -> {
+            for (RecordingListener member : crowd) {
+                member.awaitFailure(Kind.LISTENER);
+            }
+        });
+    }
+
+    private static void awaitEnds(List<RecordingListener> crowd, String hint) throws InterruptedException {
+        try {
+            for (RecordingListener member : crowd) {
+                member.awaitEnd();
+            }
+        } catch (AssertionError hung) {
+            List<TransportException> failures = failuresOf(crowd);
+            String seen = failures.isEmpty()
+                    ? String.valueOf(hung.getMessage())
+                    : failures.size() + " of " + crowd.size() + " exchanges have failed with " + failures.get(0)
+                            + ", but another has no terminal signal";
+            throw new BrokenRuleError(Set.of(Rule.T2_4), hint, seen, hung);
+        }
+    }
+
+    /** Leaves an exchange that completes to the tests of T3.11, which a transport may skip. */
+    private static void assertKind(Kind expected, List<RecordingListener> crowd) {
+        for (TransportException failure : failuresOf(crowd)) {
+            if (failure.kind() != expected) {
+                throw new BrokenRuleError(Set.of(Rule.T5_2), "expected " + expected + ", but got " + failure, failure);
+            }
+        }
+    }
+
+    private static List<TransportException> failuresOf(List<RecordingListener> crowd) {
+        return crowd.stream().flatMap(member -> member.failure().stream()).toList();
+    }
+}

@@ -1,0 +1,121 @@
+package dev.pinwheel.etcd.tck.chapter;
+
+import dev.pinwheel.etcd.spi.Transport;
+import dev.pinwheel.etcd.spi.TransportException;
+import dev.pinwheel.etcd.tck.fixture.Fixture;
+import dev.pinwheel.etcd.tck.fixture.RecordingListener;
+import dev.pinwheel.etcd.tck.fixture.Requests;
+import dev.pinwheel.etcd.tck.rule.BrokenRuleError;
+import dev.pinwheel.etcd.tck.rule.Rule;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
+
+/**
+ * Plays waves of exchanges that end badly, beside two that must succeed. One of the two is open all the time, like a
+ * watch. The other starts within each wave, so it may get a connection that the wave has used.
+ */
+final class Waves {
+    private static final int AT_ONCE = 8;
+
+    /** For ends that cost a connection each. No guard of a connection can count those. */
+    private static final int FEW = 4;
+
+    /** Common guards against floods allow up to 200 resets on one connection. */
+    private static final int MANY = 32;
+
+    /** A part of a wave. */
+    @FunctionalInterface
+    interface Step {
+        void run(List<RecordingListener> crowd) throws InterruptedException;
+    }
+
+    private final Fixture fixture;
+    private final Transport transport;
+    private final CrowdServer server;
+    private final Rule isolation;
+    private final String hint;
+    private final List<RecordingListener> bystanders = new ArrayList<>();
+
+    /**
+     * Starts the server.
+     *
+     * @param isolation the rule that is broken if an exchange fails that must succeed
+     * @param hint what to check then; empty for the hint of the rule
+     */
+    Waves(Fixture fixture, Transport transport, Rule isolation, String hint) {
+        this.fixture = fixture;
+        this.transport = transport;
+        this.server = new CrowdServer(fixture);
+        this.isolation = isolation;
+        this.hint = hint;
+    }
+
+    CrowdServer server() {
+        return server;
+    }
+
+    /** Plays requests for such a response. */
+    void play(CrowdServer.Response response, Supplier<RecordingListener> listeners, Step prepare, Step end)
+            throws InterruptedException {
+        play(fixture.isOverHttp2() ? MANY : FEW, server.uri(response), listeners, prepare, end);
+    }
+
+    /** Plays requests to a server that gives no connection. */
+    void playConnects(URI target, Step end) throws InterruptedException {
+        play(FEW, target, fixture::unlimited, crowd -> {}, end);
+    }
+
+    private void play(int waves, URI target, Supplier<RecordingListener> listeners, Step prepare, Step end)
+            throws InterruptedException {
+        Bystander watch = startBystander();
+        for (int wave = 1; wave <= waves; wave++) {
+            List<RecordingListener> crowd = new ArrayList<>();
+            while (crowd.size() < AT_ONCE) {
+                crowd.add(fixture.execute(transport, Requests.put(target, "value=x"), listeners.get()));
+            }
+            try {
+                prepare.run(crowd);
+                Bystander call = startBystander();
+                end.run(crowd);
+                call.finish();
+                if (wave == waves || watch.listener().isEnded()) {
+                    watch.finish();
+                }
+            } catch (AssertionError failed) {
+                throw explain(failed, wave);
+            }
+        }
+    }
+
+    private record Bystander(RecordingListener listener, Semaphore mayEnd) {
+        void finish() throws InterruptedException {
+            mayEnd.release();
+            listener.awaitBody("x");
+        }
+    }
+
+    private Bystander startBystander() throws InterruptedException {
+        Semaphore mayEnd = new Semaphore(0);
+        RecordingListener listener = fixture.execute(transport, Requests.get(server.heldUntil(mayEnd)));
+        bystanders.add(listener);
+        listener.awaitHead();
+        return new Bystander(listener, mayEnd);
+    }
+
+    /** Blames a failed bystander first, unless a listener has seen a violation, which names its own rule. */
+    private AssertionError explain(AssertionError failed, int wave) {
+        Optional<TransportException> failure = bystanders.stream()
+                .flatMap(listener -> listener.failure().stream())
+                .findFirst();
+        if (failure.isEmpty() || !fixture.violations().isEmpty()) {
+            return failed;
+        }
+        String seen = "an exchange has failed, while up to " + wave * AT_ONCE + " others ended badly: " + failure.get();
+        return new BrokenRuleError(Set.of(isolation), hint, seen, failed);
+    }
+}

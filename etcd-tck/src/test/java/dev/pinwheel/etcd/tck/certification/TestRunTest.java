@@ -1,0 +1,58 @@
+package dev.pinwheel.etcd.tck.certification;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pinwheel.etcd.spi.Http2;
+import dev.pinwheel.etcd.spi.TransportException;
+import dev.pinwheel.etcd.spi.TransportException.Kind;
+import dev.pinwheel.etcd.spi.support.OpenExchanges;
+import dev.pinwheel.etcd.tck.fixture.Fixture;
+import dev.pinwheel.etcd.tck.fixture.RecordingListener;
+import dev.pinwheel.etcd.tck.fixture.Timeouts;
+import dev.pinwheel.etcd.tck.rule.Certifies;
+import dev.pinwheel.etcd.tck.rule.Rule;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class TestRunTest {
+    private static final TransportException LOST = new TransportException(Kind.CONNECTION_LOST, false, "reset", null);
+
+    private final Fixture fixture = new Fixture(ReportFileTest.ONLY_GRPC, Timeouts.DEFAULT, false, Http2.OFF);
+    private final RecordingListener listener = fixture.withoutDemand();
+
+    @BeforeEach
+    void failExchange() {
+        new OpenExchanges().start(listener).orElseThrow().fail(LOST);
+    }
+
+    @Test
+    void timeoutAfterFailure_saysFailureFirstAndNoHint() {
+        assertThatThrownBy(this::runTestThatTimesOut)
+                .hasMessageContaining("\n  seen: an exchange has failed: " + LOST + "\n  then the test failed: late")
+                .hasMessageNotContaining("check:");
+    }
+
+    @Test
+    void timeoutAfterExpectedFailure_keepsTheHint() throws InterruptedException {
+        listener.awaitFailure();
+
+        assertThatThrownBy(this::runTestThatTimesOut).hasMessageContaining("seen: late\n  check: " + Rule.T3_9.hint());
+    }
+
+    @Test
+    void waitForHeadAfterFailure_namesTheFailure() {
+        assertThatThrownBy(listener::awaitHead).hasMessageEndingWith("the exchange ended with " + LOST);
+    }
+
+    @Certifies(Rule.T3_9)
+    private void runTestThatTimesOut() throws Throwable {
+        PlannedTest planned =
+                new PlannedTest(getClass(), getClass().getDeclaredMethod("runTestThatTimesOut"), Variant.FIRST);
+        new TestRun("test", planned, Timeouts.DEFAULT)
+                .run(
+                        () -> {
+                            throw new AssertionError("late");
+                        },
+                        fixture);
+    }
+}

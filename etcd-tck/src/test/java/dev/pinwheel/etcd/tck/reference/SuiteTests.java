@@ -1,0 +1,52 @@
+package dev.pinwheel.etcd.tck.reference;
+
+import dev.pinwheel.etcd.tck.TransportTck;
+import dev.pinwheel.etcd.tck.rule.BrokenRuleError;
+import java.util.List;
+import java.util.Set;
+import org.junit.platform.engine.FilterResult;
+import org.junit.platform.engine.TestExecutionResult;
+import org.junit.platform.engine.UniqueId;
+import org.junit.platform.engine.discovery.DiscoverySelectors;
+import org.junit.platform.engine.support.descriptor.MethodSource;
+import org.junit.platform.launcher.PostDiscoveryFilter;
+import org.junit.platform.testkit.engine.EngineTestKit;
+
+/** Runs single tests of the suite. It selects their chapters, because discovering all takes longer than the tests. */
+final class SuiteTests {
+    private SuiteTests() {}
+
+    /**
+     * Prepares a run of some methods.
+     *
+     * @param chapters paths of nested classes, such as "OverHttp2/Failure"
+     */
+    static EngineTestKit.Builder select(Class<? extends TransportTck> suite, Set<String> methods, String... chapters) {
+        PostDiscoveryFilter filter = test -> FilterResult.includedIf(test.getSource()
+                .filter(source -> source instanceof MethodSource method && methods.contains(method.getMethodName()))
+                .isPresent());
+        EngineTestKit.Builder run = EngineTestKit.engine("junit-jupiter").filters(filter);
+        for (String chapter : chapters) {
+            UniqueId id = UniqueId.forEngine("junit-jupiter").append("class", suite.getName());
+            for (String nested : chapter.split("/", -1)) {
+                id = id.append("nested-class", nested);
+            }
+            run.selectors(DiscoverySelectors.selectUniqueId(id));
+        }
+        return run;
+    }
+
+    /** Runs the tests on a transport with this flaw, and returns the failures in their order. */
+    static List<BrokenRuleError> failures(Flaw flaw, EngineTestKit.Builder tests) {
+        return tests.configurationParameter(FlawParameters.FLAW, flaw.name())
+                .configurationParameter(FlawParameters.TIME_FACTOR, "1")
+                .execute()
+                .testEvents()
+                .failed()
+                .map(event -> event.getRequiredPayload(TestExecutionResult.class)
+                        .getThrowable()
+                        .orElseThrow())
+                .map(BrokenRuleError.class::cast)
+                .toList();
+    }
+}
