@@ -34,9 +34,10 @@ final class StrictSession extends ForwardingSession {
         this.isShared = isShared;
     }
 
+    /** Reports the end of TLS even while reading is suspended, because HttpCore has only one event for that end. */
     @Override
     public int read(ByteBuffer destination) throws IOException {
-        return suspended ? 0 : session.read(destination);
+        return session.read(suspended ? ByteBuffer.allocate(0) : destination);
     }
 
     @Override
