@@ -14,12 +14,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The tests that the suite repeats with {@code executeOnCaller} certify their own rules. */
+@Tag("slow")
 class ExecuteOnCallerTest {
     private static final Path REPORTS = Path.of("target", "etcd-tck", "on-caller");
     private static final String TEST_OF_HEADERS = "headers_keepOrderAndDuplicates";

@@ -238,7 +238,7 @@ final class Http2Stream implements SerialExchange.Stack {
             if (!isResponseComplete) {
                 connection.cancel(id);
             }
-            if (flaws.has(Flaw.CLOSES_THE_CONNECTION_AFTER_CANCEL)) {
+            if (reason.kind() != Kind.LISTENER && flaws.has(Flaw.CLOSES_THE_CONNECTION_AFTER_CANCEL)) {
                 connection.close();
             }
             if (reason.kind() == Kind.CLOSED && flaws.has(Flaw.CALLS_SENT_REQUESTS_UNPROCESSED_IN_CLOSE)) {
