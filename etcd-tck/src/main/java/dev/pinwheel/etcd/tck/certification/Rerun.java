@@ -2,7 +2,6 @@ package dev.pinwheel.etcd.tck.certification;
 
 import java.lang.reflect.Method;
 import java.util.Optional;
-import java.util.OptionalInt;
 
 /** Says how to run one test again. */
 public final class Rerun {
@@ -31,8 +30,7 @@ public final class Rerun {
     }
 
     /** Returns a command that plays the same samples of a random test. They also depend on their number. */
-    public static String command(Method test, String seed, OptionalInt tries) {
-        String seeded = command(test) + " -D" + SEED + "=" + seed;
-        return tries.isPresent() ? seeded + " -D" + Tries.PROPERTY + "=" + tries.getAsInt() : seeded;
+    public static String command(Method test, String seed, int tries) {
+        return command(test) + " -D" + SEED + "=" + seed + " -D" + Tries.PROPERTY + "=" + tries;
     }
 }

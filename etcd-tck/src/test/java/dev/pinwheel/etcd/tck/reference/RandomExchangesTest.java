@@ -167,7 +167,8 @@ class RandomExchangesTest {
                     .map(event -> event.getRequiredPayload(ReportEntry.class)
                             .getKeyValuePairs()
                             .get("again"))
-                    .contains("mvn test -Dtest='*#randomExchange_endsAsExpected' -Detcd.tck.seed=1");
+                    .contains(
+                            "mvn test -Dtest='*#randomExchange_endsAsExpected' -Detcd.tck.seed=1 -Detcd.tck.tries=100");
         } finally {
             if (configured == null) {
                 System.clearProperty("etcd.tck.seed");

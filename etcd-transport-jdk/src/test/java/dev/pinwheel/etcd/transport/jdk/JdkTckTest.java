@@ -2,7 +2,8 @@ package dev.pinwheel.etcd.transport.jdk;
 
 import dev.pinwheel.etcd.spi.TransportFactory;
 import dev.pinwheel.etcd.tck.TransportTck;
-import java.util.List;
+import dev.pinwheel.etcd.testing.Sampled;
+import net.jqwik.api.Tag;
 import org.junit.jupiter.api.extension.ConditionEvaluationResult;
 import org.junit.jupiter.api.extension.ExecutionCondition;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -10,6 +11,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 
 /** Runs the certification suite for rules T. */
 @ExtendWith(JdkTckTest.SampleOfCrowds.class)
+@Tag(Sampled.TAG)
 class JdkTckTest extends TransportTck {
 
     @Override
@@ -17,15 +19,12 @@ class JdkTckTest extends TransportTck {
         return new JdkTransportFactory();
     }
 
-    /** Does not repeat the crowds with {@code executeOnCaller} if the tag {@code slow} is excluded. */
+    /** Does not repeat the crowds with {@code executeOnCaller} in the default run. CI plays them on JDK 25. */
     static final class SampleOfCrowds implements ExecutionCondition {
-        private static final boolean IS_SAMPLE =
-                List.of(System.getProperty("excludedGroups", "").split(",", -1)).contains("slow");
-
         @Override
         public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
             String id = context.getUniqueId();
-            return IS_SAMPLE && id.contains(":ExecuteOnCaller]") && id.contains(":Crowd]")
+            return Sampled.IS_SAMPLE && id.contains(":ExecuteOnCaller]") && id.contains(":Crowd]")
                     ? ConditionEvaluationResult.disabled("the tag slow is excluded")
                     : ConditionEvaluationResult.enabled("part of the sample");
         }

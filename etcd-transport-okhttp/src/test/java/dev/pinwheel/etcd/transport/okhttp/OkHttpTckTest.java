@@ -2,10 +2,12 @@ package dev.pinwheel.etcd.transport.okhttp;
 
 import dev.pinwheel.etcd.spi.TransportFactory;
 import dev.pinwheel.etcd.tck.TransportTck;
+import dev.pinwheel.etcd.testing.Sampled;
 import org.junit.jupiter.api.Tag;
 
 /** Runs the certification suite for rules T. Its random tests always run, because jqwik ignores the tags of JUnit. */
 @Tag("other-transports")
+@net.jqwik.api.Tag(Sampled.TAG)
 class OkHttpTckTest extends TransportTck {
 
     @Override

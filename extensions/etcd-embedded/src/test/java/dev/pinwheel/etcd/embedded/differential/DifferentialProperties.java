@@ -50,7 +50,7 @@ final class DifferentialProperties {
         closers.forEach(Runnable::run);
     }
 
-    /** Has a fixed seed, so that a rare difference cannot make the default run fail randomly. */
+    /** Has a seed of its own, so that the longer property does not repeat these sequences. */
     @Property(tries = 10, seed = "2", edgeCases = EdgeCasesMode.NONE)
     @AddLifecycleHook(SkipWithoutEtcd.class)
     void fixedSequences_getSameResponsesFromBoth(@ForAll("sequences") List<List<Step>> sequences)

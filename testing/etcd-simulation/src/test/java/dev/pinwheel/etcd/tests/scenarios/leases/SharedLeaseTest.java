@@ -129,7 +129,9 @@ class SharedLeaseTest {
             assertThat(world.history().leases()).isEmpty();
             assertThat(second.result()).isNotDone();
             assertThat(world.await(second.result(), TTL)).isTrue();
-            assertThat(second.result().join().isAlive()).as("alive after the revocation").isFalse();
+            assertThat(second.result().join().isAlive())
+                    .as("alive after the revocation")
+                    .isFalse();
         });
     }
 
@@ -160,18 +162,20 @@ class SharedLeaseTest {
         World.run(ONE_MEMBER, world -> {
             EtcdClient client = world.client("a");
             List<Long> revocationsDuringJob = new ArrayList<>();
-            world.spawn("a", () -> client.locks().whileHeld("lock", lock -> {
-                long id = client.leases().list().get(0);
-                world.keep(client.leases().keepAlive(id));
-                try {
-                    world.await(new CompletableFuture<>(), TTL);
-                } finally {
-                    Thread.interrupted();
-                    world.sleep(ofMillis(300));
-                    revocationsDuringJob.add(sent(world, REVOKE));
-                }
-                return id;
-            }));
+            world.spawn(
+                    "a",
+                    () -> client.locks().whileHeld("lock", lock -> {
+                        long id = client.leases().list().get(0);
+                        world.keep(client.leases().keepAlive(id));
+                        try {
+                            world.await(new CompletableFuture<>(), TTL);
+                        } finally {
+                            Thread.interrupted();
+                            world.sleep(ofMillis(300));
+                            revocationsDuringJob.add(sent(world, REVOKE));
+                        }
+                        return id;
+                    }));
             world.sleep(ofSeconds(1));
 
             client.close();
