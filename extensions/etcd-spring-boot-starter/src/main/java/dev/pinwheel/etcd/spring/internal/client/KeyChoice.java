@@ -1,7 +1,8 @@
 package dev.pinwheel.etcd.spring.internal.client;
 
 import java.security.Principal;
-import java.security.cert.CertificateParsingException;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -70,7 +71,7 @@ final class KeyChoice {
     private Optional<String> findNamed(Stream<String> types, Principal[] issuers) {
         return types.flatMap(type -> Stream.ofNullable(keys.getClientAliases(type, issuers)))
                 .flatMap(Stream::of)
-                .filter(key -> isNamed(key) && isForClients(key))
+                .filter(key -> isNamed(key) && isValidForClients(key))
                 .findFirst();
     }
 
@@ -79,12 +80,14 @@ final class KeyChoice {
         return key.matches("(?iu)(\\d+\\.\\d+\\.)?" + Pattern.quote(alias));
     }
 
-    private boolean isForClients(String key) {
+    private boolean isValidForClients(String key) {
         try {
-            List<String> usages = keys.getCertificateChain(key)[0].getExtendedKeyUsage();
+            X509Certificate certificate = keys.getCertificateChain(key)[0];
+            certificate.checkValidity();
+            List<String> usages = certificate.getExtendedKeyUsage();
             return usages == null || usages.contains(CLIENT_USAGE) || usages.contains(ANY_USAGE);
-        } catch (CertificateParsingException invalid) {
-            return false; // The server could not read this certificate either.
+        } catch (CertificateException invalid) {
+            return false; // The server also refuses a certificate that is unreadable, or not valid now.
         }
     }
 

@@ -62,6 +62,7 @@ class BundleAliasTest {
         identities.put("server", ca.issue(CertificateSpec.server()));
         identities.put("app", ca.issue(CertificateSpec.client("app")));
         identities.put("root", ca.issue(CertificateSpec.client("root")));
+        identities.put("expired", ca.issue(CertificateSpec.client("expired").expired()));
         identities.put("foreign", CertificateAuthority.create().issue(CertificateSpec.client("foreign")));
         identities.put("rsa", selfSigned(dir, "-subj /CN=rsa -newkey rsa:2048 -keyout key.pem"));
         identities.put("web", selfSigned(dir, "-subj /CN=web -key key.pem -addext extendedKeyUsage=serverAuth"));
@@ -83,6 +84,7 @@ class BundleAliasTest {
             rsa root    | rsa     | SunX509 | TLSv1.3  | rsa  | 0
             rsa root    | rsa     | SunX509 | TLSv1.2  | rsa  | 0
             app foreign | foreign | SunX509 | TLSv1.3  | app  | 1
+            app expired | expired | PKIX    | TLSv1.3  | app  | 1
             app web     | web     | PKIX    | TLSv1.3  | app  | 1
             app foreign |         | SunX509 | TLSv1.3  | app  | 0
             """)
