@@ -7,12 +7,12 @@ import dev.pinwheel.etcd.pem.PemContexts;
 import dev.pinwheel.etcd.pem.PemPaths;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.X509TrustManager;
 
 /**
  * Configures a client with the environment variables of {@code etcdctl}. As there, an empty variable counts as not set.
@@ -28,6 +28,7 @@ record EtcdctlVariables(Map<String, String> environment) {
     private static final String AUTHORITIES = "ETCDCTL_CACERT";
     private static final String CERTIFICATE = "ETCDCTL_CERT";
     private static final String KEY = "ETCDCTL_KEY";
+    private static final String KEY_STORE = "javax.net.ssl.keyStore";
     private static final List<String> ALL = List.of(ENDPOINTS, USER, PASSWORD, AUTHORITIES, CERTIFICATE, KEY);
 
     /**
@@ -92,6 +93,11 @@ record EtcdctlVariables(Map<String, String> environment) {
                 : earlier.flatMap(given -> withCertificateOf(given, trusted)).orElseGet(trusted::context);
         Tls merged = Tls.of(context, trusted.trustManager());
 
+        if (earlier.isEmpty()
+                && !has(CERTIFICATE)
+                && !System.getProperty(KEY_STORE, "").isEmpty()) {
+            warnOfLostCertificate("the default SSLContext with its " + KEY_STORE);
+        }
         if (earlier.isPresent() && !earlier.get().isHostnameVerified()) {
             LOG.log(
                     Level.WARNING,
@@ -104,8 +110,7 @@ record EtcdctlVariables(Map<String, String> environment) {
     }
 
     private SSLContext withNewCertificate(Tls trusted) {
-        // The JVM's own context trusts the platform's CAs. A context from SSLContext.setDefault may trust others.
-        if (trusted.context().getProtocol().equalsIgnoreCase("Default")) {
+        if (isCreatedByJvm(trusted.context())) {
             return PemContexts.context(trusted.trustManager(), path(CERTIFICATE), path(KEY));
         }
         try {
@@ -121,17 +126,37 @@ record EtcdctlVariables(Map<String, String> environment) {
     private static Optional<SSLContext> withCertificateOf(Tls earlier, Tls trusted) {
         Optional<SSLContext> context = PemContexts.withOtherTrust(earlier.context(), trusted.trustManager());
         if (context.isEmpty()) {
-            LOG.log(
-                    Level.WARNING,
-                    AUTHORITIES + " replaces the whole SSLContext of tls(…), so the client presents no certificate;"
-                            + " if it needs one, set " + CERTIFICATE + " and " + KEY + ", too");
+            warnOfLostCertificate("the whole SSLContext of tls(…)");
         }
         return context;
     }
 
+    private static void warnOfLostCertificate(String replaced) {
+        LOG.log(
+                Level.WARNING,
+                AUTHORITIES + " replaces " + replaced + ", so the client presents no certificate;"
+                        + " if it needs one, set " + CERTIFICATE + " and " + KEY + ", too");
+    }
+
     private static Tls trustingPlatform() {
-        X509TrustManager trust = PemContexts.trustingPlatform();
-        return Tls.of(PemContexts.context(trust), trust);
+        try {
+            SSLContext context = SSLContext.getDefault();
+            if (!isCreatedByJvm(context)) {
+                // Any library may have set this context, so a refusal would stop programs that are right.
+                LOG.log(
+                        Level.WARNING,
+                        CERTIFICATE + " replaces the context of SSLContext.setDefault, so the client trusts the CAs"
+                                + " of the platform; to trust others, set " + AUTHORITIES + ", too");
+            }
+            return Tls.of(context, PemContexts.trustingPlatform());
+        } catch (GeneralSecurityException broken) {
+            throw new IllegalStateException("the platform's certificate authorities cannot be read", broken);
+        }
+    }
+
+    /** The JVM's own context trusts the platform's CAs. A context from {@code setDefault} may trust others. */
+    private static boolean isCreatedByJvm(SSLContext context) {
+        return context.getProtocol().equalsIgnoreCase("Default");
     }
 
     private Path path(String variable) {

@@ -9,6 +9,7 @@ import dev.pinwheel.etcd.embedded.tls.CertificateAuthority;
 import dev.pinwheel.etcd.embedded.tls.CertificateSpec;
 import dev.pinwheel.etcd.embedded.tls.Identity;
 import dev.pinwheel.etcd.embedded.tls.PemFiles;
+import dev.pinwheel.etcd.spi.TlsConfig;
 import dev.pinwheel.etcd.spi.support.DefaultTls;
 import dev.pinwheel.etcd.testing.ClientLog;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
@@ -137,6 +138,48 @@ class TlsAndEnvironmentTest {
                     .withMessageContainingAll("set ETCDCTL_CACERT", "Tls.of(context, trustManager)");
         } finally {
             SSLContext.setDefault(defaultContext);
+        }
+    }
+
+    @Test
+    void ownDefaultContextWithoutTls_isReplacedWithAWarning() {
+        SSLContext.setDefault(codeCa.clientContext());
+        try {
+            assertThat(result("nothing", "CERT KEY"))
+                    .startsWith("bob@jvm WARNING")
+                    .containsOnlyOnce("SSLContext.setDefault");
+        } finally {
+            SSLContext.setDefault(defaultContext);
+        }
+    }
+
+    @Test
+    void keyStoreOfTheJvm_isReplacedWithAWarning() {
+        System.setProperty("javax.net.ssl.keyStore", "client.p12");
+        try (ClientLog log = new ClientLog()) {
+            builder("nothing", "ENDPOINTS CACERT").build().close();
+
+            assertThat(log.lines())
+                    .filteredOn(line -> line.startsWith("WARNING"))
+                    .singleElement()
+                    .asString()
+                    .contains("javax.net.ssl.keyStore", "presents no certificate");
+        } finally {
+            System.clearProperty("javax.net.ssl.keyStore");
+        }
+    }
+
+    @Test
+    void tlsOfTransportOptions_replacesVariablesWithAWarning() {
+        TlsConfig own = new TlsConfig(codeCa.clientContext(ann), codeCa.trustManager(), false);
+        try (ClientLog log = new ClientLog()) {
+            EtcdV2Client.Builder builder =
+                    builder("nothing", "CACERT CERT KEY").transportOptions(options -> options.tls(own));
+
+            assertThat(userAt(named, builder)).contains("ann");
+            assertThat(log.lines())
+                    .filteredOn(line -> line.startsWith("WARNING transportOptions"))
+                    .hasSize(1);
         }
     }
 
