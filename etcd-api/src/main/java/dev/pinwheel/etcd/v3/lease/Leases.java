@@ -76,8 +76,8 @@ public interface Leases {
     /**
      * Keeps an existing lease alive, for example after a restart.
      *
-     * <p>Each call returns a new handle. If one of this client's handles of a lease is closed or lost, the client
-     * revokes the lease, and the others then count as lost at once. {@link Lease#detach()} ends only its own handle.
+     * <p>Each call returns a new handle. If one of this client's handles of a lease is closed or lost, the others count
+     * as lost at once, and the client revokes the lease. {@link Lease#detach()} ends only its own handle.
      *
      * <p>Use this only for a lease from {@link #grant} or {@link #grantOnce}. For the lease of {@link Put#withTtl}, or
      * of another etcd client, the grant may have been sent twice with the same id. If someone revokes such a lease and

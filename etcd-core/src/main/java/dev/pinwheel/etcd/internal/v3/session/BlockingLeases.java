@@ -49,7 +49,7 @@ public record BlockingLeases(LeaseServices services, Calls calls, String namespa
 
     @Override
     public Lease keepAlive(long id) {
-        KeptLease lease = services.leases().takeOver(id, renewOnce(id));
+        KeptLease lease = services.leases().takeOver(id, () -> renewOnce(id));
         return new HeldLease(services, calls, lease, new Throwable("kept alive from here"));
     }
 

@@ -16,8 +16,11 @@ import dev.pinwheel.etcd.v3.lease.Leases;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** One client has several handles of one lease (L1.14). */
 class SharedLeaseTest {
@@ -77,7 +80,7 @@ class SharedLeaseTest {
     }
 
     @Test
-    void revocationOfALostHandle_losesTheOthers() {
+    void keepAlive_ofALostLease_isLostAtOnce() {
         World.run(ONE_MEMBER, world -> {
             Leases leases = world.client("a").leases();
             Lease first = world.keep(leases.grant(TTL));
@@ -87,10 +90,10 @@ class SharedLeaseTest {
             world.heal();
             Lease second = world.keep(leases.keepAlive(first.id()));
 
+            assertThat(second.isAlive()).as("alive just before the revocation").isFalse();
+            assertThat(world.history().leases()).hasSize(1);
             world.sleep(ofMillis(550));
-
             assertThat(world.history().leases()).isEmpty();
-            assertThat(second.isAlive()).isFalse();
         });
     }
 
@@ -105,6 +108,80 @@ class SharedLeaseTest {
             try (Lease second = leases.keepAlive(first.id())) {
                 assertThat(second.isAlive()).isFalse();
             }
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void keepAlive_answeredAfterTheRevocation_isLostAtOnce(boolean byId) {
+        World.run(ONE_MEMBER, world -> {
+            Leases leases = world.client("a").leases();
+            Lease first = leases.grant(ofSeconds(60));
+            hitNext(world, 1, "Lease/LeaseKeepAlive", Mishap.RESPONSE_LATE);
+            Job<Lease> second = world.spawn("a", () -> leases.keepAlive(first.id()));
+            world.sleep(ofMillis(5));
+
+            if (byId) {
+                leases.revoke(first.id());
+            }
+            first.close();
+
+            assertThat(world.history().leases()).isEmpty();
+            assertThat(second.result()).isNotDone();
+            assertThat(world.await(second.result(), TTL)).isTrue();
+            assertThat(second.result().join().isAlive())
+                    .as("alive after the revocation")
+                    .isFalse();
+        });
+    }
+
+    @Test // L1.2
+    void lossOfOneHandle_givesAllHoldersTimeToStop() {
+        World.run(ONE_MEMBER, world -> {
+            Leases leases = world.client("a").leases();
+            Lease first = leases.grant(TTL);
+            first.onLost(first::close);
+            world.sleep(ofMillis(500));
+            Lease second = world.keep(leases.keepAlive(first.id()));
+            hitNext(world, Integer.MAX_VALUE, "Lease/LeaseKeepAlive", Mishap.RESPONSE_LOST);
+
+            world.sleep(ofMillis(8800));
+
+            assertThat(first.isAlive()).isFalse();
+            assertThat(world.history().leases()).as("leases within the margin").hasSize(1);
+            assertThat(second.isAlive()).isFalse();
+            second.close();
+            world.sleep(ofMillis(100));
+            assertThat(world.history().leases()).isEmpty();
+            assertThat(sent(world, REVOKE)).isOne();
+        });
+    }
+
+    @Test // L12.1
+    void closeOfTheClient_waitsForTheJobOfASharedLease() {
+        World.run(ONE_MEMBER, world -> {
+            EtcdClient client = world.client("a");
+            List<Long> revocationsDuringJob = new ArrayList<>();
+            world.spawn(
+                    "a",
+                    () -> client.locks().whileHeld("lock", lock -> {
+                        long id = client.leases().list().get(0);
+                        world.keep(client.leases().keepAlive(id));
+                        try {
+                            world.await(new CompletableFuture<>(), TTL);
+                        } finally {
+                            Thread.interrupted();
+                            world.sleep(ofMillis(300));
+                            revocationsDuringJob.add(sent(world, REVOKE));
+                        }
+                        return id;
+                    }));
+            world.sleep(ofSeconds(1));
+
+            client.close();
+
+            assertThat(revocationsDuringJob).containsExactly(0L);
+            assertThat(world.history().leases()).isEmpty();
         });
     }
 
