@@ -15,20 +15,20 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class TestRunTest {
-    private static final TransportException LOST = new TransportException(Kind.CONNECTION_LOST, false, "reset", null);
+    private final TransportException lost = new TransportException(Kind.CONNECTION_LOST, false, "reset", null);
 
     private final Fixture fixture = new Fixture(ReportFileTest.ONLY_GRPC, Timeouts.DEFAULT, false, Http2.OFF);
     private final RecordingListener listener = fixture.withoutDemand();
 
     @BeforeEach
     void failExchange() {
-        new OpenExchanges().start(listener).orElseThrow().fail(LOST);
+        new OpenExchanges().start(listener).orElseThrow().fail(lost);
     }
 
     @Test
     void timeoutAfterFailure_saysFailureFirstAndNoHint() {
         assertThatThrownBy(this::runTestThatTimesOut)
-                .hasMessageContaining("\n  seen: an exchange has failed: " + LOST + "\n  then the test failed: late")
+                .hasMessageContaining("\n  seen: an exchange has failed: " + lost + "\n  then the test failed: late")
                 .hasMessageNotContaining("check:");
     }
 
@@ -41,7 +41,7 @@ class TestRunTest {
 
     @Test
     void waitForHeadAfterFailure_namesTheFailure() {
-        assertThatThrownBy(listener::awaitHead).hasMessageEndingWith("the exchange ended with " + LOST);
+        assertThatThrownBy(listener::awaitHead).hasMessageEndingWith("the exchange ended with " + lost);
     }
 
     @Certifies(Rule.T3_9)
