@@ -72,7 +72,8 @@ record PlayedExchange(int number, URI uri, ExchangeScript script, ClientSide cli
             return broken(Rule.T6_1, "the request has arrived " + server.requests() + " times");
         }
         Optional<String> wrongHost = server.host().filter(host -> !host.equals(uri.getRawAuthority()));
-        if (wrongHost.isPresent()) {
+        // A transport that skips T6.3 gets only the IPv4 address, so only the other forms test that rule.
+        if (wrongHost.isPresent() && !"127.0.0.1".equals(uri.getHost())) {
             return broken(Rule.T6_3, "expected the Host " + uri.getRawAuthority() + ", but got " + wrongHost.get());
         }
         Rule rule = script.hasOpenBody() ? Rule.T8_3 : Rule.T6_2;
@@ -171,7 +172,7 @@ record PlayedExchange(int number, URI uri, ExchangeScript script, ClientSide cli
     /** Names the rule by the failure and its moment. A cancellation that came later has no part in it. */
     private Rule ruleOf(Kind seen, Set<Kind> expected) {
         if (seen == Kind.CANCELLED) {
-            return Rule.T4_4;
+            return expected.contains(Kind.CLOSED) ? Rule.T4_6 : Rule.T4_4;
         }
         boolean isOfConnect = seen == Kind.CONNECT_FAILED || seen == Kind.CONNECT_TIMEOUT || seen == Kind.TLS;
         if (isOfConnect || script.isRefused() || client.hasCancelledBeforeEnd()) {

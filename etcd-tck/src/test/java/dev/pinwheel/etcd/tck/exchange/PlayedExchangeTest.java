@@ -13,6 +13,7 @@ import dev.pinwheel.etcd.tck.fixture.Violation;
 import dev.pinwheel.etcd.tck.rule.Rule;
 import java.net.URI;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -39,6 +40,20 @@ class PlayedExchangeTest {
 
         assertThat(found.rule()).isEqualTo(rule);
         assertThat(found.what()).startsWith("it has failed before the server saw it");
+    }
+
+    @Test
+    void closeThatSignalsCancelled_namesTheRuleOfClose() throws InterruptedException {
+        URI uri = URI.create("http://127.0.0.1/");
+        ExchangeScript script = ExchangeScript.ordinary(0);
+        ClientSide client = new ClientSide(script, Content.ofRequest(1), new Failing(Kind.CANCELLED), Timeouts.DEFAULT);
+        client.start(uri);
+
+        PlayedExchange played =
+                new PlayedExchange(1, uri, script, client, new ServerSide(script, Content.ofResponse(1)));
+
+        assertThat(played.violation(true).map(Violation::rule)).contains(Rule.T4_6);
+        assertThat(played.violation(false).map(Violation::rule)).contains(Rule.T4_4);
     }
 
     private record Failing(Kind kind) implements Transport {
