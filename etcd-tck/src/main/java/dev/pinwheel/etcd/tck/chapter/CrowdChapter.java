@@ -4,6 +4,7 @@ import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportException;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
 import dev.pinwheel.etcd.tck.chapter.CrowdServer.Response;
+import dev.pinwheel.etcd.tck.certification.Settings;
 import dev.pinwheel.etcd.tck.fixture.Fixture;
 import dev.pinwheel.etcd.tck.fixture.RecordingListener;
 import dev.pinwheel.etcd.tck.fixture.Signal;
@@ -31,8 +32,8 @@ public abstract class CrowdChapter {
 
     @Test
     @Certifies({Rule.T2_4, Rule.T5_2, Rule.T5_8})
-    void manyRefusedConnects_endAllTheirWaiters(Fixture fixture) throws Exception {
-        new Waves(fixture, fixture.transport(), Rule.T5_8, "").playConnects(fixture.refusingUri("http"), crowd -> {
+    void manyRefusedConnects_endAllTheirWaiters(Fixture fixture, Settings settings) throws Exception {
+        new Waves(fixture, settings, fixture.transport(), Rule.T5_8, "").playConnects(fixture.refusingUri("http"), crowd -> {
             awaitEnds(crowd, ONLY_ONE_WAITER);
             assertKind(Kind.CONNECT_FAILED, crowd);
         });
@@ -42,7 +43,7 @@ public abstract class CrowdChapter {
     @ParameterizedTest
     @ValueSource(strings = {"http", "https"})
     @Certifies({Rule.T2_4, Rule.T5_8})
-    void manyDroppedConnects_endAllTheirWaiters(String scheme, Fixture fixture) throws Exception {
+    void manyDroppedConnects_endAllTheirWaiters(String scheme, Fixture fixture, Settings settings) throws Exception {
         Semaphore mayClose = new Semaphore(0);
         RawServer dropping = fixture.plain((RawScript) connection -> {
             mayClose.acquire();
@@ -50,7 +51,7 @@ public abstract class CrowdChapter {
         });
         URI target = URI.create(scheme + "://" + dropping.authority() + "/");
         Transport transport = scheme.equals("https") ? fixture.tlsTransport() : fixture.transport();
-        new Waves(fixture, transport, Rule.T5_8, "").playConnects(target, crowd -> {
+        new Waves(fixture, settings, transport, Rule.T5_8, "").playConnects(target, crowd -> {
             mayClose.release();
             awaitEnds(crowd, ONLY_ONE_WAITER);
             mayClose.acquire();
@@ -60,10 +61,10 @@ public abstract class CrowdChapter {
     @ParameterizedTest
     @EnumSource(names = {"LOST_BEFORE_HEAD", "LOST_IN_BODY"})
     @Certifies({Rule.T2_4, Rule.T5_2, Rule.T5_8})
-    void manyLostResponses_endOnlyTheirOwnExchanges(Response response, Fixture fixture) throws Exception {
+    void manyLostResponses_endOnlyTheirOwnExchanges(Response response, Fixture fixture, Settings settings) throws Exception {
         Waves waves = fixture.isOverHttp2()
-                ? new Waves(fixture, fixture.transport(), Rule.T5_2, RESET_GUARD)
-                : new Waves(fixture, fixture.transport(), Rule.T5_8, "does one lost connection close the whole pool?");
+                ? new Waves(fixture, settings, fixture.transport(), Rule.T5_2, RESET_GUARD)
+                : new Waves(fixture, settings, fixture.transport(), Rule.T5_8, "does one lost connection close the whole pool?");
         waves.play(response, fixture::unlimited, crowd -> {}, crowd -> {
             awaitEnds(crowd, "does a lost response give its connection or stream back to the limits?");
             assertKind(Kind.CONNECTION_LOST, crowd);
@@ -73,11 +74,11 @@ public abstract class CrowdChapter {
     @ParameterizedTest
     @EnumSource(names = {"NOTHING", "ONLY_HEAD", "WHOLE"})
     @Certifies(Rule.T4_4)
-    void manyCancellations_endOnlyTheirOwnExchanges(Response sent, Fixture fixture) throws Exception {
+    void manyCancellations_endOnlyTheirOwnExchanges(Response sent, Fixture fixture, Settings settings) throws Exception {
         String hint = fixture.isOverHttp2()
                 ? "does cancel close the shared connection, at once or after many resets?"
                 : "can cancel close a connection that has gone back to the pool?";
-        Waves waves = new Waves(fixture, fixture.transport(), Rule.T4_4, hint);
+        Waves waves = new Waves(fixture, settings, fixture.transport(), Rule.T4_4, hint);
         Timeouts timeouts = fixture.timeouts();
         Waves.Step awaitServer = crowd -> {
             for (RecordingListener member : crowd) {
@@ -98,11 +99,11 @@ public abstract class CrowdChapter {
 
     @Test
     @Certifies(Rule.T2_7)
-    void manyListenersThatThrow_endOnlyTheirOwnExchanges(Fixture fixture) throws Exception {
+    void manyListenersThatThrow_endOnlyTheirOwnExchanges(Fixture fixture, Settings settings) throws Exception {
         Supplier<RecordingListener> throwing = () -> fixture.unlimited().on(Signal.HEADERS, () -> {
             throw new IllegalStateException("thrown by the test");
         });
-        new Waves(fixture, fixture.transport(), Rule.T2_7, "").play(Response.WHOLE, throwing, crowd -> {}, crowd -> {
+        new Waves(fixture, settings, fixture.transport(), Rule.T2_7, "").play(Response.WHOLE, throwing, crowd -> {}, crowd -> {
             for (RecordingListener member : crowd) {
                 member.awaitFailure(Kind.LISTENER);
             }

@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.tck.chapter;
 
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportException;
+import dev.pinwheel.etcd.tck.certification.Settings;
 import dev.pinwheel.etcd.tck.fixture.Fixture;
 import dev.pinwheel.etcd.tck.fixture.RecordingListener;
 import dev.pinwheel.etcd.tck.fixture.Requests;
@@ -22,6 +23,9 @@ import java.util.function.Supplier;
 final class Waves {
     private static final int AT_ONCE = 8;
 
+    /** For a stack with a limit of its own. With the two that must succeed, that is as many as other tests need. */
+    private static final int AT_ONCE_IF_LIMITED = 3;
+
     /** For ends that cost a connection each. No guard of a connection can count those. */
     private static final int FEW = 4;
 
@@ -35,6 +39,7 @@ final class Waves {
     }
 
     private final Fixture fixture;
+    private final int atOnce;
     private final Transport transport;
     private final CrowdServer server;
     private final Rule isolation;
@@ -47,8 +52,9 @@ final class Waves {
      * @param isolation the rule that is broken if an exchange fails that must succeed
      * @param hint what to check then; empty for the hint of the rule
      */
-    Waves(Fixture fixture, Transport transport, Rule isolation, String hint) {
+    Waves(Fixture fixture, Settings settings, Transport transport, Rule isolation, String hint) {
         this.fixture = fixture;
+        this.atOnce = settings.skips().containsKey(Rule.T7_1) ? AT_ONCE_IF_LIMITED : AT_ONCE;
         this.transport = transport;
         this.server = new CrowdServer(fixture);
         this.isolation = isolation;
@@ -75,7 +81,7 @@ final class Waves {
         Bystander watch = startBystander();
         for (int wave = 1; wave <= waves; wave++) {
             List<RecordingListener> crowd = new ArrayList<>();
-            while (crowd.size() < AT_ONCE) {
+            while (crowd.size() < atOnce) {
                 crowd.add(fixture.execute(transport, Requests.put(target, "value=x"), listeners.get()));
             }
             try {
@@ -115,7 +121,7 @@ final class Waves {
         if (failure.isEmpty() || !fixture.violations().isEmpty()) {
             return failed;
         }
-        String seen = "an exchange has failed, while up to " + wave * AT_ONCE + " others ended badly: " + failure.get();
+        String seen = "an exchange has failed, while up to " + wave * atOnce + " others ended badly: " + failure.get();
         return new BrokenRuleError(Set.of(isolation), hint, seen, failed);
     }
 }
