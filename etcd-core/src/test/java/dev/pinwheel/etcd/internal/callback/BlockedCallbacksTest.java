@@ -52,6 +52,7 @@ class BlockedCallbacksTest {
 
     @ParameterizedTest
     @CsvSource({"true, join, 300", "true, other, 300", "false, join, 10", "false, other, 2"})
+    @Tag("slow")
     void stagesThatWaitForAFuture_allEnd(boolean hasOwnThreads, String wait, int count) {
         EtcdClient.Builder builder = etcd.builder().maxConcurrentCalls(1);
         try (EtcdClient client = (hasOwnThreads ? builder : builder.callbackExecutor(single)).build()) {
@@ -67,6 +68,7 @@ class BlockedCallbacksTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag("slow")
     void stagesThatWaitForComposedCalls_allEnd(boolean isJoined) {
         try (EtcdClient client = etcd.builder().maxConcurrentCalls(1).build()) {
             CompletableFuture<?> all = runStages(client, 200, () -> {
@@ -85,6 +87,7 @@ class BlockedCallbacksTest {
     }
 
     @Test
+    @Tag("slow")
     void awaitedStagesThatWaitForAFuture_allEnd() {
         try (EtcdClient client = etcd.builder().maxConcurrentCalls(1).build()) {
             List<CompletableFuture<Void>> stages = startStages(client, 700, () -> {

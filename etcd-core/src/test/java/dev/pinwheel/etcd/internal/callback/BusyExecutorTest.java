@@ -24,6 +24,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -39,6 +40,7 @@ class BusyExecutorTest {
     }
 
     @Test
+    @Tag("slow")
     void busyExecutor_keepsSubscribersButNoFutureAfterItsDeadline() {
         try (OneThread single = new OneThread(runtime(), "mine");
                 EtcdClient client = etcd.builder().callbackExecutor(single).build()) {

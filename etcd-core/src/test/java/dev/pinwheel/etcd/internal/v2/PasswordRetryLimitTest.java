@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -37,6 +38,7 @@ class PasswordRetryLimitTest {
     private final HashingCluster cluster = new HashingCluster();
 
     @Test
+    @Tag("slow")
     void burstOfReads_succeedsAndIsSentAtMostTwice() {
         try (EtcdV2Client etcd = warm(withPassword())) {
             List<CompletableFuture<KeysResponse>> reads = read(etcd, 128);

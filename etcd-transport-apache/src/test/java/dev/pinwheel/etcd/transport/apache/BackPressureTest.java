@@ -46,6 +46,7 @@ class BackPressureTest {
     private final AtomicLong written = new AtomicLong();
 
     @Test
+    @Tag("slow")
     void fastServer_isHeldBack_untilThereIsDemand() throws Exception { // T3.8
         assertHeldBack("Transfer-Encoding: chunked", false, 8192);
     }

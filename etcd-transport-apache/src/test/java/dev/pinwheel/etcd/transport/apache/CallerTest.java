@@ -234,6 +234,7 @@ class CallerTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("slow")
     void mutualTls_connectionIsReused(boolean onCaller) throws Exception {
         // T6.4
         CertificateAuthority authority = CertificateAuthority.create();

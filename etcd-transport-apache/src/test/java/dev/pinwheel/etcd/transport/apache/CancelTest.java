@@ -81,6 +81,7 @@ class CancelTest {
     }
 
     @Test
+    @Tag("slow")
     void cancelInAnyPhase_freesTheConnectionForTheNext() throws Exception {
         // T7.1
         try (RawServer server = RawServer.plain(warmThen(ServerConnection::stall));

@@ -23,6 +23,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The transport resets cancelled streams itself, and the other streams of the connection notice nothing. */
@@ -41,6 +42,7 @@ class Http2ResetTest {
     private final Semaphore serverIsReady = new Semaphore(0);
 
     @Test
+    @Tag("slow")
     void lateFrameOfCancelledStream_leavesConnectionAlive() throws Exception {
         // T4.4, T8.4
         RawServer server = fixture.plain(Http2Peer.speaking(peer -> {

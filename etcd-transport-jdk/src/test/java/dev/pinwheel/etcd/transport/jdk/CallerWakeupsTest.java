@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class CallerWakeupsTest {
@@ -58,6 +59,7 @@ class CallerWakeupsTest {
 
     /** One of the two callers sleeps, whichever thread reads. */
     @Test
+    @Tag("slow")
     void headsWithoutTheRest_reachAllCallers() throws Exception {
         ExecutorService callers = Executors.newCachedThreadPool();
         try (RawServer server = RawServer.plain(Http2Peer.speaking(peer -> {

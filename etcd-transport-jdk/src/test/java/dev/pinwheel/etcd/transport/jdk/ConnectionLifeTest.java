@@ -19,6 +19,7 @@ import java.util.Arrays;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** When connections begin, take another request, and end. */
@@ -53,6 +54,7 @@ class ConnectionLifeTest {
     }
 
     @Test
+    @Tag("slow")
     void cancelledSilentStream_leavesIdleConnection() throws Exception {
         try (RawServer server = RawServer.plain(Http2Peer.speaking(peer -> {
                     peer.head(peer.awaitRequest(), 0);
@@ -71,6 +73,7 @@ class ConnectionLifeTest {
 
     /** A caller that reads a ping leaves the answer to the next request. Here none follows until it has arrived. */
     @Test // T8.8
+    @Tag("slow")
     void pingThatCallerReads_isAnsweredWithoutRequest() throws Exception {
         Frame ping = new Frame(Frame.PING, 0, CONNECTION, new byte[Long.BYTES]);
         try (RawServer server = RawServer.plain(Http2Peer.speaking(peer -> {

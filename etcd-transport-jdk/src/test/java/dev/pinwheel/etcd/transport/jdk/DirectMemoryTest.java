@@ -12,9 +12,11 @@ import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Containers often allow a JVM only 10 MB of direct memory, and a web server has 200 threads. */
+@Tag("slow")
 class DirectMemoryTest {
     private static final int THREADS = 100;
     private static final int CALLS = 3; // The connection's own thread may read the first response.

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -33,6 +34,7 @@ class HeaderDecoderFuzzTest {
     }
 
     @Test
+    @Tag("slow")
     void changedBlocks_areReadAsByTheReference() {
         Random random = new Random(1);
         inputs().forEach(input -> {

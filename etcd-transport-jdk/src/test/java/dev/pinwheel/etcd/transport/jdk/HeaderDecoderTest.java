@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import dev.pinwheel.etcd.embedded.request.Header;
 import dev.pinwheel.etcd.embedded.wire.http2.HpackEncoder;
 import dev.pinwheel.etcd.spi.Headers;
+import dev.pinwheel.etcd.testing.Sampled;
 import dev.pinwheel.etcd.transport.jdk.HeaderDecoder.Block;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
@@ -16,10 +17,12 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag(Sampled.TAG)
 class HeaderDecoderTest {
 
     private static Block decode(HeaderDecoder decoder, String hex) throws Http2Exception {

@@ -7,6 +7,7 @@ import dev.pinwheel.etcd.embedded.request.Header;
 import dev.pinwheel.etcd.embedded.wire.http2.HpackDecoder;
 import dev.pinwheel.etcd.spi.Headers;
 import dev.pinwheel.etcd.spi.HttpRequest;
+import dev.pinwheel.etcd.testing.Sampled;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -17,10 +18,12 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag(Sampled.TAG)
 class HeaderEncoderTest {
     private static final URI URI_OF_PUT = URI.create("http://localhost:2379/etcdserverpb.KV/Put");
 

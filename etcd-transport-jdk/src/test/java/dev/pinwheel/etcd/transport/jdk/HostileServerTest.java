@@ -14,10 +14,12 @@ import dev.pinwheel.etcd.tck.server.RawServer;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A server that breaks a rule of HTTP/2, or wants too much, loses its connection. The next one works. */
+@Tag("slow")
 class HostileServerTest {
     private static final int CONNECTION = 0;
 

@@ -21,6 +21,7 @@ import java.time.Duration;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** No exchange waits for ever, whatever happens below HTTP/2. */
@@ -63,6 +64,7 @@ class HostileTlsTest {
     }
 
     @Test
+    @Tag("slow")
     void newKeysThatServerReads_areNoAttack() throws Exception {
         byte[] settings = {0, 0, 0, 4, 0, 0, 0, 0, 0};
         byte[] ping = {0, 0, 8, 6, 0, 0, 0, 0, 0, 1, 2, 3, 4, 5, 6, 7, 8};

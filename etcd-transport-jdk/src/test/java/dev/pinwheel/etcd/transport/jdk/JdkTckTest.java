@@ -10,8 +10,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /** Runs the certification suite for rules T. */
-@ExtendWith(JdkTckTest.SampleOfCrowds.class)
+@ExtendWith(JdkTckTest.EachChapterOnce.class)
 @Tag(Sampled.TAG)
+@org.junit.jupiter.api.Tag(Sampled.TAG)
 class JdkTckTest extends TransportTck {
 
     @Override
@@ -19,13 +20,13 @@ class JdkTckTest extends TransportTck {
         return new JdkTransportFactory();
     }
 
-    /** Does not repeat the crowds with {@code executeOnCaller} in the default run. CI plays them on JDK 25. */
-    static final class SampleOfCrowds implements ExecutionCondition {
+    /** Leaves the repetitions of the chapters out of the default run. */
+    static final class EachChapterOnce implements ExecutionCondition {
         @Override
         public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
             String id = context.getUniqueId();
-            return Sampled.IS_SAMPLE && id.contains(":ExecuteOnCaller]") && id.contains(":Crowd]")
-                    ? ConditionEvaluationResult.disabled("the tag slow is excluded")
+            return Sampled.IS_SAMPLE && (id.contains(":ExecuteOnCaller]") || id.contains(":OverHttp2]"))
+                    ? ConditionEvaluationResult.disabled("the default run plays a sample")
                     : ConditionEvaluationResult.enabled("part of the sample");
         }
     }

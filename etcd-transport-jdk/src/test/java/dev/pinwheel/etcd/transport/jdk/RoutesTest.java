@@ -123,6 +123,7 @@ class RoutesTest {
     }
 
     @Test
+    @Tag("slow")
     void manyGenerations_leaveOneConnection() throws Exception {
         assertNothingPilesUp(100);
     }

@@ -27,6 +27,7 @@ import org.eclipse.jetty.client.MultiplexConnectionPool;
 import org.eclipse.jetty.client.Request;
 import org.eclipse.jetty.client.RoundRobinConnectionPool;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -46,6 +47,7 @@ class CustomizersTest {
 
     @ParameterizedTest
     @EnumSource(names = {"OFF", "PRIOR_KNOWLEDGE"})
+    @Tag("slow")
     void ownPool_lostResponse_mayHaveBeenSent(Http2 mode) throws Exception {
         for (ConnectionPool.Factory pool : POOLS) {
             RawServer server = serve(mode, Scripts.warmThen(connection -> {}));

@@ -23,6 +23,7 @@ import org.eclipse.jetty.client.AbstractConnectionPool;
 import org.eclipse.jetty.client.HttpClient;
 import org.eclipse.jetty.io.Connection;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -42,6 +43,7 @@ class IdleTimeoutTest {
 
     @ParameterizedTest
     @CsvSource({"false, OFF", "true, OFF", "false, PRIOR_KNOWLEDGE", "true, PRIOR_KNOWLEDGE"})
+    @Tag("slow")
     void timerThatComesAfterRequest_sparesIt(boolean isEncrypted, Http2 mode) throws Exception {
         RawServer server = server(isEncrypted, mode);
         Transport transport = transportWithIdleConnection(server, mode);
@@ -61,6 +63,7 @@ class IdleTimeoutTest {
      */
     @ParameterizedTest
     @CsvSource({"false, OFF", "true, OFF", "false, PRIOR_KNOWLEDGE", "true, PRIOR_KNOWLEDGE"})
+    @Tag("slow")
     void requestThatComesAfterTimer_getsNewConnection(boolean isEncrypted, Http2 mode) throws Exception {
         RawServer server = server(isEncrypted, mode);
         Transport transport = transportWithIdleConnection(server, mode);

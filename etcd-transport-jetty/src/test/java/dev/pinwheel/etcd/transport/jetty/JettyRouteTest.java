@@ -16,8 +16,10 @@ import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.eclipse.jetty.io.Transport;
 import org.eclipse.jetty.util.Promise;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class JettyRouteTest {
 
     /** Only the first routes of a JVM can meet in this way, so each round loads the classes again. */

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.eclipse.jetty.util.Pool.Entry;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -91,6 +92,7 @@ class LifoPoolTest {
     /** Compares the pool with a simple list. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
+    @Tag("slow")
     void randomCalls_behaveLikeASimpleList(long seed) {
         Random random = new Random(seed);
         LifoPool<String> pool = new LifoPool<>(8);

@@ -9,6 +9,7 @@ import dev.pinwheel.etcd.spi.TransportException.Kind;
 import dev.pinwheel.etcd.tck.fixture.Fixture;
 import dev.pinwheel.etcd.tck.fixture.RecordingListener;
 import dev.pinwheel.etcd.tck.server.RawServer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -19,6 +20,7 @@ class TlsCloseTest {
     private static final int ROUNDS = 20;
 
     @Test
+    @Tag("slow")
     void resetAfterWholeResponse_isComplete() throws Exception {
         try (Fixture fixture = Given.fixture()) {
             Transport transport = fixture.transport(

@@ -82,6 +82,7 @@ class CallerThreadTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "HTTP/1.1 200 OK\r\nContent-Length: 90\r\n\r\nabc"})
+    @Tag("slow")
     void cancelAndCloseFromAnotherThread_areSignalledOnTheCallers(String answer) throws Exception {
         for (boolean closing : new boolean[] {false, true}) {
             RawServer server = fixture.plain(answeringAndStalling(answer));
@@ -135,6 +136,7 @@ class CallerThreadTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"http", "https"})
+    @Tag("slow")
     void interruptionOnHttp2_endsNoOtherExchange(String scheme) throws Exception {
         Semaphore arrived = new Semaphore(0);
         Script script = Http2Peer.speaking(peer -> {
@@ -322,6 +324,7 @@ class CallerThreadTest {
     }
 
     @Test
+    @Tag("slow")
     void http2AskedForButNotAgreedTo_stillSignalsOnTheCaller() throws Exception {
         RawServer server = fixture.tls(fixture.certificates().server(), answering(ok("x".repeat(100_000))));
         Transport transport = fixture.transport(

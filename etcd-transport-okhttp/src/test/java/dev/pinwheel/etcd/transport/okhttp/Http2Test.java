@@ -19,6 +19,7 @@ import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** HTTP/2 where OkHttp would repeat a request, or where an interrupt might harm others. */
@@ -87,6 +88,7 @@ class Http2Test {
     }
 
     @RepeatedTest(20)
+    @Tag("slow")
     void anInterruptedCaller_doesNotDisturbItsSibling(RepetitionInfo repetition) throws Exception {
         // T2.8, T4.4
         Semaphore mayAnswer = new Semaphore(0);

@@ -20,9 +20,11 @@ import java.net.URI;
 import java.util.function.Consumer;
 import okhttp3.OkHttpClient;
 import okhttp3.Response;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** HTTP/2 through the proxy of a customizer. The proxies are also the server behind them. */
+@Tag("slow")
 class ProxyTest {
     /** A SETTINGS frame with a limit of streams whose highest bit is set. */
     private static final String LIKE_SETTINGS = "\0\0\6\4\0\0\0\0\0" + "\0\3\u00ff\u00ff\u00ff\u00ff";

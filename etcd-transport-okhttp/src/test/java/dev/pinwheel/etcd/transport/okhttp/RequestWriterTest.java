@@ -33,6 +33,7 @@ import okhttp3.Call;
 import okhttp3.EventListener;
 import okhttp3.Interceptor;
 import okhttp3.Request;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -157,6 +158,7 @@ class RequestWriterTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("slow")
     void blockedWriter_doesNotHoldTheCaller_andIsUnblocked(boolean isInterrupted) throws Exception {
         // T4.2
         Semaphore isDeaf = new Semaphore(0);

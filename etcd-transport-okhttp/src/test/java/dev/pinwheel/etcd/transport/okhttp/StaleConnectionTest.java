@@ -85,6 +85,7 @@ class StaleConnectionTest {
 
     @ParameterizedTest
     @MethodSource("waysToLeave")
+    @Tag("slow")
     void staleConnection_requestIsSentOnceOnAnother(Leaving leaving, boolean tls, String method) throws Exception {
         assertSentOnce(leaving, tls, method, TRIES);
     }

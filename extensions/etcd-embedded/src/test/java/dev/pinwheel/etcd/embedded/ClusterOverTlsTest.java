@@ -19,6 +19,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A cluster with TLS and the JDK's client. */
@@ -77,6 +78,7 @@ final class ClusterOverTlsTest {
 
     // The responses are those of etcd 3.4.23 with --client-cert-auth.
     @Test
+    @Tag("slow")
     void mutualTls_withAuth_usesCommonNameAsUser() throws Exception {
         try (EmbeddedEtcd etcd =
                 EmbeddedEtcd.builder().tls(authority.mutualTls()).start()) {
@@ -104,6 +106,7 @@ final class ClusterOverTlsTest {
     }
 
     @Test
+    @Tag("slow")
     void invalidServerCertificate_isRefusedByClient() {
         SSLContext elsewhere = authority.serverContext(authority.issue(CertificateSpec.server("elsewhere.test")));
         SSLContext expired =

@@ -19,6 +19,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -260,6 +261,7 @@ final class FaultsTest {
     }
 
     @Test
+    @Tag("slow")
     void refuse_survivesRestart_andWaitsForResume() throws Exception {
         faults.always().on(member).inject(Fault.refuse());
         member.kill();

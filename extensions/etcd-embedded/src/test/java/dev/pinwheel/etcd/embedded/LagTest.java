@@ -152,6 +152,7 @@ final class LagTest {
     }
 
     @Test
+    @Tag("slow")
     void heldBackMember_writeTimesOut_butIsApplied() throws Exception {
         laggard.holdBack();
 

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -85,6 +86,7 @@ final class LeaderLossTest {
     }
 
     @Test
+    @Tag("slow")
     void isolatedLeader_reportsItselfAsLeader_butUnhealthy() throws Exception {
         leader.isolate();
 

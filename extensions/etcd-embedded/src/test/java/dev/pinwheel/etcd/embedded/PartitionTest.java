@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -65,6 +66,7 @@ final class PartitionTest {
         "DELETE, /k",
         "DELETE, /none"
     })
+    @Tag("slow")
     void isolatedMember_writesAndQuorumReadsTimeOut(String method, String key) throws Exception {
         http.put(leader.uri(), "/k", "value=x");
         follower.isolate();

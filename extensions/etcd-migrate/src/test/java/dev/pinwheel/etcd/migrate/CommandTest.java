@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pinwheel.etcd.testing.Programs;
 import dev.pinwheel.etcd.testing.Project;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -17,6 +18,7 @@ class CommandTest extends WithCluster {
     private String output = "";
 
     @Test
+    @Tag("slow")
     void verify_namesFirstDifferences_andAllAsJson() {
         set("a=secret");
         follow(plan).close();
@@ -56,6 +58,7 @@ class CommandTest extends WithCluster {
                 "--from /a --to-user root --to-password-file secret | cannot be read",
                 "--from /a --to-endpoints http://root:secret@MEMBER | --to-user"
             })
+    @Tag("slow")
     void mistake_isNamedWithoutSecrets(String options, String reason) {
         assertThat(status(options.replace("MEMBER", etcd.endpoints().get(0).getAuthority())))
                 .isEqualTo(2);

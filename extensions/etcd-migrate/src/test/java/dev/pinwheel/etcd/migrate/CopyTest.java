@@ -134,6 +134,7 @@ class CopyTest extends WithCluster {
     }
 
     @Test
+    @Tag("slow")
     void lease_outlivesTheCopy_andIsReplacedIfLost() {
         keys.set("/app/a", "1", SetOptions.ttl(HOUR));
         follow(plan.keysWithTtl(KeysWithTtl.LEASE)).close();

@@ -58,6 +58,7 @@ class FaultsTest extends WithCluster {
     }
 
     @Test
+    @Tag("slow")
     void lostResponses_repeatNoWrite() {
         set("a=1");
         V2Migration copy = follow(committingWith(txn -> {
@@ -102,6 +103,7 @@ class FaultsTest extends WithCluster {
     }
 
     @Test
+    @Tag("slow")
     void outage_isReported_andOutlasted() {
         set("a=1");
         V2Migration copy = follow(plan);

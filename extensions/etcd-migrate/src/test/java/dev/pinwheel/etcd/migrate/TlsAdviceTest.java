@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,6 +36,7 @@ class TlsAdviceTest {
     }
 
     @Test
+    @Tag("slow")
     void certificateOfAnotherHost_advisesOnlyWhatTheCommandCanDo() throws IOException {
         ServerTls otherHost = new ServerTls(
                 ca.serverContext(ca.issue(CertificateSpec.server("other.test"))), ServerTls.ClientAuth.NONE);

@@ -47,6 +47,7 @@ class EndingJobsTest extends WithCluster {
 
     @Test
     @SuppressWarnings("try") // The worker only has to stay open.
+    @Tag("slow")
     void actions_ofAJobThatReturnsAtTheLoss_stillRun() throws Exception {
         CompletableFuture<Shard> started = new CompletableFuture<>();
         CompletableFuture<Thread> thread = new CompletableFuture<>();

@@ -93,6 +93,7 @@ class ShardsTest extends WithCluster {
     }
 
     @Test
+    @Tag("slow")
     void job_thatThrows_isReportedAndStartsAgain() throws Exception {
         IllegalStateException failure = new IllegalStateException("on purpose");
         try (Worker worker = recipes.shards("a", 1, shard -> {

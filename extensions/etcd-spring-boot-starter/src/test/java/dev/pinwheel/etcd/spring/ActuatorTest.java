@@ -180,6 +180,7 @@ class ActuatorTest extends ApplicationFixture {
     }
 
     @Test
+    @Tag("slow")
     void refreshEndpoint_waitsAndReturnsNamesOrReason() {
         sources.set(0, WithActuator.class);
         ApplicationContext context = start(
@@ -278,6 +279,7 @@ class ActuatorTest extends ApplicationFixture {
     }
 
     @Test
+    @Tag("slow")
     void endpointsThatShowValues_hideSecrets() {
         Map.of(
                         "app/db/password",
@@ -322,6 +324,7 @@ class ActuatorTest extends ApplicationFixture {
     }
 
     @Test
+    @Tag("slow")
     void endpointsThatShowValues_hideAPasswordInTheUserName() {
         sources.set(0, WithActuator.class);
         ApplicationContext context = start("pinwheel.etcd.username=root:" + SECRET);

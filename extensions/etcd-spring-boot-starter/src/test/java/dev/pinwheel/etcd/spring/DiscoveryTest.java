@@ -99,6 +99,7 @@ class DiscoveryTest extends DiscoveryFixture {
     }
 
     @Test
+    @Tag("slow")
     void loadBalancer_cachesOtherRegistriesButNotEtcd() {
         sources.set(1, WithSpringCloud.class);
         add("pay", "a");

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.jasypt.encryption.pbe.StandardPBEStringEncryptor;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -25,6 +26,7 @@ class EncryptionTest extends ApplicationFixture {
     private final TextEncryptor cloud = Encryptors.text("for-tests", "deadbeef");
 
     @Test
+    @Tag("slow")
     void cipherInEtcd_isDecryptedAtStartReloadAndRefresh(@TempDir Path dir) throws IOException {
         Path file = Files.writeString(
                 dir.resolve("application.properties"),

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -129,6 +130,7 @@ class ImportTest extends ApplicationFixture {
     }
 
     @Test
+    @Tag("slow")
     void writeBetweenTwoReads_isNotImported() {
         etcd.kv().put("app/shop/color", "blue");
         Requests first = Requests.path("/etcdserverpb.KV/Range").withParameter("key", "app/");
@@ -189,6 +191,7 @@ class ImportTest extends ApplicationFixture {
         "pinwheel.etcd.deadline=0s, deadline",
         "pinwheel.etcd.response-timeout=-1s, imeout"
     })
+    @Tag("slow")
     void badProperty_analysisSaysWhy(String property, String words, CapturedOutput output) {
         assertStartFails(output, List.of(words), property);
     }

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.system.CapturedOutput;
 
 /** A job of ShedLock extends its lock during an outage. Only a test that sets a shorter time can reach a deadline. */
+@Tag("slow")
 class JobExtensionTest extends ApplicationFixture {
     private static final Duration HOUR = Duration.ofHours(1);
     private static final Duration DAY = Duration.ofDays(1);
@@ -73,7 +74,6 @@ class JobExtensionTest extends ApplicationFixture {
     }
 
     @Test
-    @Tag("slow")
     void extend_inALongOutage_warnsAtTheClientsDeadline(CapturedOutput output) {
         lock(provider).unlock(); // The first write loads classes, which can take longer than the deadline.
         SimpleLock lock = lock(new EtcdLockProvider(client.withDeadline(SHORT), "jobs/"));
@@ -83,7 +83,6 @@ class JobExtensionTest extends ApplicationFixture {
     }
 
     @Test
-    @Tag("slow")
     void extend_atAFrozenMember_endsWithTheLock(CapturedOutput output) {
         SimpleLock lock = lock(provider);
         ClockProvider.setClock(Clock.fixed(storedEnd().minus(SHORT), ZoneOffset.UTC));
@@ -134,7 +133,6 @@ class JobExtensionTest extends ApplicationFixture {
     }
 
     @Test
-    @Tag("slow")
     void extend_whenTheJobUnlocksInTheOutage_ends() {
         SimpleLock lock = lock(provider);
         Extension extension = extendInOutage(lock);

@@ -15,6 +15,7 @@ import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.support.LockException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -96,6 +97,7 @@ class JobShutdownTest extends ApplicationFixture {
     }
 
     @Test
+    @Tag("slow")
     void lockThatIsLeftToExpire_delaysTheShutdownOnlyUntilThen(CapturedOutput output) {
         ConfigurableApplicationContext context = start(NAME, SHEDLOCK, TIMEOUT + "40s");
         LockConfiguration times = new LockConfiguration(Instant.now(), "once", Duration.ofMillis(500), Duration.ZERO);

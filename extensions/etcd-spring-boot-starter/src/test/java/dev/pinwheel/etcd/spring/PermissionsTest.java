@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.cloud.context.refresh.ContextRefresher;
@@ -72,6 +73,7 @@ class PermissionsTest extends ApplicationFixture {
     }
 
     @Test
+    @Tag("slow")
     void rightComesAndGoes_valuesComeAndStay() {
         ApplicationContext context = start(OPTIONAL_IMPORT, USER, PASSWORD, "spring.profiles.active=eu");
         Shop shop = context.getBean(Shop.class);

@@ -133,6 +133,7 @@ class RefusalTest extends ApplicationFixture {
     }
 
     @Test
+    @Tag("slow")
     void placeholdersThatDouble_areRefusedUntilTheyAreGone(CapturedOutput output) {
         StringBuilder doubling = new StringBuilder("p0=\n");
         for (int i = 1; i <= 40; i++) {
@@ -181,6 +182,7 @@ class RefusalTest extends ApplicationFixture {
     }
 
     @Test
+    @Tag("slow")
     void names_stayOnOneLineAndShowNoPastedKey(CapturedOutput output) {
         startBeans();
         for (String value : List.of("many", "500", "5")) {

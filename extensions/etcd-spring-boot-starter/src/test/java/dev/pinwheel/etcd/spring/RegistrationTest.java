@@ -122,6 +122,7 @@ class RegistrationTest extends DiscoveryFixture {
     }
 
     @Test
+    @Tag("slow")
     void etcdAwayAtTheStart_registersAndFindsLater(CapturedOutput output) {
         member.kill();
         ApplicationContext context = startShop(HOST, PORT);
@@ -157,6 +158,7 @@ class RegistrationTest extends DiscoveryFixture {
 
     @ParameterizedTest
     @CsvSource({"name, a/b", "host, a:80", "port, 0", "prefix, services", "ttl, 0"})
+    @Tag("slow")
     void invalidProperty_failsTheStart(String name, String value, CapturedOutput output) {
         assertStartFails(
                 output,

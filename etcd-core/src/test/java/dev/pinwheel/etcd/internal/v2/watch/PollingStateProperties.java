@@ -25,10 +25,12 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import net.jqwik.api.Tuple;
 import net.jqwik.api.statistics.Statistics;
 
 /** Random histories, faults and members against a model of what etcd does, the log being the judge (W1). */
+@Tag("slow")
 class PollingStateProperties {
 
     /** A cluster, a watch, and what happens to them. */

@@ -188,6 +188,7 @@ class RepeatedPollsTest {
     }
 
     @Test
+    @Tag("slow")
     void watchesWithPasswordBehindProxy_alwaysHaveAnOpenPoll() {
         cluster.set(WITHHOLDING, "a");
         try (EtcdV2Client etcd = warm(withPassword("a"))) {

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -61,6 +62,7 @@ class ScanPagesTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 3000})
+    @Tag("slow")
     void largeValues_alsoAfterSmallOnes_comeInSmallPages(int small) {
         write(small, 30);
         Map<Integer, Integer> bytesOfPages = new HashMap<>();

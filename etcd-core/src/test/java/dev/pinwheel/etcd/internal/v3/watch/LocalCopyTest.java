@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The copy that a mirror shows, and the listeners of its changes. */
@@ -64,6 +65,7 @@ class LocalCopyTest {
     }
 
     @Test // V5: Memory measures the work, whatever else the machine does.
+    @Tag("slow")
     void manyDeletionsAtOnce_costLittleForEachKey() {
         int keys = 200_000;
         List<KeyValue> entries = IntStream.range(keys, 2 * keys)

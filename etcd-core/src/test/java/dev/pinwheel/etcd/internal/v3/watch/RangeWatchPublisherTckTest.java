@@ -17,10 +17,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Flow;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.testng.annotations.AfterClass;
 
 /** The publisher of watches of the v3 API by the rules of reactive streams, as their own kit tells them. */
+@Tag("slow")
 class RangeWatchPublisherTckTest {
 
     /** What the kit tries. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.WatchPosition;
+import dev.pinwheel.etcd.testing.Sampled;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.watch.WatchEvent;
@@ -15,9 +16,11 @@ import java.util.Random;
 import java.util.TreeMap;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 
 /** The entries of a mirror, against a sorted map. */
+@Tag(Sampled.TAG)
 class SortedEntriesProperties {
     private static final WatchPosition POSITION = new WatchPosition(WatchPosition.ApiVersion.V3, "", 1);
 

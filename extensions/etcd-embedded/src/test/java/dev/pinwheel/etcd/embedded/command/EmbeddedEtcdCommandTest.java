@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -55,6 +56,7 @@ final class EmbeddedEtcdCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void command_printsItsEndpoints_andRunsUntilSigterm() throws Exception {
         Process process = run("--members", "2");
         try (BufferedReader output = process.inputReader(StandardCharsets.UTF_8)) {

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Users, members and maintenance with the v3 API, on a real etcd. */
 @Tag("real-etcd")
+@Tag("more-etcd")
 class AdministrationTest {
     static final String VERSION = V3Clients.VERSION;
 

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** The servers decide how many operations a transaction can have. */
 @Tag("real-etcd")
+@Tag("more-etcd")
 class TransactionLimitsTest {
 
     @Test

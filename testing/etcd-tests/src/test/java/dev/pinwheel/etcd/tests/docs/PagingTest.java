@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -28,6 +29,7 @@ class PagingTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 50, 51, 130})
+    @Tag("slow")
     void pagesBackwards_haveEachKeyOnce(int count) {
         List<String> descending =
                 IntStream.range(0, count).mapToObj(i -> "log/" + (999 - i)).toList();

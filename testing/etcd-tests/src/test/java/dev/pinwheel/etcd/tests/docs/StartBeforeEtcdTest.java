@@ -18,10 +18,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /** What the guide to locks says about a client that has never reached etcd. */
+@Tag("slow")
 class StartBeforeEtcdTest {
     static final List<Named<Consumer<EtcdClient>>> WAITS = List.of(
             Named.of("lead", etcd -> etcd.elections().lead("leader", "me", leadership -> {})),

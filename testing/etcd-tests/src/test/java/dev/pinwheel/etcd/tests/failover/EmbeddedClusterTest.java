@@ -205,6 +205,7 @@ class EmbeddedClusterTest {
     }
 
     @Test
+    @Tag("slow")
     void oneClient_servesManyThreads() {
         List<Thread> threads = new ArrayList<>();
         for (int i = 0; i < 16; i++) {

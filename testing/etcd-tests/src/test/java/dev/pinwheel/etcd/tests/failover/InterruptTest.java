@@ -37,6 +37,7 @@ class InterruptTest {
 
     @ParameterizedTest
     @FieldSource("dev.pinwheel.etcd.tests.support.Transports#ALL")
+    @Tag("slow")
     void asyncCall_onInterruptedThread_isAnswered(String transport) throws Exception {
         try (EtcdV2Client etcd = client(transport).build()) {
             for (int i = 0; i < 20; i++) {
@@ -51,6 +52,7 @@ class InterruptTest {
 
     @ParameterizedTest
     @FieldSource("dev.pinwheel.etcd.tests.support.Transports#ALL")
+    @Tag("slow")
     void call_interruptedWaitingForConnection_isCancelled(String transport) {
         cluster.faults()
                 .always()
@@ -72,6 +74,7 @@ class InterruptTest {
 
     @ParameterizedTest
     @FieldSource("dev.pinwheel.etcd.tests.support.Transports#ALL")
+    @Tag("slow")
     void call_interruptedAtAnyMoment_isCancelledOrAnswered(String transport) {
         SplittableRandom random = new SplittableRandom(7);
         try (EtcdV2Client etcd = client(transport).build()) {

@@ -71,6 +71,7 @@ class ProbesTest {
     }
 
     @Test
+    @Tag("slow")
     void readOnPausedMember_movesOnBeforeResponseTimeout() { // F13
         pinned.pause();
 
@@ -110,6 +111,7 @@ class ProbesTest {
     }
 
     @Test
+    @Tag("slow")
     void createInOrder_onSuspect_isNotRepeated() { // F6
         pinned.pause();
         CompletableFuture<KeysResponse> waiting = etcd.async().keys().createInOrder("/queue", "job");

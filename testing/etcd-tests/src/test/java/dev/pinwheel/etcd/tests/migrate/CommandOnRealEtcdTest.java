@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** What the command says about conditions that only a real member has. */
 @Tag("real-etcd")
+@Tag("more-etcd")
 @Timeout(300)
 class CommandOnRealEtcdTest {
 

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The search in docs/migration/v2-to-v3.md prints the value of --hidden for each hidden key. */
 @Tag("real-etcd")
+@Tag("more-etcd")
 @Timeout(300)
 @DisabledOnOs(value = WINDOWS, disabledReason = "the search needs the tools of Unix")
 class HiddenNamesTest {

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("real-etcd")
+@Tag("more-etcd")
 class MigrationOnRealEtcdTest {
     private static final List<String> NAMES = List.of(
             "a b", " ", "100%", "%2F", "a+b", "?x=1&y#z", "...", "a\nb", "\0", "\\\"", "ü😀", "a_b", "n".repeat(3_000));

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * {@code --hidden}, {@code --ttl} and {@code --overwrite}, which must come from the state here.
  */
 @Tag("real-etcd")
+@Tag("more-etcd")
 class ReleasedMigrationTest {
     private static final String PREFIX = "new app/";
 

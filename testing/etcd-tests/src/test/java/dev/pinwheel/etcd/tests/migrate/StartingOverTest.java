@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The commands of "Starting over" in docs/migration/v2-to-v3.md delete only the keys of a migration. */
 @Tag("real-etcd")
+@Tag("more-etcd")
 @Timeout(300)
 class StartingOverTest {
     private static final String STATE = "pinwheel/migrate-v2/state:/app/";

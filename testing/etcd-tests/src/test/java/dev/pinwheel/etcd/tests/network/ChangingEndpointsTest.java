@@ -52,6 +52,7 @@ class ChangingEndpointsTest {
     @ParameterizedTest
     @EachTransport
     @Execution(ExecutionMode.CONCURRENT)
+    @Tag("slow")
     void watchFromBeforeSync_leavesHungMemberAsSuspect(String transport) {
         try (EmbeddedEtcd etcd = EmbeddedEtcd.start(3);
                 EtcdClient client = Timeouts.lengthen(EtcdClient.builder())

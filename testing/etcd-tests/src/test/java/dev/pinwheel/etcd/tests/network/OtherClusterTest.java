@@ -29,6 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 
 /** Endpoints lead to another cluster (C10). That one is real, because all embedded clusters have the same id. */
 @Tag("real-etcd")
+@Tag("more-etcd")
 class OtherClusterTest {
 
     private final RealEtcd other = RealEtcd.startVersion(V3Clients.VERSION, 1);

@@ -13,10 +13,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A plug-in brings Pinwheel with the JDK transport. Its host, this test, has a copy too, with all transports. */
+@Tag("slow")
 class PluginTest {
     /** Where the class loader of the plug-in looks for a class. */
     enum Order {

@@ -25,6 +25,7 @@ import org.eclipse.jetty.client.HttpProxy;
 import org.eclipse.jetty.client.ProxyConfiguration;
 import org.eclipse.jetty.client.Socks5Proxy;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -58,6 +59,7 @@ class TlsThroughProxyTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void certificateForAnotherName_isRefusedUnsent(Setup setup) throws Exception {
         // T1.5, T1.8
         RawServer server = server(setup);

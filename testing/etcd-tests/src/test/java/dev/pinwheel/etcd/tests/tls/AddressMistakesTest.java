@@ -49,6 +49,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * with a real and an embedded etcd, and address-mistakes.md contains them.
  */
 @Tag("real-etcd")
+@Tag("more-etcd")
 @Timeout(180)
 class AddressMistakesTest {
     private static final CertificateAuthority AUTHORITY = CertificateAuthority.create();

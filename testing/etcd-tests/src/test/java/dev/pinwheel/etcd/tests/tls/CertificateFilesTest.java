@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * certificate-files.md, which must not differ.
  */
 @Tag("real-etcd") // Because it needs the program openssl.
+@Tag("more-etcd")
 class CertificateFilesTest {
     private static final Path EXPECTED = Path.of("src/test/resources/certificate-files.md");
     private static final Path WRITTEN = Path.of("target", "certificate-files.md");

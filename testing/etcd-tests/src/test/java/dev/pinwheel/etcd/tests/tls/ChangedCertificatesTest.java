@@ -36,6 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 
 /** Client certificates that are replaced while clients use them. etcd takes their common names as the users. */
 @Tag("real-etcd")
+@Tag("more-etcd")
 class ChangedCertificatesTest {
     private static final List<String> USERS = List.of("ann", "bob");
     private static final String UNKNOWN_AUTHORITY = "an authority that this client does not trust";

@@ -68,6 +68,7 @@ class PemFilesTest {
 
     @Test
     @Tag("real-etcd")
+    @Tag("more-etcd")
     void exampleOfTheDocumentation_usesFilesOfOpenSsl() {
         try (RealEtcdCommand cluster =
                         RealEtcdCommand.start(EtcdVersions.V3, "--tls", dir.toString(), "--client-cert-auth");

@@ -139,6 +139,7 @@ class ErrorCodesTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void client_reportsErrorCode(ErrorCode code) { // E4
         int number = code == ErrorCode.UNKNOWN ? 999 : code.number();
         boolean fails = SERVER_FAILURES.contains(code);

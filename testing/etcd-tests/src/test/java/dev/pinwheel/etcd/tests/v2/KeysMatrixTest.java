@@ -79,6 +79,7 @@ class KeysMatrixTest {
 
     @ParameterizedTest
     @MethodSource("texts")
+    @Tag("slow")
     void anyText_isStoredAsKeyAndValue(String text) { // E6
         String key = "/dir " + text + "/" + text;
 
@@ -107,6 +108,7 @@ class KeysMatrixTest {
     }
 
     @Test
+    @Tag("slow")
     void megabyte_isStored() { // E6
         String large = "é%&+ \n".repeat(150_000);
 

@@ -6,6 +6,7 @@ import dev.pinwheel.etcd.embedded.state.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -115,6 +116,7 @@ final class KeysParametersTest {
     }
 
     @Test
+    @Tag("slow")
     void form_ofMaximumSize_isRead_longerIsRefused() {
         String largest = "noValueOnSuccess=1&value=" + "x".repeat(Form.MAX_BODY - 25);
 

@@ -20,11 +20,13 @@ import io.etcd.jetcd.watch.WatchEvent;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** An application that uses jetcd, tested with the embedded cluster. */
 @SuppressWarnings("try") // A watcher is open while others write.
+@Tag("slow")
 class JetcdTest {
     // embedded.md begins
     @RegisterExtension

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -77,6 +78,7 @@ final class TransactionTest {
 
     @Test
     @Timeout(20)
+    @Tag("slow")
     void manyChanges_areComparedQuickly() {
         List<TxnOperation<?>> changes = new ArrayList<>();
         for (int i = 0; i < 42 * 42 * 42; i++) {

@@ -20,6 +20,7 @@ import java.util.Map;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -57,6 +58,7 @@ class Http2OverTlsTest {
 
     @ParameterizedTest
     @CsvSource({"HTTP_2", "HTTP_1_1"})
+    @Tag("slow")
     void requests_reachTheHandlerForHttp1(HttpClient.Version version) throws Exception {
         byte[] large = "x".repeat(3_000_000).getBytes(java.nio.charset.StandardCharsets.US_ASCII);
         InetSocketAddress server = start(EtcdVersion.V3_6);

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -275,6 +276,7 @@ class Http2ServerTest {
 
     /** The answers would fill the memory if the server continued to read. */
     @Test
+    @Tag("slow")
     void floodWithoutReading_isNoLongerRead() throws Exception {
         InetSocketAddress server = start();
         try (SocketChannel flood = SocketChannel.open(server)) {

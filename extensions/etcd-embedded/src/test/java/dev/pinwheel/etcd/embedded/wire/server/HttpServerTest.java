@@ -78,6 +78,7 @@ final class HttpServerTest {
     }
 
     @Test
+    @Tag("slow")
     void largeBody_isReturnedInOneChunk() throws Exception {
         String large = "x".repeat(9_000_000);
         try (RawClient client = new RawClient(servers.start(Servers::echo))) {

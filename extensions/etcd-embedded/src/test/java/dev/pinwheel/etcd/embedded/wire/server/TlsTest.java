@@ -81,6 +81,7 @@ final class TlsTest {
     }
 
     @Test
+    @Tag("slow")
     void pipelinedRequests_areAllAnswered() throws Exception {
         HttpServer server = start(ClientAuth.NONE, Servers::echo);
         try (RawClient socket = new RawClient(connect(server, client, TLS_1_3))) {

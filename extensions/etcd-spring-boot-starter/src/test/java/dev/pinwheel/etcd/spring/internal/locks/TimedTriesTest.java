@@ -21,9 +21,11 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** When a follower joins the queue of a lock. The clock moves only when a test moves it. */
+@Tag("slow")
 class TimedTriesTest {
     private static final String NAME = "locks/leader";
 

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -41,6 +42,7 @@ class BusyFollowerTest {
     }
 
     @Test
+    @Tag("slow")
     void plainPut_whileItsMemberIsBusyForFourSeconds_succeeds() {
         World.run(WorldOptions.of(1), world -> {
             EtcdClient client = atFollower(world);

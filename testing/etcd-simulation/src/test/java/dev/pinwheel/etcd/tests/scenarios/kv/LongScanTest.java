@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -102,6 +103,7 @@ class LongScanTest {
     }
 
     @Test // C10
+    @Tag("slow")
     void pageOfAnotherCluster_isNotUsed() {
         World.run(OPTIONS, world -> {
             EtcdClient etcd = filled(world, KEYS.size());
@@ -129,6 +131,7 @@ class LongScanTest {
     }
 
     @Test // K5.4
+    @Tag("slow")
     void clientFollowsAnotherCluster_scanDoesNotMixThem() {
         World.run(OPTIONS.withMembers(1), world -> {
             EtcdClient client = filled(world, 250);

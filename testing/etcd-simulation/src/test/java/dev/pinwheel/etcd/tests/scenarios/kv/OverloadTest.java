@@ -62,6 +62,7 @@ class OverloadTest {
     @ParameterizedTest // F22.4
     @CsvSource({"true, false, false", "true, true, false", "true, false, true", "true, true, true", "false, true, false"
     })
+    @Tag("slow")
     void puts_thatPassSeveralQueues_goOnSucceeding(boolean hasTtl, boolean isOnce, boolean isJoined) {
         World.run(ONE, world -> {
             AsyncKv plain = connect(world, 8).withDeadline(ofSeconds(4)).async().kv();
@@ -106,6 +107,7 @@ class OverloadTest {
 
     @ParameterizedTest // F22.3
     @CsvSource({"0, 250", "5, 250", "0, 0"})
+    @Tag("slow")
     void plainPuts_afterEtcdHasTurnedSlow_succeedAgain(int stallSeconds, int probeAfter) {
         World.run(ONE, world -> {
             EtcdClient client = world.client(

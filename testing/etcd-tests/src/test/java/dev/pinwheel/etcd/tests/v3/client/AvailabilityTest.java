@@ -53,6 +53,7 @@ class AvailabilityTest {
 
     /** A service starts before its cluster, whose members come up one by one. */
     @Test
+    @Tag("slow")
     void service_startsWhenTheSecondMemberDoes() {
         cluster.members().forEach(EmbeddedMember::kill);
         AtomicInteger failures = failedAttempts(etcd);
@@ -72,6 +73,7 @@ class AvailabilityTest {
     }
 
     @Test
+    @Tag("slow")
     void v2Client_waitsInTheSameWay() {
         cluster.members().get(0).kill();
         cluster.members().get(1).kill();
@@ -103,6 +105,7 @@ class AvailabilityTest {
 
     @Test
     @Tag("real-etcd")
+    @Tag("more-etcd")
     void wrongPassword_failsAtOnceAndNoRightsAreNeeded() {
         try (RealEtcdCommand real = RealEtcdCommand.start(V3Clients.VERSION, "--auth");
                 EtcdClient root = login(real.endpoints(), "root", "root");

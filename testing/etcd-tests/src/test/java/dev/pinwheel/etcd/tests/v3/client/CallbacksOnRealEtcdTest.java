@@ -34,6 +34,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The threads that run the application's callbacks, which may block and may call the client (E13). */
 @Tag("real-etcd")
+@Tag("more-etcd")
 @SuppressWarnings("FutureReturnValueIgnored") // The tests watch the callbacks, not their results.
 class CallbacksOnRealEtcdTest {
     @RegisterExtension

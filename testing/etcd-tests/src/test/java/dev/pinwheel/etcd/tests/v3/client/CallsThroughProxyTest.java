@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** Calls behind etcd's own proxy, which passes on only one of the login's headers, and changes the code of errors. */
 @Tag("real-etcd")
+@Tag("more-etcd")
 class CallsThroughProxyTest {
 
     @Test // K2

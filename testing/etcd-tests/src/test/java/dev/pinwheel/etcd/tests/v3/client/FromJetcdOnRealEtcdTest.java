@@ -52,6 +52,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What applications need when they move from jetcd, with the examples of the guides. */
 @Tag("real-etcd")
+@Tag("more-etcd")
 class FromJetcdOnRealEtcdTest {
     @AutoClose
     private static RealEtcd server;

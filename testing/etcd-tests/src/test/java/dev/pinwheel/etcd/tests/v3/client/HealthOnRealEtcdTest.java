@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a client says about the health of a real member. */
 @Tag("real-etcd")
+@Tag("more-etcd")
 class HealthOnRealEtcdTest {
     @RegisterExtension
     static final SharedEtcd SERVER = new SharedEtcd();

@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Joined calls on a real etcd with low limits and with rights for each key (K8). */
 @Tag("real-etcd")
+@Tag("more-etcd")
 class JoinedCallsOnRealEtcdTest {
     private static final int CALLS = 100;
 

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * recording has a token, there is a client with the user and the password.
  */
 @Tag("real-etcd")
+@Tag("more-etcd")
 class RecordedAuthTest {
     private static final int MIN_PLAYED = 130;
 

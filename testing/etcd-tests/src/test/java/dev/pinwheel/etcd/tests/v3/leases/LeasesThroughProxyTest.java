@@ -17,6 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Leases behind etcd's own proxy, which answers renewals in any order, and only while the request is open. */
 @Tag("real-etcd")
+@Tag("more-etcd")
 class LeasesThroughProxyTest {
     private static final Duration TTL = Duration.ofSeconds(5);
 

@@ -75,6 +75,7 @@ class OutageTest {
 
     @ParameterizedTest
     @MethodSource("outages")
+    @Tag("slow")
     void grantsAndRegistrations_areRepeatedUntilTheDeadline(Fault outage) {
         client.kv().put("a", "1");
         etcd.faults().always().inject(outage);
@@ -94,6 +95,7 @@ class OutageTest {
     }
 
     @Test
+    @Tag("slow")
     void closingTheClient_endsEachWait() {
         client.kv().put("a", "1");
         etcd.members().get(0).kill();

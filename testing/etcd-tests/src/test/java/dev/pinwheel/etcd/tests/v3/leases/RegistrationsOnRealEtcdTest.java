@@ -27,6 +27,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A registration follows its key, and no write of it or of a leader is undone by an earlier one. */
 @Tag("real-etcd")
+@Tag("more-etcd")
 @SuppressWarnings("try") // Closing early is what some of these tests are about.
 class RegistrationsOnRealEtcdTest {
     private static final Duration TTL = Duration.ofSeconds(60);

@@ -66,6 +66,7 @@ class RestoredLeasesTest {
 
     @Test
     @Tag("real-etcd") // All embedded clusters have the same id.
+    @Tag("more-etcd")
     void anotherCluster_endsWhatIsHeldAndRevokesNothingThere() {
         Requests revocations = Requests.path("/etcdserverpb.Lease/LeaseRevoke");
         try (RealEtcd old = RealEtcd.startVersion(V3Clients.VERSION, 1)) {

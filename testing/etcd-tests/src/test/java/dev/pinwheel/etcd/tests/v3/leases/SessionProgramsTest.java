@@ -29,6 +29,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What applications build with sessions, exclusive keys and detached leases. */
 @Tag("real-etcd")
+@Tag("more-etcd")
 class SessionProgramsTest {
     private static final Duration TTL = Duration.ofSeconds(60);
 

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The keys of a session end before their lease, which takes more than a revocation. */
 @Tag("real-etcd")
+@Tag("more-etcd")
 class SessionsOnRealEtcdTest {
     private static final Duration TTL = Duration.ofSeconds(60);
 

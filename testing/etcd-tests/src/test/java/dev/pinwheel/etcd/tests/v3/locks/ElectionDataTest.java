@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Data below the name of an election does not disturb it. */
 @Tag("real-etcd")
+@Tag("more-etcd")
 @SuppressWarnings("try") // The leader resigns early.
 class ElectionDataTest {
     @RegisterExtension

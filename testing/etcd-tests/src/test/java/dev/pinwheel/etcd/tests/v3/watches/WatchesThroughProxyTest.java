@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Watches behind etcd's own proxy, which merges those of a range, and says neither the cluster nor how far they are.
  */
 @Tag("real-etcd")
+@Tag("more-etcd")
 class WatchesThroughProxyTest {
     private static final Duration SOON = Duration.ofSeconds(10);
 

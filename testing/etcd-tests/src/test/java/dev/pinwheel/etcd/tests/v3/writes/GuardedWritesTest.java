@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Writes whose lock is lost while they are under way (L4). */
 @Tag("real-etcd")
+@Tag("more-etcd")
 class GuardedWritesTest {
     @RegisterExtension
     static final SharedEtcd SERVER = new SharedEtcd();
