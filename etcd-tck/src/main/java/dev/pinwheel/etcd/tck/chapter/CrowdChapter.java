@@ -3,8 +3,8 @@ package dev.pinwheel.etcd.tck.chapter;
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportException;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
-import dev.pinwheel.etcd.tck.chapter.CrowdServer.Response;
 import dev.pinwheel.etcd.tck.certification.Settings;
+import dev.pinwheel.etcd.tck.chapter.CrowdServer.Response;
 import dev.pinwheel.etcd.tck.fixture.Fixture;
 import dev.pinwheel.etcd.tck.fixture.RecordingListener;
 import dev.pinwheel.etcd.tck.fixture.Signal;
@@ -33,10 +33,11 @@ public abstract class CrowdChapter {
     @Test
     @Certifies({Rule.T2_4, Rule.T5_2, Rule.T5_8})
     void manyRefusedConnects_endAllTheirWaiters(Fixture fixture, Settings settings) throws Exception {
-        new Waves(fixture, settings, fixture.transport(), Rule.T5_8, "").playConnects(fixture.refusingUri("http"), crowd -> {
-            awaitEnds(crowd, ONLY_ONE_WAITER);
-            assertKind(Kind.CONNECT_FAILED, crowd);
-        });
+        new Waves(fixture, settings, fixture.transport(), Rule.T5_8, "")
+                .playConnects(fixture.refusingUri("http"), crowd -> {
+                    awaitEnds(crowd, ONLY_ONE_WAITER);
+                    assertKind(Kind.CONNECT_FAILED, crowd);
+                });
     }
 
     /** A refusal may come before a second exchange waits. This server closes only when the whole wave has started. */
@@ -61,10 +62,16 @@ public abstract class CrowdChapter {
     @ParameterizedTest
     @EnumSource(names = {"LOST_BEFORE_HEAD", "LOST_IN_BODY"})
     @Certifies({Rule.T2_4, Rule.T5_2, Rule.T5_8})
-    void manyLostResponses_endOnlyTheirOwnExchanges(Response response, Fixture fixture, Settings settings) throws Exception {
+    void manyLostResponses_endOnlyTheirOwnExchanges(Response response, Fixture fixture, Settings settings)
+            throws Exception {
         Waves waves = fixture.isOverHttp2()
                 ? new Waves(fixture, settings, fixture.transport(), Rule.T5_2, RESET_GUARD)
-                : new Waves(fixture, settings, fixture.transport(), Rule.T5_8, "does one lost connection close the whole pool?");
+                : new Waves(
+                        fixture,
+                        settings,
+                        fixture.transport(),
+                        Rule.T5_8,
+                        "does one lost connection close the whole pool?");
         waves.play(response, fixture::unlimited, crowd -> {}, crowd -> {
             awaitEnds(crowd, "does a lost response give its connection or stream back to the limits?");
             assertKind(Kind.CONNECTION_LOST, crowd);
@@ -74,7 +81,8 @@ public abstract class CrowdChapter {
     @ParameterizedTest
     @EnumSource(names = {"NOTHING", "ONLY_HEAD", "WHOLE"})
     @Certifies(Rule.T4_4)
-    void manyCancellations_endOnlyTheirOwnExchanges(Response sent, Fixture fixture, Settings settings) throws Exception {
+    void manyCancellations_endOnlyTheirOwnExchanges(Response sent, Fixture fixture, Settings settings)
+            throws Exception {
         String hint = fixture.isOverHttp2()
                 ? "does cancel close the shared connection, at once or after many resets?"
                 : "can cancel close a connection that has gone back to the pool?";
@@ -103,11 +111,12 @@ public abstract class CrowdChapter {
         Supplier<RecordingListener> throwing = () -> fixture.unlimited().on(Signal.HEADERS, () -> {
             throw new IllegalStateException("thrown by the test");
         });
-        new Waves(fixture, settings, fixture.transport(), Rule.T2_7, "").play(Response.WHOLE, throwing, crowd -> {}, crowd -> {
-            for (RecordingListener member : crowd) {
-                member.awaitFailure(Kind.LISTENER);
-            }
-        });
+        new Waves(fixture, settings, fixture.transport(), Rule.T2_7, "")
+                .play(Response.WHOLE, throwing, crowd -> {}, crowd -> {
+                    for (RecordingListener member : crowd) {
+                        member.awaitFailure(Kind.LISTENER);
+                    }
+                });
     }
 
     private static void awaitEnds(List<RecordingListener> crowd, String hint) throws InterruptedException {

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** No exchange waits for ever, whatever happens below HTTP/2. */
+@Tag("slow")
 class HostileTlsTest {
     private static final byte[] HELLO_REQUEST = {0x16, 3, 3, 0, 4, 0, 0, 0, 0};
     private static final Duration SHORT = Duration.ofMillis(500);
@@ -64,7 +65,6 @@ class HostileTlsTest {
     }
 
     @Test
-    @Tag("slow")
     void newKeysThatServerReads_areNoAttack() throws Exception {
         byte[] settings = {0, 0, 0, 4, 0, 0, 0, 0, 0};
         byte[] ping = {0, 0, 8, 6, 0, 0, 0, 0, 0, 1, 2, 3, 4, 5, 6, 7, 8};

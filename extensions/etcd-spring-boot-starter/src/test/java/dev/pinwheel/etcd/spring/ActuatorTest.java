@@ -43,6 +43,7 @@ import org.springframework.core.io.ClassPathResource;
 import org.springframework.security.crypto.encrypt.Encryptors;
 import org.springframework.test.util.ReflectionTestUtils;
 
+@Tag("slow")
 class ActuatorTest extends ApplicationFixture {
     @EnableAutoConfiguration
     @EnableConfigurationProperties(Database.class)
@@ -180,7 +181,6 @@ class ActuatorTest extends ApplicationFixture {
     }
 
     @Test
-    @Tag("slow")
     void refreshEndpoint_waitsAndReturnsNamesOrReason() {
         sources.set(0, WithActuator.class);
         ApplicationContext context = start(
@@ -200,7 +200,6 @@ class ActuatorTest extends ApplicationFixture {
     }
 
     @Test
-    @Tag("slow")
     void refreshWithoutEtcd_is200UntilAnOptionalImportWasRead() {
         sources.set(0, WithActuator.class);
         member.kill();
@@ -223,7 +222,6 @@ class ActuatorTest extends ApplicationFixture {
     }
 
     @Test
-    @Tag("slow")
     void ownExtensionOfRefreshEndpoint_staysTheOnlyOne() {
         sources.set(0, WithActuator.class);
         sources.add(OwnExtension.class);
@@ -279,7 +277,6 @@ class ActuatorTest extends ApplicationFixture {
     }
 
     @Test
-    @Tag("slow")
     void endpointsThatShowValues_hideSecrets() {
         Map.of(
                         "app/db/password",
@@ -307,7 +304,6 @@ class ActuatorTest extends ApplicationFixture {
     }
 
     @Test
-    @Tag("slow")
     void endpointsThatShowValues_hideSecretsBehindPlaceholders() {
         Map.of("app/vault/password", SECRET, "app/name", "visible").forEach(etcd.kv()::put);
         enableAuthentication();
@@ -324,7 +320,6 @@ class ActuatorTest extends ApplicationFixture {
     }
 
     @Test
-    @Tag("slow")
     void endpointsThatShowValues_hideAPasswordInTheUserName() {
         sources.set(0, WithActuator.class);
         ApplicationContext context = start("pinwheel.etcd.username=root:" + SECRET);

@@ -30,6 +30,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** Only a shutdown ends the threads that register the instance and follow the services. */
+@Tag("slow")
 class DiscoveryErrorsTest extends DiscoveryFixture {
 
     /** Lets the first call of each of these threads throw an Error. */

@@ -20,13 +20,13 @@ import org.springframework.core.env.Environment;
 import org.springframework.security.crypto.encrypt.Encryptors;
 import org.springframework.security.crypto.encrypt.TextEncryptor;
 
+@Tag("slow")
 class EncryptionTest extends ApplicationFixture {
     private static final String KEY = "encrypt.key=for-tests";
 
     private final TextEncryptor cloud = Encryptors.text("for-tests", "deadbeef");
 
     @Test
-    @Tag("slow")
     void cipherInEtcd_isDecryptedAtStartReloadAndRefresh(@TempDir Path dir) throws IOException {
         Path file = Files.writeString(
                 dir.resolve("application.properties"),

@@ -23,6 +23,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
 /** An application that shuts down while a job of ShedLock runs. */
+@Tag("slow")
 class JobShutdownTest extends ApplicationFixture {
     private static final String NAME = "spring.application.name=shop";
     private static final String SHEDLOCK = "pinwheel.etcd.shedlock.enabled=true";
@@ -97,7 +98,6 @@ class JobShutdownTest extends ApplicationFixture {
     }
 
     @Test
-    @Tag("slow")
     void lockThatIsLeftToExpire_delaysTheShutdownOnlyUntilThen(CapturedOutput output) {
         ConfigurableApplicationContext context = start(NAME, SHEDLOCK, TIMEOUT + "40s");
         LockConfiguration times = new LockConfiguration(Instant.now(), "once", Duration.ofMillis(500), Duration.ZERO);

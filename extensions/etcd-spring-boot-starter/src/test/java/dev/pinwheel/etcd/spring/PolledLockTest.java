@@ -18,6 +18,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.integration.support.locks.LockRegistry;
 
 /** A lock of the registry that is tried again and again, as Spring's leader election does. */
+@Tag("slow")
 class PolledLockTest extends ApplicationFixture {
     private static final String NAME = "spring.application.name=shop";
     private static final String REGISTRY = "pinwheel.etcd.lock-registry.enabled=true";

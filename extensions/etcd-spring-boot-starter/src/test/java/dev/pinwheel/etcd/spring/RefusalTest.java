@@ -3,7 +3,6 @@ package dev.pinwheel.etcd.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.pinwheel.etcd.testing.Sampled;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import jakarta.validation.constraints.Max;
 import java.time.Duration;
@@ -33,6 +32,7 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.validation.annotation.Validated;
 
 /** Changes that are wrong or have no effect, and what the log says about them. */
+@Tag("slow")
 class RefusalTest extends ApplicationFixture {
     @EnableConfigurationProperties(Quotas.class)
     static class Beans {
@@ -98,10 +98,9 @@ class RefusalTest extends ApplicationFixture {
     }
 
     @Test
-    @Tag(Sampled.TAG)
     void valueThatFailsTheNextStart_isRefusedAndReloadGoesOn(CapturedOutput output) {
         ApplicationContext context = startBeans();
-        for (List<String> change : Sampled.rows(List.of(
+        for (List<String> change : List.of(
                 List.of("logging/level/noisy", SECRET, "is not a valid"),
                 List.of("spring/main/lazy-initialization", SECRET, "is not a valid boolean"),
                 List.of("field", SECRET, "field is missing or is not a valid int"),
@@ -117,7 +116,7 @@ class RefusalTest extends ApplicationFixture {
                 List.of("pool/size", SECRET, "pool.size in etcd key"),
                 List.of("pool/size", "0", "pool.size in etcd key"),
                 List.of("feature", "on", "NoClassDefFoundError"),
-                List.of("all.yaml", "a: &a\n  b: *a", "an alias that contains itself")))) {
+                List.of("all.yaml", "a: &a\n  b: *a", "an alias that contains itself"))) {
             assertThat(logOf(output, () -> etcd.kv().put("app/" + change.get(0), change.get(1))))
                     .contains("configuration refused", change.get(2));
             assertThat(states(context)).containsExactly("refused");
@@ -133,7 +132,6 @@ class RefusalTest extends ApplicationFixture {
     }
 
     @Test
-    @Tag("slow")
     void placeholdersThatDouble_areRefusedUntilTheyAreGone(CapturedOutput output) {
         StringBuilder doubling = new StringBuilder("p0=\n");
         for (int i = 1; i <= 40; i++) {
@@ -182,7 +180,6 @@ class RefusalTest extends ApplicationFixture {
     }
 
     @Test
-    @Tag("slow")
     void names_stayOnOneLineAndShowNoPastedKey(CapturedOutput output) {
         startBeans();
         for (String value : List.of("many", "500", "5")) {

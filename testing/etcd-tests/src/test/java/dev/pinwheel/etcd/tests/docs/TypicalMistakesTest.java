@@ -31,6 +31,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** The three tests of docs/start/embedded.md fail for the mistakes, and pass for the corrected code. */
 @SuppressWarnings("FutureReturnValueIgnored") // That is a part of the second mistake.
 @Execution(ExecutionMode.CONCURRENT) // One test waits in vain.
+@Tag("slow")
 class TypicalMistakesTest {
     @RegisterExtension
     final EmbeddedEtcdExtension extension = EmbeddedEtcdExtension.withMembers(3);
@@ -45,7 +46,6 @@ class TypicalMistakesTest {
     }
 
     @Test
-    @Tag("slow")
     void ignoredGap_failsItsTest(EmbeddedEtcd cluster) {
         assertThatThrownBy(() -> mistakes.gap_hidesNoChange(cluster))
                 .isInstanceOf(AssertionError.class)

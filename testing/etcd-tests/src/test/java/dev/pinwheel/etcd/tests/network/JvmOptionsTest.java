@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** All transports treat the JVM's options for TLS and proxies in the same way (T1.4). */
+@Tag("slow")
 class JvmOptionsTest {
     private static final String PASSWORD = "secret";
 

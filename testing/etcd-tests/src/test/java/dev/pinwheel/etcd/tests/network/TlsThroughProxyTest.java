@@ -30,6 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** On Apache and Jetty, https works through each proxy that http works through. */
+@Tag("slow")
 class TlsThroughProxyTest {
     private static final String LOOPBACK = "127.0.0.1";
 
@@ -59,7 +60,6 @@ class TlsThroughProxyTest {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("slow")
     void certificateForAnotherName_isRefusedUnsent(Setup setup) throws Exception {
         // T1.5, T1.8
         RawServer server = server(setup);

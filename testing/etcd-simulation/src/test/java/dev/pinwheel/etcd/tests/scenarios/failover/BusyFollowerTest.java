@@ -21,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A follower that runs, but applies nothing, because it defragments or because its disk hangs (F13.12, F14.5). */
+@Tag("slow")
 class BusyFollowerTest {
     private static final Duration HANG = ofMinutes(1);
 
@@ -42,7 +43,6 @@ class BusyFollowerTest {
     }
 
     @Test
-    @Tag("slow")
     void plainPut_whileItsMemberIsBusyForFourSeconds_succeeds() {
         World.run(WorldOptions.of(1), world -> {
             EtcdClient client = atFollower(world);

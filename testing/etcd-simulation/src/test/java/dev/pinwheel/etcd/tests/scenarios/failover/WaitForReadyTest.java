@@ -34,6 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -41,6 +42,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** With {@code waitForReady}, a call waits for etcd until its deadline (F21). */
+@Tag("slow")
 class WaitForReadyTest {
     private static final WorldOptions THREE = WorldOptions.of(1).withDays(Set.of(Day.WAITING_CALLS));
     private static final WorldOptions ONE = THREE.withMembers(1);

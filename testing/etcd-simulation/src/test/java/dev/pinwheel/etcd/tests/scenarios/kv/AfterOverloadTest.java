@@ -5,6 +5,7 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pinwheel.etcd.testing.Sampled;
 import dev.pinwheel.etcd.tests.simulation.world.Job;
 import dev.pinwheel.etcd.tests.simulation.world.Remains;
 import dev.pinwheel.etcd.tests.simulation.world.World;
@@ -21,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -59,13 +61,16 @@ class AfterOverloadTest {
         DEADLINE
     }
 
-    static Stream<Arguments> cases() {
-        return Stream.of(Kind.values())
-                .flatMap(kind -> Stream.of(Leaving.values()).map(leaving -> Arguments.of(kind, leaving)));
+    static List<Arguments> cases() {
+        List<Arguments> all = Stream.of(Kind.values())
+                .flatMap(kind -> Stream.of(Leaving.values()).map(leaving -> Arguments.of(kind, leaving)))
+                .toList();
+        return Sampled.rows(all);
     }
 
     @ParameterizedTest
     @MethodSource("cases")
+    @Tag(Sampled.TAG)
     void client_afterCallersHaveLeft_doesAsMuchAsANewOne(Kind kind, Leaving leaving) {
         World.run(ONE_MEMBER, world -> {
             EtcdClient client =

@@ -32,6 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Scans of many pages, while the cluster changes (K5). */
+@Tag("slow")
 class LongScanTest {
     private static final WorldOptions OPTIONS = WorldOptions.of(1);
     private static final Get ALL = Get.prefix("key");
@@ -103,7 +104,6 @@ class LongScanTest {
     }
 
     @Test // C10
-    @Tag("slow")
     void pageOfAnotherCluster_isNotUsed() {
         World.run(OPTIONS, world -> {
             EtcdClient etcd = filled(world, KEYS.size());
@@ -131,7 +131,6 @@ class LongScanTest {
     }
 
     @Test // K5.4
-    @Tag("slow")
     void clientFollowsAnotherCluster_scanDoesNotMixThem() {
         World.run(OPTIONS.withMembers(1), world -> {
             EtcdClient client = filled(world, 250);

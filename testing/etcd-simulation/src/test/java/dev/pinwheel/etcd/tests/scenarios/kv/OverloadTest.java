@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** More puts come than a healthy member can answer, so one of the client's four queues grows (F22). */
+@Tag("slow")
 class OverloadTest {
     private static final WorldOptions ONE = WorldOptions.of(1).withMembers(1);
     private static final Duration DEADLINE = ofMillis(1_500);
@@ -42,7 +43,6 @@ class OverloadTest {
     }
 
     @Test
-    @Tag("slow")
     void exactlyOncePuts_behindGuards_goOnSucceeding() {
         World.run(
                 ONE,
@@ -62,7 +62,6 @@ class OverloadTest {
     @ParameterizedTest // F22.4
     @CsvSource({"true, false, false", "true, true, false", "true, false, true", "true, true, true", "false, true, false"
     })
-    @Tag("slow")
     void puts_thatPassSeveralQueues_goOnSucceeding(boolean hasTtl, boolean isOnce, boolean isJoined) {
         World.run(ONE, world -> {
             AsyncKv plain = connect(world, 8).withDeadline(ofSeconds(4)).async().kv();
@@ -107,7 +106,6 @@ class OverloadTest {
 
     @ParameterizedTest // F22.3
     @CsvSource({"0, 250", "5, 250", "0, 0"})
-    @Tag("slow")
     void plainPuts_afterEtcdHasTurnedSlow_succeedAgain(int stallSeconds, int probeAfter) {
         World.run(ONE, world -> {
             EtcdClient client = world.client(

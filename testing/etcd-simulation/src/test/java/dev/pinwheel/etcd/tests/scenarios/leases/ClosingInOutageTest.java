@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -36,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * A close stops waiting when the cluster has served nothing for 3 s, at its deadline, and at the loss of its lock
  * (L14).
  */
+@Tag("slow")
 class ClosingInOutageTest {
     private static final Duration LONG_TTL = Duration.ofMinutes(2);
     private static final Duration MAX_UNSERVED = ofSeconds(3);

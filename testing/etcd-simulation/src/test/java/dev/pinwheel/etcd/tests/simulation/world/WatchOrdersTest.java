@@ -10,11 +10,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Rough watch streams show the orders that etcd may send, and no others. */
+@Tag("slow")
 class WatchOrdersTest {
     private static final int SEEDS = 100;
     private static final long ALL = -1;
