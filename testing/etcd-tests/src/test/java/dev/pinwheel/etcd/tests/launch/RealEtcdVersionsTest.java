@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
 @Tag("real-etcd")
-@Tag("more-etcd")
+@Tag("slow")
 class RealEtcdVersionsTest {
     private final HttpClient http = HttpClient.newHttpClient();
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 
 /** The v3 API on each version of etcd, over each transport: in plain text, with TLS and with client certificates. */
 @Tag("real-etcd")
-@Tag("more-etcd")
+@Tag("slow")
 class EtcdVersionsTest {
     /** Shared, so that {@code bin/real-etcd} creates the certificates only once. */
     @TempDir

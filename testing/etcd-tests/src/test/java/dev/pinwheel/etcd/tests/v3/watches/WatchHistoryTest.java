@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 
 /** Many threads of one client use watches and mirrors on a real etcd. Each is then compared with the history. */
 @Tag("real-etcd")
-@Tag("more-etcd")
+@Tag("slow")
 class WatchHistoryTest {
 
     private static final int THREADS = 30;

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 
 /** Watches and mirrors where the versions of etcd differ. Authentication is on, so recent ones hide their version. */
 @Tag("real-etcd")
-@Tag("more-etcd")
+@Tag("slow")
 @ParameterizedClass
 @FieldSource(EtcdVersions.EACH_VERSION)
 class WatchesOnEachVersionTest {
