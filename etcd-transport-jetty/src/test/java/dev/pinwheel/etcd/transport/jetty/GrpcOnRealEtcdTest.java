@@ -34,6 +34,10 @@ class GrpcOnRealEtcdTest {
     private static final byte[] EMPTY_MESSAGE = new byte[5];
     private static final byte[] RENEW_LEASE_1 = {0, 0, 0, 0, 2, 8, 1};
 
+    /** Shared, so that {@code bin/real-etcd} creates the certificates only once. */
+    @TempDir
+    private static Path certificates;
+
     @ParameterizedTest
     @FieldSource(EtcdVersions.EACH_VERSION)
     void plaintextServer_answersCallsAndStreams(String version) throws Exception {
@@ -47,7 +51,7 @@ class GrpcOnRealEtcdTest {
     @ParameterizedTest
     @FieldSource(EtcdVersions.EACH_VERSION)
     @Tag("slow")
-    void tlsServer_answersCallsAndStreams(String version, @TempDir Path certificates) throws Exception {
+    void tlsServer_answersCallsAndStreams(String version) throws Exception {
         try (RealEtcdCommand etcd = RealEtcdCommand.start(version, "--tls", certificates.toString());
                 Transport transport = transport(options -> options.tls(trusting(certificates.resolve("ca.pem"))))) {
             assertCalls(transport, etcd.endpoints().get(0));

@@ -26,8 +26,9 @@ import org.junit.jupiter.params.provider.FieldSource;
 @Tag("real-etcd")
 class CredentialsWithCertificateTest {
 
+    /** Shared, so that {@code bin/real-etcd} creates the certificates only once. */
     @TempDir
-    private Path dir;
+    private static Path dir;
 
     @ParameterizedTest // K4
     @FieldSource(EtcdVersions.EACH_VERSION)
