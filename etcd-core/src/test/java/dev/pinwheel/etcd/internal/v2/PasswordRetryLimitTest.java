@@ -34,11 +34,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** With a password, calls take retry permits when they repeat their requests (F23). */
+@Tag("slow")
 class PasswordRetryLimitTest {
     private final HashingCluster cluster = new HashingCluster();
 
     @Test
-    @Tag("slow")
     void burstOfReads_succeedsAndIsSentAtMostTwice() {
         try (EtcdV2Client etcd = warm(withPassword())) {
             List<CompletableFuture<KeysResponse>> reads = read(etcd, 128);

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
@@ -21,6 +22,7 @@ import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.json.JsonFactory;
 
 /** Scripts that were written for a released command keep working. A new release adds a file, and changes none. */
+@Tag("slow")
 class ReleasedCommandTest extends WithCluster {
     private static final Path RELEASED = Path.of("src/test/resources/released/command-b7d5b806.txt");
     private static final Map<JsonToken, String> TYPES = Map.of(

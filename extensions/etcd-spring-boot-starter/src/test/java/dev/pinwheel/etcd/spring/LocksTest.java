@@ -37,6 +37,7 @@ import org.springframework.integration.support.leader.LockRegistryLeaderInitiato
 import org.springframework.integration.support.locks.LockRegistry;
 
 /** The beans for Spring Integration and ShedLock. {@code etcd-tests} tests the provider itself. */
+@Tag("slow")
 class LocksTest extends ApplicationFixture {
     private static final String NAME = "spring.application.name=shop";
     private static final String REGISTRY = "pinwheel.etcd.lock-registry.enabled=true";
@@ -112,7 +113,6 @@ class LocksTest extends ApplicationFixture {
     }
 
     @Test
-    @Tag("slow") // Waits for the timeout of the guide.
     void lockIsHeldElsewhere_requestOfTheGuideGivesUp() {
         LockRegistry locks = start(NAME, REGISTRY).getBean(LockRegistry.class);
         assertThat(locks.obtain("order-7").tryLock()).isTrue();
@@ -179,7 +179,6 @@ class LocksTest extends ApplicationFixture {
     }
 
     @Test
-    @Tag("slow")
     @Tag("real-time")
     void leaderThatIsCutOff_isRevokedWithoutWaitingForEtcd() {
         sources.add(Candidate.class);

@@ -24,6 +24,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.util.ClassUtils;
 
+@Tag("slow")
 class RegistrationTest extends DiscoveryFixture {
     /** The keys and values are a stored format. */
     @ParameterizedTest
@@ -122,7 +123,6 @@ class RegistrationTest extends DiscoveryFixture {
     }
 
     @Test
-    @Tag("slow")
     void etcdAwayAtTheStart_registersAndFindsLater(CapturedOutput output) {
         member.kill();
         ApplicationContext context = startShop(HOST, PORT);
@@ -137,7 +137,6 @@ class RegistrationTest extends DiscoveryFixture {
     }
 
     @Test
-    @Tag("slow")
     @Tag("real-time")
     void etcdSilentAtTheShutdown_delaysItByFiveSeconds(CapturedOutput output) {
         ConfigurableApplicationContext context = startShop(HOST, PORT);
@@ -158,7 +157,6 @@ class RegistrationTest extends DiscoveryFixture {
 
     @ParameterizedTest
     @CsvSource({"name, a/b", "host, a:80", "port, 0", "prefix, services", "ttl, 0"})
-    @Tag("slow")
     void invalidProperty_failsTheStart(String name, String value, CapturedOutput output) {
         assertStartFails(
                 output,

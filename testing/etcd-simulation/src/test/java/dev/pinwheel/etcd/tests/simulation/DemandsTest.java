@@ -20,12 +20,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The judge demands success after a disturbance that a client can get past, and checks what the client says. */
+@Tag("slow")
 class DemandsTest {
     private static final String FAILS = "a call fails while the cluster works";
     private static final View ONCE = new View(false, false, 0, View.Writes.ONCE);

@@ -22,9 +22,11 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The judge objects if the journal of a correct run is falsified. */
+@Tag("slow")
 class JudgeTest {
     // Variants of the usage "keyChanges".
     private static final int DATA_KEYS = 8;

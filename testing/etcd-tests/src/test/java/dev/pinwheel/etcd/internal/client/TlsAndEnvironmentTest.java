@@ -44,6 +44,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @Isolated("changes the JVM's trust store")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("slow")
 class TlsAndEnvironmentTest {
     private final CertificateAuthority codeCa = CertificateAuthority.create();
     private final Identity ann = codeCa.issue(CertificateSpec.client("ann"));
@@ -92,7 +93,6 @@ class TlsAndEnvironmentTest {
     }
 
     /** A cell names each server that the client accepts, with the user that it sees, and then each warning. */
-    @Tag("slow")
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', textBlock = """
             # in the code        | no variable | CACERT             | CERT, KEY      | all three
