@@ -29,9 +29,9 @@ import org.apache.hc.client5.http.impl.classic.HttpClientBuilder;
  * several addresses, a transport tries them one after the other, within one connect timeout. The timeout does not end a
  * slow lookup of the host's name.
  *
- * <p>Runs on HttpClient 5.5 with HttpCore 5.3.4 to 5.5, and on HttpClient 5.6 with HttpCore 5.4 or 5.5. The v3 API
- * needs an {@code httpcore5-h2} before 5.5. To choose the versions, manage those of {@code httpclient5},
- * {@code httpcore5} and {@code httpcore5-h2} in the application's build.
+ * <p>Runs on HttpClient 5.5 with HttpCore 5.3.4 to 5.5, on 5.6 with HttpCore 5.4 or 5.5, and on 5.7 with HttpCore 5.5.
+ * To choose the versions, manage those of {@code httpclient5}, {@code httpcore5} and {@code httpcore5-h2} in the
+ * application's build.
  *
  * <p>Immutable, and safe for use by many threads.
  */

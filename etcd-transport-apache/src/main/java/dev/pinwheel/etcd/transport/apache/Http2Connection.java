@@ -18,7 +18,6 @@ import org.apache.hc.core5.http2.H2Error;
 import org.apache.hc.core5.http2.config.H2Config;
 import org.apache.hc.core5.http2.frame.FrameConsts;
 import org.apache.hc.core5.http2.frame.FrameType;
-import org.apache.hc.core5.http2.frame.RawFrame;
 import org.apache.hc.core5.http2.impl.nio.ClientH2IOEventHandler;
 import org.apache.hc.core5.http2.impl.nio.ClientH2StreamMultiplexer;
 import org.apache.hc.core5.http2.ssl.ApplicationProtocol;
@@ -68,7 +67,7 @@ final class Http2Connection extends ClientH2IOEventHandler {
 
     private final Http2Session session;
     private final Http2Frames frames;
-    private final Http2FrameFactory output;
+    private final Http2FrameFactory frameFactory;
     private final Queue<Http2Stream> cancelled = new ConcurrentLinkedQueue<>();
     private final Opening opening;
     private final ByteBuffer preface = ByteBuffer.wrap(PREFACE);
@@ -80,13 +79,17 @@ final class Http2Connection extends ClientH2IOEventHandler {
     }
 
     private Http2Connection(ProtocolIOSession session, Opening opening, Http2Frames frames) {
-        this(new Http2Session(session, frames::isAtStreamLimit), opening, frames, new Http2FrameFactory());
+        this(
+                new Http2Session(session, frames::isAtStreamLimit),
+                opening,
+                frames,
+                new Http2FrameFactory(System::nanoTime));
     }
 
-    private Http2Connection(Http2Session session, Opening opening, Http2Frames frames, Http2FrameFactory output) {
+    private Http2Connection(Http2Session session, Opening opening, Http2Frames frames, Http2FrameFactory frameFactory) {
         super(new ClientH2StreamMultiplexer(
                 session,
-                output,
+                frameFactory,
                 HttpProcessorBuilder.create().build(),
                 null,
                 CONFIG,
@@ -95,7 +98,7 @@ final class Http2Connection extends ClientH2IOEventHandler {
         this.session = session;
         this.opening = opening;
         this.frames = frames;
-        this.output = output;
+        this.frameFactory = frameFactory;
     }
 
     int maxStreams() {
@@ -203,6 +206,7 @@ final class Http2Connection extends ClientH2IOEventHandler {
         try {
             if (hasSentPreface(ready)) {
                 step.run();
+                frameFactory.pollDelayedAck().ifPresent(session::send);
                 endStreams(ready);
                 if (session.needsOutput()) {
                     super.outputReady(ready); // Once, which is enough if no stream waits for the server.
@@ -224,16 +228,16 @@ final class Http2Connection extends ClientH2IOEventHandler {
 
     private void endStreams(IOSession ready) throws IOException {
         if (lastStream().isPresent()) {
-            CommandSupport.failCommands(session, new RequestNotExecutedException());
+            CommandSupport.failCommands(ready, new RequestNotExecutedException()); // Our session may hold them back.
         }
         while (isBetweenFrames()) {
             OptionalInt abandoned = frames.pollAbandoned();
             if (abandoned.isPresent()) {
                 forget(abandoned.getAsInt(), ready);
             } else if (!cancelled.isEmpty()) {
-                reset(cancelled.remove().id(), ready);
+                reset(cancelled.remove().id());
             } else if (frames.beginConfirmation()) {
-                send(output.createSettings(), ready);
+                session.send(frameFactory.createSettings());
             } else {
                 return;
             }
@@ -246,16 +250,10 @@ final class Http2Connection extends ClientH2IOEventHandler {
         show(reset.putInt(FrameConsts.HEAD_LEN, H2Error.REFUSED_STREAM.getCode()), ready);
     }
 
-    private void reset(int stream, IOSession ready) throws IOException {
+    private void reset(int stream) {
         if (frames.beginReset(stream)) {
-            send(output.createResetStream(stream, H2Error.CANCEL), ready);
+            session.send(frameFactory.createResetStream(stream, H2Error.CANCEL));
         }
-    }
-
-    /** Sends a frame in order with HttpCore's own. HttpCore has no method for that, but it responds to pings. */
-    private void send(RawFrame frame, IOSession ready) throws IOException {
-        output.replaceNextPingAck(frame);
-        show(frame(FrameType.PING, 0, Long.BYTES), ready);
     }
 
     /** Gives HttpCore only these bytes. By itself, it would go on with those in the socket. */

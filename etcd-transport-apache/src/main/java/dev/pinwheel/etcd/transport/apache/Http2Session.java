@@ -6,6 +6,7 @@ import java.nio.channels.SelectionKey;
 import java.util.concurrent.locks.Lock;
 import java.util.function.BooleanSupplier;
 import javax.net.ssl.SSLContext;
+import org.apache.hc.core5.http2.frame.RawFrame;
 import org.apache.hc.core5.io.CloseMode;
 import org.apache.hc.core5.net.NamedEndpoint;
 import org.apache.hc.core5.reactor.Command;
@@ -24,15 +25,13 @@ import org.jspecify.annotations.Nullable;
  * each. That takes a tenth of the time of a call.
  */
 final class Http2Session extends ForwardingSession implements ProtocolIOSession {
-    private static final int CAPACITY = 16 * 1024;
-
     private final ProtocolIOSession session;
     private final BooleanSupplier isAtStreamLimit;
     private final Lock lock;
     private boolean isInputHidden; // Only for the I/O thread.
 
     // Guarded by the lock.
-    private final ByteBuffer frames = ByteBuffer.allocate(CAPACITY);
+    private final Http2Output output;
     private @Nullable Thread handler; // Of the current event.
     private boolean needsOutput; // HttpCore wants to continue with its output.
     private boolean isAwaited; // Another thread has asked for output since the beginning of the event.
@@ -47,6 +46,7 @@ final class Http2Session extends ForwardingSession implements ProtocolIOSession 
         this.isAtStreamLimit = isAtStreamLimit;
         this.session = session;
         this.lock = session.getLock();
+        this.output = new Http2Output(session);
     }
 
     /** Called by the I/O thread before it handles an event: from now on, frames wait for the end of the event. */
@@ -66,8 +66,9 @@ final class Http2Session extends ForwardingSession implements ProtocolIOSession 
         lock.lock();
         try {
             handler = null;
-            send();
-            boolean isNeeded = needsOutput || isAwaited || frames.position() > 0;
+            output.insertWaitingFrames();
+            output.flush();
+            boolean isNeeded = needsOutput || isAwaited || output.hasUnsentBytes();
             if (isNeeded && !hasOutputEvent()) {
                 session.setEvent(SelectionKey.OP_WRITE);
             } else if (!isNeeded && hasOutputEvent()) {
@@ -92,10 +93,14 @@ final class Http2Session extends ForwardingSession implements ProtocolIOSession 
         return session.isOpen() && (session.getEventMask() & SelectionKey.OP_WRITE) != 0;
     }
 
-    private void send() throws IOException {
-        if (frames.position() > 0) {
-            session.write(frames.flip());
-            frames.compact();
+    /** Sends a frame in order with HttpCore's own, for which HttpCore has no method. Only during an event. */
+    void send(RawFrame frame) {
+        lock.lock();
+        try {
+            output.add(frame);
+            needsOutput = true; // A reset can make room for a queued request.
+        } finally {
+            lock.unlock();
         }
     }
 
@@ -114,16 +119,7 @@ final class Http2Session extends ForwardingSession implements ProtocolIOSession 
     public int write(ByteBuffer source) throws IOException {
         lock.lock();
         try {
-            if (handler == null || source.remaining() > frames.remaining()) {
-                send();
-                if (frames.position() == 0) {
-                    return session.write(source);
-                }
-            }
-            int count = Math.min(source.remaining(), frames.remaining());
-            frames.put(source.slice().limit(count));
-            source.position(source.position() + count);
-            return count;
+            return output.write(source, handler != null);
         } finally {
             lock.unlock();
         }
@@ -159,14 +155,17 @@ final class Http2Session extends ForwardingSession implements ProtocolIOSession 
     }
 
     /**
-     * Returns the next request, unless it would exceed the server's limit of streams (T8.13). Outside an event,
-     * HttpCore only asks in order to fail the requests of a connection that has ended.
+     * Returns the next request, unless it would exceed the server's limit of streams (T8.13), or overtake the reset
+     * that makes room for it. Outside an event, HttpCore only asks in order to fail the requests of a connection that
+     * has ended.
      */
     @Override
     public @Nullable Command poll() {
         lock.lock();
         try {
-            boolean mustWait = Thread.currentThread().equals(handler) && isAtStreamLimit.getAsBoolean();
+            output.insertWaitingFrames();
+            boolean mustWait = Thread.currentThread().equals(handler)
+                    && (isAtStreamLimit.getAsBoolean() || output.hasWaitingFrames());
             return mustWait ? null : session.poll();
         } finally {
             lock.unlock();
@@ -194,7 +193,7 @@ final class Http2Session extends ForwardingSession implements ProtocolIOSession 
     public void close(CloseMode mode) {
         lock.lock();
         try {
-            send();
+            output.flush();
         } catch (IOException broken) {
             // Then the server does not need it any more.
         } finally {

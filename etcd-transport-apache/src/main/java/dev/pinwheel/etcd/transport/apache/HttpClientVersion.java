@@ -14,11 +14,7 @@ final class HttpClientVersion {
     /** With an older httpcore5-h2, the asynchronous client misses a constructor, even for HTTP/1.1. */
     private static final String OLDEST_H2 = "5.3.4";
 
-    /**
-     * httpcore5-h2 5.5 ends a connection that receives more than 128 pings a second, and has no setting for that limit.
-     * A busy etcd sends more, so the writes in flight would fail.
-     */
-    private static final String NEWEST_H2_FOR_HTTP_2 = "5.4";
+    private static final String NEWEST_CORE = "5.5";
 
     private HttpClientVersion() {}
 
@@ -31,15 +27,22 @@ final class HttpClientVersion {
      */
     static void check(Http2 mode, ClassLoader loader) {
         StackVersions.find(CLIENT, loader).ifPresent(client -> {
-            StackVersions.require(CLIENT, client, "this transport", "5.5", "5.6");
-            String oldestCore = client.startsWith("5.5") ? "5.3" : "5.4";
+            StackVersions.require(CLIENT, client, "this transport", "5.5", "5.7");
             StackVersions.find(CORE, loader)
-                    .ifPresent(core -> StackVersions.require(CORE, core, "httpclient5 " + client, oldestCore, "5.5"));
+                    .ifPresent(core -> StackVersions.require(
+                            CORE, core, "httpclient5 " + client, oldestCoreFor(client), NEWEST_CORE));
         });
         if (mode != Http2.OFF) {
             StackVersions.find(H2, loader)
-                    .ifPresent(h2 -> StackVersions.require(H2, h2, "HTTP/2", OLDEST_H2, NEWEST_H2_FOR_HTTP_2));
+                    .ifPresent(h2 -> StackVersions.require(H2, h2, "HTTP/2", OLDEST_H2, NEWEST_CORE));
         }
+    }
+
+    private static String oldestCoreFor(String client) {
+        if (client.startsWith("5.5")) {
+            return "5.3";
+        }
+        return client.startsWith("5.6") ? "5.4" : "5.5";
     }
 
     /**
@@ -57,8 +60,8 @@ final class HttpClientVersion {
     }
 
     /**
-     * Keeps the asynchronous client of HttpClient 5.6 from decoding bodies, whatever a customizer's defaults are
-     * (T3.7).
+     * Keeps the asynchronous client of HttpClient 5.6 and later from decoding bodies, whatever a customizer's defaults
+     * are (T3.7).
      */
     static void disableContentCompression(HttpAsyncClientBuilder builder) {
         try {

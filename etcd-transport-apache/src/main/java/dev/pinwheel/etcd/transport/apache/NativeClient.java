@@ -82,12 +82,20 @@ final class NativeClient {
             ScheduledExecutorService timer,
             Consumer<Http2Connector> created) {
         return new PoolingAsyncClientConnectionManagerBuilder() {
+            /**
+             * HttpClient 5.7 calls only this overload. Its options for racing addresses do not apply to our connector.
+             */
+            @SuppressWarnings({"unused", "EffectivelyPrivate", "MissingOverride"}) // Older versions lack it.
+            protected AsyncClientConnectionOperator createConnectionOperator(
+                    TlsStrategy strategy, SchemePortResolver ports, DnsResolver unused, boolean races, TimeValue gap) {
+                return createConnectionOperator(strategy, ports, unused);
+            }
+
             @Override
             protected AsyncClientConnectionOperator createConnectionOperator(
                     TlsStrategy strategy, SchemePortResolver ports, DnsResolver unused) {
-                AsyncClientConnectionOperator nativeOperator = super.createConnectionOperator(strategy, ports, unused);
                 AsyncConnector connector = new AsyncConnector(
-                        nativeOperator,
+                        new NativeOperators().create(strategy, ports, unused),
                         AsyncConnection::on,
                         ApacheExchange::onEndBeforeSending,
                         addresses,
@@ -118,6 +126,13 @@ final class NativeClient {
                         .setHandshakeTimeout(Timeout.DISABLED)
                         .build())
                 .build();
+    }
+
+    /** Creates HttpClient's own operator. In 5.7, a call of {@code super} would return to our override. */
+    private static final class NativeOperators extends PoolingAsyncClientConnectionManagerBuilder {
+        AsyncClientConnectionOperator create(TlsStrategy strategy, SchemePortResolver ports, DnsResolver resolver) {
+            return createConnectionOperator(strategy, ports, resolver);
+        }
     }
 
     static Http1Config http1() {

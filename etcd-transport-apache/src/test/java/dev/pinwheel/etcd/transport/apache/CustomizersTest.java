@@ -19,6 +19,7 @@ import dev.pinwheel.etcd.tck.server.Script;
 import dev.pinwheel.etcd.tck.server.Scripts;
 import dev.pinwheel.etcd.tck.server.ServerConnection;
 import java.io.IOException;
+import java.lang.reflect.Constructor;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -52,8 +53,9 @@ class CustomizersTest {
             new DefaultHttpRequestRetryStrategy(2, TimeValue.ZERO_MILLISECONDS, List.of(), List.of(503)) {};
 
     private static final ApacheTransportFactory RETRYING = PLAIN.customize(
-                    builder -> builder.addExecInterceptorFirst("retries", new AsyncHttpRequestRetryExec(RETRIES)))
-            .customizeClassic(builder -> builder.addExecInterceptorFirst("retries", new HttpRequestRetryExec(RETRIES)));
+                    builder -> builder.addExecInterceptorFirst("retries", retrying(AsyncHttpRequestRetryExec.class)))
+            .customizeClassic(
+                    builder -> builder.addExecInterceptorFirst("retries", retrying(HttpRequestRetryExec.class)));
 
     private enum Client {
         CLASSIC,
@@ -258,5 +260,20 @@ class CustomizersTest {
 
     private RawServer serve(Client client, Script http1, Http2Peer.FrameScript http2) {
         return fixture.plain(client == Client.ASYNC_HTTP2 ? Http2Peer.speaking(http2) : http1);
+    }
+
+    /** Creates one of HttpClient's retrying interceptors. Since 5.7, they take another type of strategy. */
+    private static <T> T retrying(Class<T> interceptor) {
+        try {
+            Constructor<?> constructor = interceptor.getConstructors()[0];
+            Object strategy = constructor.getParameterTypes()[0].isInstance(RETRIES)
+                    ? RETRIES
+                    : Class.forName("org.apache.hc.client5.http.impl.HttpRequestRetryStrategyAdaptor")
+                            .getConstructor(HttpRequestRetryStrategy.class)
+                            .newInstance(RETRIES);
+            return interceptor.cast(constructor.newInstance(strategy));
+        } catch (ReflectiveOperationException changed) {
+            throw new LinkageError(interceptor + " has another constructor", changed);
+        }
     }
 }

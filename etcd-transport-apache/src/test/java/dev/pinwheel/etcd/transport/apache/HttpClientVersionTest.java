@@ -27,7 +27,7 @@ class HttpClientVersionTest {
     Path directory;
 
     @ParameterizedTest
-    @CsvSource({"5.5, 5.3.4", "5.5.2, 5.4", "5.6.5, 5.4.4"})
+    @CsvSource({"5.5, 5.3.4", "5.5.2, 5.4", "5.6.5, 5.4.4", "5.6.6, 5.5", "5.7, 5.5.1"})
     void supportedVersions_areAccepted(String client, String core) throws Exception {
         try (URLClassLoader loader = classPathWith(client, core, core)) {
             assertThatCode(() -> HttpClientVersion.check(Http2.PRIOR_KNOWLEDGE, loader))
@@ -37,9 +37,10 @@ class HttpClientVersionTest {
 
     @ParameterizedTest
     @CsvSource({
-        "5.4.4, 5.3.4, '" + CLIENT + " has the version 5.4.4 on the class path, but this transport needs 5.5 to 5.6'",
-        "5.7, 5.5, '" + CLIENT + " has the version 5.7 on the class path, but this transport needs 5.5 to 5.6'",
+        "5.4.4, 5.3.4, '" + CLIENT + " has the version 5.4.4 on the class path, but this transport needs 5.5 to 5.7'",
+        "5.8, 5.5, '" + CLIENT + " has the version 5.8 on the class path, but this transport needs 5.5 to 5.7'",
         "5.6.5, 5.3.4, '" + CORE + " has the version 5.3.4 on the class path, but httpclient5 5.6.5 needs 5.4 to 5.5'",
+        "5.7, 5.4.4, '" + CORE + " has the version 5.4.4 on the class path, but httpclient5 5.7 needs 5.5'",
         "5.6.5, 5.6, '" + CORE + " has the version 5.6 on the class path, but httpclient5 5.6.5 needs 5.4 to 5.5'"
     })
     void anotherVersion_isRefused(String client, String core, String message) throws Exception {
@@ -68,13 +69,13 @@ class HttpClientVersionTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"5.3.3, 5.3.3", "5.4.4, 5.2.5", "5.4.4, 5.5", "5.5, 5.5"})
+    @CsvSource({"5.3.3, 5.3.3", "5.4.4, 5.2.5", "5.5, 5.6"})
     void versionOfH2ThatFails_isRefusedForHttp2(String core, String h2) throws Exception {
         try (URLClassLoader loader = classPathWith("5.5.2", core, h2)) {
             assertThatIllegalStateException()
                     .isThrownBy(() -> HttpClientVersion.check(Http2.PRIOR_KNOWLEDGE, loader))
                     .withMessageStartingWith(
-                            H2 + " has the version " + h2 + " on the class path, but HTTP/2 needs 5.3.4 to 5.4;");
+                            H2 + " has the version " + h2 + " on the class path, but HTTP/2 needs 5.3.4 to 5.5;");
         }
     }
 
@@ -116,6 +117,8 @@ class HttpClientVersionTest {
     void theTestsRunOnTheVersionThatTheBuildWants() {
         assertThat(StackVersions.find(CLIENT, HttpClientVersionTest.class.getClassLoader()))
                 .contains(System.getProperty("stack.version"));
+        assertThat(StackVersions.find(H2, HttpClientVersionTest.class.getClassLoader()))
+                .contains(System.getProperty("stack.core.version"));
     }
 
     private URLClassLoader classPathWith(String client, String core, String h2) throws IOException {
