@@ -6,6 +6,8 @@ import dev.pinwheel.etcd.spi.Capability;
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportConfig;
 import dev.pinwheel.etcd.spi.TransportFactory;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.eclipse.jetty.client.HttpClient;
@@ -31,15 +33,15 @@ import org.eclipse.jetty.client.HttpClient;
  * <p>Immutable, and safe for use by many threads.
  */
 public final class JettyTransportFactory implements TransportFactory {
-    private final Consumer<HttpClient> customizer;
+    private final List<Consumer<HttpClient>> customizers;
 
     /** Creates a factory whose transports have only the settings that the contract of transports requires. */
     public JettyTransportFactory() {
-        this(client -> {});
+        this(List.of());
     }
 
-    private JettyTransportFactory(Consumer<HttpClient> customizer) {
-        this.customizer = customizer;
+    private JettyTransportFactory(List<Consumer<HttpClient>> customizers) {
+        this.customizers = List.copyOf(customizers);
     }
 
     /**
@@ -59,7 +61,9 @@ public final class JettyTransportFactory implements TransportFactory {
      * @param customizer changes the client; called once for each transport, on the thread that calls {@link #create}
      */
     public JettyTransportFactory customize(Consumer<HttpClient> customizer) {
-        return new JettyTransportFactory(this.customizer.andThen(requireNonNull(customizer, "customizer")));
+        List<Consumer<HttpClient>> all = new ArrayList<>(customizers);
+        all.add(requireNonNull(customizer, "customizer"));
+        return new JettyTransportFactory(all);
     }
 
     /** Returns "jetty". */
@@ -85,6 +89,6 @@ public final class JettyTransportFactory implements TransportFactory {
         JettyVersion.check(config.http2(), HttpClient.class.getClassLoader());
         TransportThreads threads = new TransportThreads(config.threads());
         return new JettyTransport(
-                NativeClient.start(config, threads, customizer), threads, config.connectionIdleTimeout());
+                NativeClient.start(config, threads, customizers), threads, config.connectionIdleTimeout());
     }
 }

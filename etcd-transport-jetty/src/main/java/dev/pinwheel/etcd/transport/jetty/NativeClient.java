@@ -23,15 +23,16 @@ final class NativeClient {
     private static final int MAX_THREADS = 200; // T7.2 allows 256, with the scheduler's thread and the closer's.
     private static final int MIN_THREADS = 4;
     private static final int SELECTORS = 2; // Each also calls the listeners, on its own thread.
+    private static final int JETTY_CHOOSES = -1;
     private static final int THREAD_IDLE_MILLIS = 60_000;
     private static final int THREADS_STOP_MILLIS = 2_000;
     private static final int MAX_RESPONSE_HEAD = 64 * 1024;
 
     private NativeClient() {}
 
-    static HttpClient start(TransportConfig config, TransportThreads threads, Consumer<HttpClient> customizer) {
+    static HttpClient start(TransportConfig config, TransportThreads threads, List<Consumer<HttpClient>> customizers) {
         ScheduledThreadPoolExecutor timer = Timeouts.timer(threads);
-        ClientConnector connector = connector(config, threads, timer);
+        ClientConnector connector = connector(config, pool(threads, !customizers.isEmpty()), timer);
         NegotiatingTransport transport = new NegotiatingTransport(connector, config.http2(), config.bodyLimit());
         // Listeners do not block (TC1), so the thread that reads a response can call them.
         transport.setInvocationType(Invocable.InvocationType.NON_BLOCKING);
@@ -45,7 +46,7 @@ final class NativeClient {
             }
         });
         configure(client, config);
-        customizer.accept(client);
+        customizers.forEach(customizer -> customizer.accept(client));
         boolean isInterrupted = Thread.interrupted(); // Jetty would refuse to start.
         try {
             client.start();
@@ -66,10 +67,10 @@ final class NativeClient {
     }
 
     private static ClientConnector connector(
-            TransportConfig config, TransportThreads threads, ScheduledThreadPoolExecutor timer) {
+            TransportConfig config, QueuedThreadPool pool, ScheduledThreadPoolExecutor timer) {
         ClientConnector connector = new SocketTrackingConnector(config.serverName());
         connector.setSelectors(SELECTORS);
-        connector.setExecutor(pool(threads));
+        connector.setExecutor(pool);
         connector.setScheduler(new ScheduledExecutorScheduler(timer));
         SslContextFactory.Client tls = tls(config.tls().orElse(null));
         connector.setSslContextFactory(tls);
@@ -77,9 +78,14 @@ final class NativeClient {
         return connector;
     }
 
-    private static QueuedThreadPool pool(TransportThreads threads) {
+    /**
+     * Creates the pool. With reserved threads, Jetty hands its selector to another thread for each read over HTTP/2,
+     * which doubles the system calls of a lone request. Only a customizer needs that, because its listeners may block.
+     */
+    private static QueuedThreadPool pool(TransportThreads threads, boolean isCustomized) {
+        int reserved = isCustomized ? JETTY_CHOOSES : 0;
         QueuedThreadPool pool =
-                new QueuedThreadPool(MAX_THREADS, MIN_THREADS, THREAD_IDLE_MILLIS, -1, null, null, threads);
+                new QueuedThreadPool(MAX_THREADS, MIN_THREADS, THREAD_IDLE_MILLIS, reserved, null, null, threads);
         pool.setStopTimeout(THREADS_STOP_MILLIS);
         return pool;
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.spi.Http2;
 import dev.pinwheel.etcd.spi.Transport;
+import dev.pinwheel.etcd.spi.TransportConfig;
 import dev.pinwheel.etcd.spi.TransportException;
 import dev.pinwheel.etcd.tck.fixture.Fixture;
 import dev.pinwheel.etcd.tck.fixture.RecordingListener;
@@ -26,12 +27,14 @@ import org.eclipse.jetty.client.HttpClient;
 import org.eclipse.jetty.client.MultiplexConnectionPool;
 import org.eclipse.jetty.client.Request;
 import org.eclipse.jetty.client.RoundRobinConnectionPool;
+import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** With the usual customizers, a request is sent once, and "not sent" is true (T5.3, T6.1). */
 class CustomizersTest {
@@ -123,6 +126,21 @@ class CustomizersTest {
         fixture.execute(transport, put(server.uri("/last"), "x")).awaitBody("");
         other.awaitBody("x");
         assertThat(thrown).hasValue(throwing.size());
+    }
+
+    /** Without reserved threads, a listener that blocks would stall the other connections of its selector. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void threadsAreReserved_onlyForACustomizer(boolean isCustomized) throws Exception {
+        TransportConfig config = Given.config().http2(Http2.PRIOR_KNOWLEDGE).build();
+        List<Consumer<HttpClient>> customizers = isCustomized ? List.of(unused -> {}) : List.of();
+        HttpClient client = NativeClient.start(config, new TransportThreads(config.threads()), customizers);
+        try {
+            QueuedThreadPool pool = (QueuedThreadPool) client.getExecutor();
+            assertThat(pool.getMaxReservedThreads() > 0).isEqualTo(isCustomized);
+        } finally {
+            client.stop();
+        }
     }
 
     private void fail() {
