@@ -6,7 +6,7 @@ import java.io.InputStream;
 
 /**
  * Reads an HTTP/2 connection, and corrects what OkHttp would misread: the limit of concurrent streams, refused streams,
- * and the end of the connection.
+ * and the end of the connection. It also lets {@link MeasuringPings} delay pings.
  *
  * <p>The limit is an unsigned number of 32 bits, and etcd sends the largest one. OkHttp reads that as -1, and then
  * opens a new connection for nearly every request. This class clears the highest bit of the limit in SETTINGS frames.
@@ -31,9 +31,14 @@ final class Http2Input extends FilterInputStream {
 
     private static final int HEADER_LENGTH = 9;
     private static final int TYPE_AT = 3;
+    private static final int FLAGS_AT = 4;
+    private static final int END_HEADERS = 4;
+    private static final int HEADERS = 1;
     private static final int RST_STREAM = 3;
     private static final int SETTINGS = 4;
+    private static final int PUSH_PROMISE = 5;
     private static final int GOAWAY = 7;
+    private static final int CONTINUATION = 9;
     private static final int LAST_BYTE_OF_CODE = HEADER_LENGTH + 3;
     private static final int INTERNAL_ERROR = 2;
     private static final int SETTINGS_TIMEOUT = 4;
@@ -44,9 +49,11 @@ final class Http2Input extends FilterInputStream {
     private static final int HIGHEST_BIT = 0x80;
 
     private final Http2Start start = new Http2Start();
+    private final MeasuringPings pings;
     private int position; // In the current frame, whose header counts.
     private int payloadLength;
     private int type;
+    private boolean isWithinHeaders;
     private int setting;
     private int maxStreams = Integer.MAX_VALUE;
     private int window = DEFAULT_WINDOW; // Incomplete within a frame.
@@ -55,7 +62,12 @@ final class Http2Input extends FilterInputStream {
     private volatile boolean isGoingAway;
 
     Http2Input(InputStream received) {
+        this(received, new MeasuringPings(System::nanoTime));
+    }
+
+    Http2Input(InputStream received, MeasuringPings pings) {
         super(received);
+        this.pings = pings;
     }
 
     StreamLimit limit() {
@@ -75,10 +87,17 @@ final class Http2Input extends FilterInputStream {
     /** Reads in the only way that OkHttp uses. */
     @Override
     public int read(byte[] bytes, int offset, int length) throws IOException {
+        int shown = position == 0 && !isWithinHeaders ? pings.showIfDue(bytes, offset, length) : 0;
+        if (shown > 0) {
+            return shown;
+        }
         int count = receive(bytes, offset, length);
         int end = offset + count;
         int at = start.hasFrames() ? offset : passStart(bytes, offset, end);
         while (at < end) {
+            if (position == 0) {
+                pings.hideIfEarly(bytes, at, end);
+            }
             if (position < HEADER_LENGTH) {
                 readHeader(bytes[at] & 0xff);
             } else if (type == SETTINGS) {
@@ -147,6 +166,9 @@ final class Http2Input extends FilterInputStream {
             payloadLength = position == 0 ? next : payloadLength << 8 | next;
         } else if (position == TYPE_AT) {
             type = next;
+        } else if (position == FLAGS_AT) {
+            isWithinHeaders =
+                    (type == HEADERS || type == PUSH_PROMISE || type == CONTINUATION) && (next & END_HEADERS) == 0;
         }
     }
 
