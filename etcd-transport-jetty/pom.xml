@@ -59,12 +59,35 @@
 
   <profiles>
     <profile>
-      <!-- Runs the tests on the oldest supported version of the HTTP stack. They are compiled with the newest one. -->
       <id>oldest-stack</id>
       <activation>
         <property>
           <name>stacks</name>
           <value>oldest</value>
+        </property>
+      </activation>
+      <properties>
+        <stack.version>${jetty.oldest}</stack.version>
+      </properties>
+    </profile>
+    <profile>
+      <id>newest-stack</id>
+      <activation>
+        <property>
+          <name>stacks</name>
+          <value>newest</value>
+        </property>
+      </activation>
+      <properties>
+        <stack.version>${jetty.newest}</stack.version>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Runs the tests on the chosen version of the HTTP stack. They are compiled with the default one, as the published jar is. -->
+      <id>other-stack</id>
+      <activation>
+        <property>
+          <name>stacks</name>
         </property>
       </activation>
       <build>
@@ -82,16 +105,16 @@
                 <additionalClasspathDependency>
                   <groupId>org.eclipse.jetty</groupId>
                   <artifactId>jetty-client</artifactId>
-                  <version>${jetty.oldest}</version>
+                  <version>${stack.version}</version>
                 </additionalClasspathDependency>
                 <additionalClasspathDependency>
                   <groupId>org.eclipse.jetty.http2</groupId>
                   <artifactId>jetty-http2-client-transport</artifactId>
-                  <version>${jetty.oldest}</version>
+                  <version>${stack.version}</version>
                 </additionalClasspathDependency>
               </additionalClasspathDependencies>
               <systemPropertyVariables>
-                <stack.version>${jetty.oldest}</stack.version>
+                <stack.version>${stack.version}</stack.version>
               </systemPropertyVariables>
             </configuration>
           </plugin>

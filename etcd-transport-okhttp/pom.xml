@@ -51,7 +51,7 @@
 
   <profiles>
     <profile>
-      <!-- Runs the tests on the oldest supported version of the HTTP stack. They are compiled with the newest one. -->
+      <!-- Runs the tests on the oldest supported version of the HTTP stack. They are compiled with the default one. -->
       <id>oldest-stack</id>
       <activation>
         <property>
