@@ -9,6 +9,7 @@ import org.apache.hc.client5.http.SchemePortResolver;
 import org.apache.hc.client5.http.config.ConnectionConfig;
 import org.apache.hc.client5.http.config.RequestConfig;
 import org.apache.hc.client5.http.impl.ChainElement;
+import org.apache.hc.client5.http.impl.auth.BasicCredentialsProvider;
 import org.apache.hc.client5.http.impl.classic.CloseableHttpClient;
 import org.apache.hc.client5.http.impl.classic.HttpClientBuilder;
 import org.apache.hc.client5.http.impl.io.PoolingHttpClientConnectionManager;
@@ -41,6 +42,10 @@ final class ClassicClient {
                 .disableAuthCaching()
                 .disableContentCompression()
                 .disableConnectionState();
+        if (HttpClientVersion.usesJvmSettingsByDefault()) { // Otherwise this would defeat useSystemProperties().
+            builder.setProxySelector(new NoProxySelector())
+                    .setDefaultCredentialsProvider(new BasicCredentialsProvider());
+        }
         customizer.accept(builder);
         // It is added last, so that no interceptor of a customizer comes between it and the connection.
         builder.addExecInterceptorBefore(ChainElement.MAIN_TRANSPORT.name(), "sending", (request, scope, chain) -> {

@@ -4,6 +4,7 @@ import dev.pinwheel.etcd.spi.Http2;
 import dev.pinwheel.etcd.spi.support.StackVersions;
 import java.util.Optional;
 import org.apache.hc.client5.http.impl.async.HttpAsyncClientBuilder;
+import org.apache.hc.client5.http.impl.classic.HttpClientBuilder;
 
 /** The versions of HttpClient that this transport supports, and how they differ. */
 final class HttpClientVersion {
@@ -56,6 +57,18 @@ final class HttpClientVersion {
             return Optional.empty();
         } catch (IllegalStateException refusal) {
             return Optional.of(refusal);
+        }
+    }
+
+    /**
+     * Returns whether HttpClient uses the JVM's proxy and credentials by default, as it does since 5.7. That version
+     * has deprecated the method that asks for them, which also shows in a jar that has lost its version.
+     */
+    static boolean usesJvmSettingsByDefault() {
+        try {
+            return HttpClientBuilder.class.getMethod("useSystemProperties").isAnnotationPresent(Deprecated.class);
+        } catch (NoSuchMethodException removed) {
+            return true;
         }
     }
 

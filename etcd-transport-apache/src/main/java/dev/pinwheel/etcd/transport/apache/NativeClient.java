@@ -12,6 +12,7 @@ import org.apache.hc.client5.http.config.ConnectionConfig;
 import org.apache.hc.client5.http.config.RequestConfig;
 import org.apache.hc.client5.http.impl.async.CloseableHttpAsyncClient;
 import org.apache.hc.client5.http.impl.async.HttpAsyncClientBuilder;
+import org.apache.hc.client5.http.impl.auth.BasicCredentialsProvider;
 import org.apache.hc.client5.http.impl.nio.PoolingAsyncClientConnectionManager;
 import org.apache.hc.client5.http.impl.nio.PoolingAsyncClientConnectionManagerBuilder;
 import org.apache.hc.client5.http.nio.AsyncClientConnectionOperator;
@@ -51,6 +52,10 @@ final class NativeClient {
                 .disableCookieManagement()
                 .disableAuthCaching()
                 .disableConnectionState(); // Otherwise no connection with a client certificate is reused (T6.4).
+        if (HttpClientVersion.usesJvmSettingsByDefault()) { // Otherwise this would defeat useSystemProperties().
+            builder.setProxySelector(new NoProxySelector())
+                    .setDefaultCredentialsProvider(new BasicCredentialsProvider());
+        }
         HttpClientVersion.disableContentCompression(builder);
         if (config.http2() == Http2.OFF) {
             builder.addExecInterceptorFirst("unsent", new UnsentRequests());
