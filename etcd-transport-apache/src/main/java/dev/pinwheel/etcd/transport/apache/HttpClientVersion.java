@@ -34,8 +34,15 @@ final class HttpClientVersion {
                             CORE, core, "httpclient5 " + client, oldestCoreFor(client), NEWEST_CORE));
         });
         if (mode != Http2.OFF) {
-            StackVersions.find(H2, loader)
-                    .ifPresent(h2 -> StackVersions.require(H2, h2, "HTTP/2", OLDEST_H2, NEWEST_CORE));
+            StackVersions.find(H2, loader).ifPresent(h2 -> checkHttp2(h2, loader));
+        }
+    }
+
+    private static void checkHttp2(String h2, ClassLoader loader) {
+        StackVersions.require(H2, h2, "HTTP/2", OLDEST_H2, NEWEST_CORE);
+        if (h2.startsWith("5.5")) { // With an older HttpCore, a missing class ends the I/O thread.
+            StackVersions.find(CORE, loader)
+                    .ifPresent(core -> StackVersions.require(CORE, core, "httpcore5-h2 " + h2, "5.5", NEWEST_CORE));
         }
     }
 

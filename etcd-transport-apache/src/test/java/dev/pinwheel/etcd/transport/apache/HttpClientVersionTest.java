@@ -68,6 +68,16 @@ class HttpClientVersionTest {
         }
     }
 
+    @Test
+    void newestH2OnOlderCore_isRefusedForHttp2() throws Exception {
+        try (URLClassLoader loader = classPathWith("5.6.5", "5.4.4", "5.5.1")) {
+            assertThatIllegalStateException()
+                    .isThrownBy(() -> HttpClientVersion.check(Http2.PRIOR_KNOWLEDGE, loader))
+                    .withMessageStartingWith(
+                            CORE + " has the version 5.4.4 on the class path, but httpcore5-h2 5.5.1 needs 5.5;");
+        }
+    }
+
     @ParameterizedTest
     @CsvSource({"5.3.3, 5.3.3", "5.4.4, 5.2.5", "5.5, 5.6"})
     void versionOfH2ThatFails_isRefusedForHttp2(String core, String h2) throws Exception {
