@@ -117,6 +117,7 @@ final class NativeClient {
         }.setMaxConnTotal(Integer.MAX_VALUE)
                 .setMaxConnPerRoute(
                         config.http2() != Http2.OFF ? Integer.MAX_VALUE : config.maxConnectionsPerEndpoint())
+                .setMessageMultiplexing(false) // HttpClient 5.7 would give one Http2Stream to several exchanges.
                 .setTlsStrategy(tls)
                 .setDefaultConnectionConfig(ConnectionConfig.custom()
                         .setConnectTimeout(Timeout.DISABLED) // The connector applies it.
