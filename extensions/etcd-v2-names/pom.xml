@@ -58,6 +58,7 @@
               <target>
                 <pathconvert property="libraries" refid="maven.plugin.classpath" />
                 <exec executable="${java.home}/bin/java" failonerror="true">
+                  <arg value="-XX:TieredStopAtLevel=1" />
                   <arg value="-cp" />
                   <arg value="${libraries}" />
                   <arg file="src/build/OldNames.java" />
