@@ -6,6 +6,8 @@ import java.util.concurrent.CompletableFuture;
 /**
  * The thread was interrupted (its interrupt flag stays set), or the client was closed during the call. Or the client
  * itself could not go on, for example after an {@link OutOfMemoryError}, which is then the cause.
+ *
+ * <p>Closing the client usually ends the wait for a lock or a leadership with an {@link IllegalStateException} instead.
  */
 public final class CallCancelledException extends ContextException {
     @Serial

@@ -78,10 +78,11 @@ class TracesTest {
                 span.end();
             };
         };
-        EtcdClient.Builder client = EtcdClient.builder().endpoints(endpoint).observer(tracing);
+        EtcdClient client =
+                EtcdClient.builder().endpoints(endpoint).observer(tracing).build();
 
         Span parent = tracer.spanBuilder("checkout").startSpan();
-        try (EtcdClient etcd = client.build()) {
+        try (EtcdClient etcd = client) {
             Context.current()
                     .with(parent)
                     .wrap(() -> {

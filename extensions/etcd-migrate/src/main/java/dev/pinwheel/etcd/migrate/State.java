@@ -13,7 +13,7 @@ import java.util.TreeMap;
 
 /**
  * What a copy stores with each of its transactions. Every later version must read this format: see
- * docs/migration/migrate-v2.md.
+ * docs/protocol/migration-state.md.
  *
  * @param cluster the id of the v2 cluster
  * @param index the highest v2 index from which v3 may have data

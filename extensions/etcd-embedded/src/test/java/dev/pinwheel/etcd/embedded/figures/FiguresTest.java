@@ -19,7 +19,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-/** Measures the figures in docs/production/performance.md, and prints them. */
+/** Measures the figures in the benchmarks' measuring.md, and prints them. */
 @EnabledIfSystemProperty(
         named = "embedded.figures",
         matches = "true",

@@ -1,4 +1,4 @@
-/** Measures the performance figures in docs/production/performance.md. */
+/** Measures the performance figures in the benchmarks' measuring.md. */
 @NullMarked
 package dev.pinwheel.etcd.embedded.figures;
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The links and the line lengths of the documentation. */
 class PagesTest {
     private static final Path ROOT = Project.ROOT;
-    private static final Path DRIVERS = ROOT.resolve("testing/etcd-benchmarks/v3/drivers.md");
+    private static final Path BENCHMARKS = ROOT.resolve("testing/etcd-benchmarks/v3");
     private static final int MAX_LINE = 160;
     /** Matches {@code [text](file#anchor)}, and the definition {@code [label]: file#anchor}. */
     private static final Pattern LOCAL_LINK =
@@ -32,8 +32,9 @@ class PagesTest {
 
     static List<Path> pages() throws IOException {
         try (Stream<Path> top = Files.list(ROOT);
-                Stream<Path> docs = Files.walk(ROOT.resolve("docs"))) {
-            return Stream.concat(Stream.concat(top, docs), Stream.of(DRIVERS))
+                Stream<Path> docs = Files.walk(ROOT.resolve("docs"));
+                Stream<Path> benchmarks = Files.list(BENCHMARKS)) {
+            return Stream.concat(Stream.concat(top, docs), benchmarks)
                     .filter(file -> file.toString().endsWith(".md"))
                     .toList();
         }

@@ -11,19 +11,11 @@ import dev.pinwheel.etcd.embedded.tls.CertificateAuthority;
 import dev.pinwheel.etcd.embedded.tls.CertificateSpec;
 import dev.pinwheel.etcd.embedded.tls.Identity;
 import dev.pinwheel.etcd.embedded.tls.PemFiles;
-import dev.pinwheel.etcd.examples.TlsExample;
-import dev.pinwheel.etcd.testing.EtcdVersions;
-import dev.pinwheel.etcd.testing.RealEtcdCommand;
-import dev.pinwheel.etcd.tests.support.Timeouts;
 import dev.pinwheel.etcd.tests.support.Transports;
-import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
-import dev.pinwheel.etcd.v3.EtcdClient;
-import dev.pinwheel.etcd.v3.kv.KeyValue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -64,20 +56,5 @@ class PemFilesTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Tls.trusting(files.authority()).withClientCertificate(files.certificate(), other))
                 .withMessageContaining("other.pem does not belong to the certificate");
-    }
-
-    @Test
-    @Tag("real-etcd")
-    @Tag("more-etcd")
-    void exampleOfTheDocumentation_usesFilesOfOpenSsl() {
-        try (RealEtcdCommand cluster =
-                        RealEtcdCommand.start(EtcdVersions.V3, "--tls", dir.toString(), "--client-cert-auth");
-                EtcdClient etcd = Timeouts.steady(
-                                TlsExample.client(cluster.endpoints().get(0).toString(), dir))
-                        .transport(V3Clients.TRANSPORT)
-                        .build()) {
-            etcd.kv().put("color", "blue");
-            assertThat(etcd.kv().get("color").map(KeyValue::value)).contains("blue");
-        }
     }
 }

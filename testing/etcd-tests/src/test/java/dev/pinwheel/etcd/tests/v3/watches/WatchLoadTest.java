@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Large mirrors and many watches on a real etcd. Prints the figures of docs/production/performance.md. */
+/** Large mirrors and many watches on a real etcd. Prints the figures of the benchmarks' measuring.md. */
 @Tag("full")
 @Tag("real-etcd")
 class WatchLoadTest {
