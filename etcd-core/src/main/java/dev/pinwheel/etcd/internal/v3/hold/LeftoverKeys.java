@@ -6,8 +6,8 @@ import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.internal.v3.kv.KvOperations;
-import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
 import dev.pinwheel.etcd.internal.v3.lease.LeaseOperations;
+import dev.pinwheel.etcd.internal.v3.lease.ManagedLease;
 import dev.pinwheel.etcd.v3.kv.Condition;
 import dev.pinwheel.etcd.v3.kv.Delete;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
@@ -21,7 +21,7 @@ import java.util.Iterator;
  *
  * @param entered the revision of the contender's first key. Keys that are written from then on end with the lease
  */
-record LeftoverKeys(Calls calls, KeptLease lease, long entered) {
+record LeftoverKeys(Calls calls, ManagedLease lease, long entered) {
     private static final System.Logger LOG = System.getLogger("dev.pinwheel.etcd");
     private static final KvOperations ALL_KEYS = KvOperations.of("");
 

@@ -10,28 +10,28 @@ import java.util.Map;
  * one. Returns only copies. Thread-safe.
  */
 final class LeaseHandles {
-    private final Map<Long, List<KeptLease>> byId = new LinkedHashMap<>();
+    private final Map<Long, List<ManagedLease>> byId = new LinkedHashMap<>();
 
-    synchronized void add(KeptLease handle) {
+    synchronized void add(ManagedLease handle) {
         byId.computeIfAbsent(handle.id(), id -> new ArrayList<>(1)).add(handle);
     }
 
-    synchronized void remove(KeptLease handle) {
-        List<KeptLease> handles = byId.get(handle.id());
+    synchronized void remove(ManagedLease handle) {
+        List<ManagedLease> handles = byId.get(handle.id());
         if (handles != null && handles.remove(handle) && handles.isEmpty()) {
             byId.remove(handle.id());
         }
     }
 
-    synchronized boolean contains(KeptLease handle) {
+    synchronized boolean contains(ManagedLease handle) {
         return byId.getOrDefault(handle.id(), List.of()).contains(handle);
     }
 
-    synchronized List<KeptLease> withId(long id) {
+    synchronized List<ManagedLease> withId(long id) {
         return List.copyOf(byId.getOrDefault(id, List.of()));
     }
 
-    synchronized List<KeptLease> all() {
+    synchronized List<ManagedLease> all() {
         return byId.values().stream().flatMap(List::stream).toList();
     }
 }

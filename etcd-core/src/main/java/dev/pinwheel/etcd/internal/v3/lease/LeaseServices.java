@@ -7,7 +7,7 @@ import dev.pinwheel.etcd.internal.v3.watch.Watches;
 
 /** What the leases of all views of a client share. */
 public record LeaseServices(
-        KeptLeases leases,
+        LeaseManager leases,
         Watches watches,
         Environment environment,
         LossNotices notices,

@@ -47,7 +47,7 @@ final class Renewals {
      *
      * @param sentAt when it counts as sent; a little earlier than it is
      */
-    private record Due(KeptLease lease, long sentAt) {}
+    private record Due(ManagedLease lease, long sentAt) {}
 
     /**
      * Where renewals can be sent together.
@@ -61,7 +61,7 @@ final class Renewals {
     }
 
     /** Renews a lease, which then hears of the answer or of the failure. */
-    void add(KeptLease lease, long sentAt) {
+    void add(ManagedLease lease, long sentAt) {
         waiting.add(new Due(lease, sentAt));
         if (isCollecting.compareAndSet(false, true)) {
             try {

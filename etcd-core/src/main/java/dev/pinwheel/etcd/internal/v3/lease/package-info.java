@@ -3,8 +3,8 @@
  *
  * <p>etcd does not tell a client that its lease has expired, and a client that is cut off cannot ask. But the holder of
  * a lock has to stop before its successor begins. So the client decides by its own clock. {@link LeaseTiming} computes
- * the times, without I/O, and one {@link KeptLease} for each lease follows them. Each {@code keepAlive} of the same id
- * adds another one. {@link KeptLeases} has all leases of a client, and uses {@link Grants}, {@link Renewals} and
+ * the times, without I/O, and one {@link ManagedLease} for each lease follows them. Each {@code keepAlive} of the same
+ * id adds another one. {@link LeaseManager} has all leases of a client, and uses {@link Grants}, {@link Renewals} and
  * {@link Revocations} for the requests.
  *
  * <p><b>States.</b> A lease is <i>alive</i> until it is <i>ended</i> on purpose, or <i>lost</i>. It is lost, for
@@ -17,12 +17,12 @@
  * <ul>
  *   <li><i>A lease counts as lost before it can expire.</i> etcd counts the time to live from its receipt of a renewal,
  *       and the client from the earlier moment at which it sent the renewal. The client also subtracts a <i>margin</i>:
- *       a tenth of the time to live, but at least 500 ms. {@link KeptLease#isAlive} reads the clock itself, so it is
+ *       a tenth of the time to live, but at least 500 ms. {@link ManagedLease#isAlive} reads the clock itself, so it is
  *       right even if the timer is late. This assumes that the client's clock keeps pace with etcd's. It does not cover
  *       a revocation by another client, which this package learns of only from a later response.
  *   <li><i>Holders hear of a loss first, and get time to stop.</i> A <i>holder</i> is code of the application that
- *       relies on the lease. {@link KeptLease#lose} tells the holders, then the client's own keys and contenders, and
- *       only then the log. The revocation lets successors begin, so it waits until the holders have stopped or the
+ *       relies on the lease. {@link ManagedLease#lose} tells the holders, then the client's own keys and contenders,
+ *       and only then the log. The revocation lets successors begin, so it waits until the holders have stopped or the
  *       margin has passed.
  *   <li><i>A late grant cannot bring back a kept lease.</i> It could create the lease again after a revocation, and
  *       renewals would then succeed although the keys are gone. So the client chooses the ids, and takes a new one

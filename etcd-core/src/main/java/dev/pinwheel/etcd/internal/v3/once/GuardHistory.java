@@ -7,9 +7,9 @@ import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.stream.Source;
 import dev.pinwheel.etcd.internal.v3.Refusals;
 import dev.pinwheel.etcd.internal.v3.kv.KvOperations;
-import dev.pinwheel.etcd.internal.v3.once.GuardFinding.FirstChange;
-import dev.pinwheel.etcd.internal.v3.once.GuardFinding.Found;
-import dev.pinwheel.etcd.internal.v3.once.GuardFinding.Plain;
+import dev.pinwheel.etcd.internal.v3.once.GuardObservation.FirstChange;
+import dev.pinwheel.etcd.internal.v3.once.GuardObservation.Found;
+import dev.pinwheel.etcd.internal.v3.once.GuardObservation.Plain;
 import dev.pinwheel.etcd.internal.v3.watch.Watches;
 import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
@@ -104,7 +104,7 @@ final class GuardHistory implements Source.Listener<WatchEvent> {
         checkLater();
     }
 
-    private void end(GuardFinding found) {
+    private void end(GuardObservation found) {
         answer.complete(RequestResult.of(found));
     }
 

@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.once;
 
-import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
+import dev.pinwheel.etcd.internal.v3.lease.ManagedLease;
 
 /**
  * A guard that exists as far as the client knows, or that a write has begun to make.
@@ -9,4 +9,4 @@ import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
  * @param version how often it has changed
  * @param needsReset see {@link WriteTask.NotApplied}
  */
-record GuardKey(String name, long revision, long version, KeptLease lease, boolean needsReset) {}
+record GuardKey(String name, long revision, long version, ManagedLease lease, boolean needsReset) {}

@@ -4,8 +4,8 @@ import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Readiness;
 import dev.pinwheel.etcd.internal.runtime.Futures;
-import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
-import dev.pinwheel.etcd.internal.v3.lease.KeptLeases;
+import dev.pinwheel.etcd.internal.v3.lease.LeaseManager;
+import dev.pinwheel.etcd.internal.v3.lease.ManagedLease;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -18,14 +18,14 @@ import org.jspecify.annotations.Nullable;
 final class GuardLease {
     private static final Duration TTL = Duration.ofDays(1);
 
-    private final KeptLeases leases;
+    private final LeaseManager leases;
     private final String prefix;
     private final AtomicLong id = new AtomicLong(); // Drawn late, because a secure random number slows the start.
     private final AtomicLong names = new AtomicLong();
-    private final AtomicReference<@Nullable CompletableFuture<KeptLease>> current = new AtomicReference<>();
+    private final AtomicReference<@Nullable CompletableFuture<ManagedLease>> current = new AtomicReference<>();
 
     /** Grants nothing yet. */
-    GuardLease(KeptLeases leases, Bytes prefix) {
+    GuardLease(LeaseManager leases, Bytes prefix) {
         this.leases = leases;
         this.prefix = prefix.utf8();
     }
@@ -37,13 +37,13 @@ final class GuardLease {
     }
 
     /** Returns the lease, or grants one with these calls if there is none or it was lost. */
-    CompletableFuture<KeptLease> get(Calls calls) {
+    CompletableFuture<ManagedLease> get(Calls calls) {
         while (true) {
-            CompletableFuture<KeptLease> now = current.get();
+            CompletableFuture<ManagedLease> now = current.get();
             if (now != null && isUsable(now)) {
                 return now;
             }
-            CompletableFuture<KeptLease> next = new CompletableFuture<>();
+            CompletableFuture<ManagedLease> next = new CompletableFuture<>();
             if (current.compareAndSet(now, next)) {
                 Futures.guard(() -> grant(calls, next), next::completeExceptionally);
                 return next;
@@ -55,7 +55,7 @@ final class GuardLease {
      * With {@code waitForReady}, the writes ask again as soon as a grant has failed. So its failure is passed on only
      * after a pause, which all of them share.
      */
-    private void grant(Calls calls, CompletableFuture<KeptLease> result) {
+    private void grant(Calls calls, CompletableFuture<ManagedLease> result) {
         Futures.whenDone(
                 leases.grant(calls, TTL),
                 (granted, failure) -> {
@@ -70,13 +70,13 @@ final class GuardLease {
                 result::completeExceptionally);
     }
 
-    private static boolean isUsable(CompletableFuture<KeptLease> lease) {
+    private static boolean isUsable(CompletableFuture<ManagedLease> lease) {
         return !lease.isDone()
                 || (!lease.isCompletedExceptionally() && lease.join().isAlive());
     }
 
     /** Ends a lease that etcd does not know. */
-    void forget(KeptLease lease) {
+    void forget(ManagedLease lease) {
         leases.discard(lease);
     }
 }

@@ -7,9 +7,9 @@ import dev.pinwheel.etcd.internal.v3.GrpcCalls;
 import dev.pinwheel.etcd.internal.v3.V3Names;
 import dev.pinwheel.etcd.internal.v3.kv.KvOperations;
 import dev.pinwheel.etcd.internal.v3.kv.LockConditions;
-import dev.pinwheel.etcd.internal.v3.once.GuardFinding.Changed;
-import dev.pinwheel.etcd.internal.v3.once.GuardFinding.FirstChange;
-import dev.pinwheel.etcd.internal.v3.once.GuardFinding.Found;
+import dev.pinwheel.etcd.internal.v3.once.GuardObservation.Changed;
+import dev.pinwheel.etcd.internal.v3.once.GuardObservation.FirstChange;
+import dev.pinwheel.etcd.internal.v3.once.GuardObservation.Found;
 import dev.pinwheel.etcd.internal.v3.once.WriteTask.Applied;
 import dev.pinwheel.etcd.internal.v3.wire.KvRequests;
 import dev.pinwheel.etcd.internal.v3.wire.KvResponses;
@@ -110,7 +110,7 @@ record OnceRequests(KvOperations view, Txn txn, LockConditions locks, Object sub
         });
     }
 
-    private static GuardFinding deletion(Delete.Result deleted, long known, long version) {
+    private static GuardObservation deletion(Delete.Result deleted, long known, long version) {
         long now = deleted.header().revision();
         if (deleted.previous().isEmpty()) {
             return new Found(now, 0, GuardMark.MISSING);
@@ -120,7 +120,7 @@ record OnceRequests(KvOperations view, Txn txn, LockConditions locks, Object sub
         if (last.modRevision() == known) {
             return new Changed(now, GuardMark.MISSING);
         } else if (isCopy(last)) {
-            return GuardFinding.Plain.COPIED;
+            return GuardObservation.Plain.COPIED;
         }
         return last.modRevision() > known && mark != GuardMark.MADE
                 ? new FirstChange(last.modRevision(), mark)
@@ -155,7 +155,7 @@ record OnceRequests(KvOperations view, Txn txn, LockConditions locks, Object sub
     }
 
     private static <T> ApiCall<RequestResult> replying(
-            ApiCall<T> call, Function<T, GuardFinding> answer, Function<T, MergedTxn.Result> results) {
+            ApiCall<T> call, Function<T, GuardObservation> answer, Function<T, MergedTxn.Result> results) {
         return new ApiCall<>(call.request(), (request, response) -> {
             try {
                 T result = call.reader().read(request, response);
@@ -172,7 +172,7 @@ record OnceRequests(KvOperations view, Txn txn, LockConditions locks, Object sub
         });
     }
 
-    private static GuardFinding answer(MergedTxn merged, MergedTxn.Result result, GuardMark mark, long version) {
+    private static GuardObservation answer(MergedTxn merged, MergedTxn.Result result, GuardMark mark, long version) {
         long revision = result.own().header().revision();
         if (result.own().succeeded()) {
             boolean isOtherwise =
@@ -181,7 +181,7 @@ record OnceRequests(KvOperations view, Txn txn, LockConditions locks, Object sub
         }
         Optional<KeyValue> guard = result.own().get(0).first();
         if (guard.filter(OnceRequests::isCopy).isPresent()) {
-            return GuardFinding.Plain.COPIED;
+            return GuardObservation.Plain.COPIED;
         }
         return guard.map(entry -> new Found(revision, entry.modRevision(), markAfter(version, entry)))
                 .orElseGet(() -> new Found(revision, 0, GuardMark.MISSING));

@@ -13,8 +13,8 @@ import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Mailbox;
 import dev.pinwheel.etcd.internal.v3.Retries;
-import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
-import dev.pinwheel.etcd.internal.v3.once.GuardFinding.Plain;
+import dev.pinwheel.etcd.internal.v3.lease.ManagedLease;
+import dev.pinwheel.etcd.internal.v3.once.GuardObservation.Plain;
 import dev.pinwheel.etcd.internal.v3.once.WriteTask.Applied;
 import dev.pinwheel.etcd.internal.v3.once.WriteTask.Cause;
 import dev.pinwheel.etcd.internal.v3.once.WriteTask.NotApplied;
@@ -165,7 +165,7 @@ final class OnceWrite implements PendingWrite {
     }
 
     private void findLease() {
-        CompletableFuture<KeptLease> found = client.lease().get(calls.within(limits.timeToGrant()));
+        CompletableFuture<ManagedLease> found = client.lease().get(calls.within(limits.timeToGrant()));
         work.follow(found, () -> {}, (granted, failure) -> {
             if (failure == null) {
                 guard.nameOn(granted);

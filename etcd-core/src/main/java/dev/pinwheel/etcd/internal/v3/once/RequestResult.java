@@ -19,19 +19,20 @@ import java.util.Optional;
  * @param failure why there is no result
  */
 record RequestResult(
-        GuardFinding answer,
+        GuardObservation answer,
         boolean isRepeated,
         Optional<Txn.Result> result,
         List<OperationResult> reads,
         Optional<EtcdException> failure) {
 
-    static RequestResult of(GuardFinding answer) {
+    static RequestResult of(GuardObservation answer) {
         return new RequestResult(answer, false, Optional.empty(), List.of(), Optional.empty());
     }
 
     static RequestResult refused(RefusedException refused, boolean isRepeated) {
-        GuardFinding answer =
-                refused.reason() == Reason.OUT_OF_SPACE ? GuardFinding.Plain.OUT_OF_SPACE : GuardFinding.Plain.REFUSED;
+        GuardObservation answer = refused.reason() == Reason.OUT_OF_SPACE
+                ? GuardObservation.Plain.OUT_OF_SPACE
+                : GuardObservation.Plain.REFUSED;
         // A proxy also says "too large" if etcd has applied the request, and the response is above the proxy's limit.
         boolean mayBeApplied = isRepeated || refused.reason() == Reason.TOO_LARGE;
         return new RequestResult(answer, mayBeApplied, Optional.empty(), List.of(), Optional.of(refused));
@@ -42,7 +43,7 @@ record RequestResult(
         return failure instanceof RefusedException refused // The login that the request needs.
                 ? refused(refused, refused.outcome() == Outcome.UNKNOWN)
                 : new RequestResult(
-                        GuardFinding.Plain.UNANSWERED, false, Optional.empty(), List.of(), Optional.of(failure));
+                        GuardObservation.Plain.UNANSWERED, false, Optional.empty(), List.of(), Optional.of(failure));
     }
 
     /** A restored backup, for example, may not have the lease. */
@@ -52,7 +53,7 @@ record RequestResult(
 
     /** Whether no copy of the request was received, although no member has answered. */
     boolean isNotSent() {
-        return answer == GuardFinding.Plain.UNANSWERED
+        return answer == GuardObservation.Plain.UNANSWERED
                 && failure.filter(one -> one.outcome() == Outcome.NOT_APPLIED).isPresent();
     }
 }

@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.once;
 
 import dev.pinwheel.etcd.internal.runtime.Deadline;
-import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
+import dev.pinwheel.etcd.internal.v3.lease.ManagedLease;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +12,7 @@ final class WriteGuard {
     private final GuardLease leases;
     private String name = "";
     private long version;
-    private @Nullable KeptLease lease;
+    private @Nullable ManagedLease lease;
     private boolean isTaken;
     private @Nullable Consumer<Optional<GuardKey>> waiting;
 
@@ -62,7 +62,7 @@ final class WriteGuard {
     }
 
     /** Chooses a name that was never used. */
-    void nameOn(KeptLease granted) {
+    void nameOn(ManagedLease granted) {
         lease = granted;
         name = leases.newName();
         version = 0;

@@ -47,9 +47,9 @@ final class WriteResult {
             answer = reply.result().or(() -> answer);
             lockReads = reply.reads();
         }
-        isAnswered = asked == Request.WRITE && reply.answer() instanceof GuardFinding.Changed;
+        isAnswered = asked == Request.WRITE && reply.answer() instanceof GuardObservation.Changed;
         isOwnDeletion |= asked == Request.DELETE_GUARD
-                && (reply.isRepeated() || reply.answer() == GuardFinding.Plain.UNANSWERED);
+                && (reply.isRepeated() || reply.answer() == GuardObservation.Plain.UNANSWERED);
     }
 
     /** The transaction was applied. If its answer was lost, reads the result from the history. */

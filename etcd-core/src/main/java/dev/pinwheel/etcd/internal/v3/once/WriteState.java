@@ -1,8 +1,8 @@
 package dev.pinwheel.etcd.internal.v3.once;
 
-import dev.pinwheel.etcd.internal.v3.once.GuardFinding.Changed;
-import dev.pinwheel.etcd.internal.v3.once.GuardFinding.FirstChange;
-import dev.pinwheel.etcd.internal.v3.once.GuardFinding.Found;
+import dev.pinwheel.etcd.internal.v3.once.GuardObservation.Changed;
+import dev.pinwheel.etcd.internal.v3.once.GuardObservation.FirstChange;
+import dev.pinwheel.etcd.internal.v3.once.GuardObservation.Found;
 import dev.pinwheel.etcd.internal.v3.once.WriteTask.Applied;
 import dev.pinwheel.etcd.internal.v3.once.WriteTask.Cause;
 import dev.pinwheel.etcd.internal.v3.once.WriteTask.NotApplied;
@@ -30,7 +30,7 @@ record WriteState(WriteTask task, long guard, boolean isOpen, Cause cause) {
     }
 
     /** Returns the state after an answer to the request that {@link #task} asks for. */
-    WriteState after(GuardFinding answer) {
+    WriteState after(GuardObservation answer) {
         if (answer instanceof Changed changed) {
             return changed(changed);
         } else if (answer instanceof Found found) {
@@ -38,7 +38,7 @@ record WriteState(WriteTask task, long guard, boolean isOpen, Cause cause) {
         } else if (answer instanceof FirstChange first) {
             return first.mark() == GuardMark.MADE ? end(new Unknown(), 0) : settled(first.revision(), first.mark(), 0);
         }
-        return switch ((GuardFinding.Plain) answer) {
+        return switch ((GuardObservation.Plain) answer) {
             case REFUSED -> refused();
             case OUT_OF_SPACE -> outOfSpace();
             case UNANSWERED -> new WriteState(task, guard, isOpen || task == Request.WRITE, cause);

@@ -7,11 +7,11 @@ import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.ViewText;
 import dev.pinwheel.etcd.internal.v3.V3Names;
 import dev.pinwheel.etcd.internal.v3.WorkFailures;
-import dev.pinwheel.etcd.internal.v3.lease.HeldLease;
-import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
+import dev.pinwheel.etcd.internal.v3.lease.LeaseHandle;
 import dev.pinwheel.etcd.internal.v3.lease.LeaseOperations;
 import dev.pinwheel.etcd.internal.v3.lease.LeaseServices;
 import dev.pinwheel.etcd.internal.v3.lease.LeaseTiming;
+import dev.pinwheel.etcd.internal.v3.lease.ManagedLease;
 import dev.pinwheel.etcd.internal.v3.wire.Namespace;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.lease.Lease;
@@ -31,7 +31,7 @@ public record BlockingLeases(LeaseServices services, Calls calls, String namespa
         return calls.observe(
                 V3Names.LEASE_REGISTER,
                 put,
-                on -> on.await(HeldRegistration.register(services, on, namespace, put, ttl)));
+                on -> on.await(RegistrationHandle.register(services, on, namespace, put, ttl)));
     }
 
     @Override
@@ -39,18 +39,19 @@ public record BlockingLeases(LeaseServices services, Calls calls, String namespa
         return calls.observe(
                 V3Names.LEASE_GRANT,
                 "open a session",
-                on -> on.await(HeldSession.open(services, calls, on, namespace, ttl)));
+                on -> on.await(SessionHandle.open(services, calls, on, namespace, ttl)));
     }
 
     @Override
     public Lease grant(Duration ttl) {
-        return calls.observe(V3Names.LEASE_GRANT, "grant a lease", on -> on.await(HeldLease.grant(services, on, ttl)));
+        return calls.observe(
+                V3Names.LEASE_GRANT, "grant a lease", on -> on.await(LeaseHandle.grant(services, on, ttl)));
     }
 
     @Override
     public Lease keepAlive(long id) {
-        KeptLease lease = services.leases().takeOver(id, () -> renewOnce(id));
-        return new HeldLease(services, calls, lease, new Throwable("kept alive from here"));
+        ManagedLease lease = services.leases().takeOver(id, () -> renewOnce(id));
+        return new LeaseHandle(services, calls, lease, new Throwable("kept alive from here"));
     }
 
     @Override

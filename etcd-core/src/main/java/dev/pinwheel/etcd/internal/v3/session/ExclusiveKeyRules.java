@@ -5,7 +5,7 @@ import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.v3.hold.Hold;
-import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
+import dev.pinwheel.etcd.internal.v3.lease.ManagedLease;
 import dev.pinwheel.etcd.internal.v3.session.KeyState.Finding;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import java.util.Optional;
@@ -28,7 +28,7 @@ final class ExclusiveKeyRules implements KeyRules {
     }
 
     @Override
-    public boolean begin(KeyState state, @Nullable KeptLease lease, WatchPosition position, Runnable whenLost) {
+    public boolean begin(KeyState state, @Nullable ManagedLease lease, WatchPosition position, Runnable whenLost) {
         KeyValue entry = state.seen().orElseThrow();
         if (lease == null || !state.has(state.value())) {
             obstacle = new Obstacle(entry, position);
@@ -89,7 +89,7 @@ final class ExclusiveKeyRules implements KeyRules {
     @Override
     public RuntimeException closed() {
         return hold().<RuntimeException>map(now -> now.exception(Outcome.NOT_APPLIED))
-                .orElseGet(KeptSession::closed);
+                .orElseGet(ManagedSession::closed);
     }
 
     @Override

@@ -3,7 +3,7 @@ package dev.pinwheel.etcd.internal.v3.session;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.ViewText;
 import dev.pinwheel.etcd.internal.v3.V3Names;
-import dev.pinwheel.etcd.internal.v3.lease.HeldLease;
+import dev.pinwheel.etcd.internal.v3.lease.LeaseHandle;
 import dev.pinwheel.etcd.internal.v3.lease.LeaseServices;
 import dev.pinwheel.etcd.v3.AsyncEtcdClient.AsyncLeases;
 import dev.pinwheel.etcd.v3.kv.Put;
@@ -20,13 +20,13 @@ public record FutureLeases(LeaseServices services, Calls calls, String namespace
         return calls.observeFuture(
                 V3Names.LEASE_REGISTER,
                 put,
-                on -> on.start(HeldRegistration.register(services, on, namespace, put, ttl)));
+                on -> on.start(RegistrationHandle.register(services, on, namespace, put, ttl)));
     }
 
     @Override
     public CompletableFuture<Lease> grant(Duration ttl) {
         return calls.observeFuture(
-                V3Names.LEASE_GRANT, "grant a lease", on -> on.start(HeldLease.grant(services, on, ttl)));
+                V3Names.LEASE_GRANT, "grant a lease", on -> on.start(LeaseHandle.grant(services, on, ttl)));
     }
 
     @Override

@@ -18,12 +18,12 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Waits for an exclusive key. Each try is a new {@link KeptKey}, which ends if the key exists already. The next try
+ * Waits for an exclusive key. Each try is a new {@link ManagedKey}, which ends if the key exists already. The next try
  * begins when the existing key is deleted or has lost its lease. Thread-safe.
  */
 final class KeyClaim {
 
-    private final KeptSession session;
+    private final ManagedSession session;
     private final Put put;
     private final Mailbox steps = new Mailbox(this::onInternalError);
     private final CompletableFuture<Optional<SessionKeyHost>> result = new CompletableFuture<>();
@@ -38,7 +38,7 @@ final class KeyClaim {
     private boolean isTimeUp;
     private boolean isInDoubt;
 
-    KeyClaim(KeptSession session, Put put) {
+    KeyClaim(ManagedSession session, Put put) {
         this.session = session;
         this.put = put;
         this.watch = new KeyWatch(

@@ -1,21 +1,21 @@
 package dev.pinwheel.etcd.internal.v3.session;
 
 import dev.pinwheel.etcd.internal.engine.Calls;
-import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
-import dev.pinwheel.etcd.internal.v3.session.KeyWrites.Answer;
+import dev.pinwheel.etcd.internal.v3.lease.ManagedLease;
+import dev.pinwheel.etcd.internal.v3.session.KeyRequests.Answer;
 import dev.pinwheel.etcd.v3.kv.Put;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives a {@link KeptKey} its leases, and sends its requests: {@link StandaloneKeyHost} with leases of its own, and
+ * Gives a {@link ManagedKey} its leases, and sends its requests: {@link StandaloneKeyHost} with leases of its own, and
  * {@link SessionKeyHost} with those of a session.
  */
 interface KeyHost {
 
     /** Returns the requests for the key. */
-    KeyWrites writes();
+    KeyRequests writes();
 
     /**
      * Whether other keys have the same lease. Such a key needs the right to read, and is checked together with them.
@@ -27,10 +27,10 @@ interface KeyHost {
      *
      * @param caller has the deadline, if a caller waits
      */
-    CompletableFuture<KeptLease> lease(Optional<Calls> caller);
+    CompletableFuture<ManagedLease> lease(Optional<Calls> caller);
 
     /** Sends {@link KeyState#write}. */
-    CompletableFuture<Answer> write(KeyState state, Put put, KeptLease lease, Optional<Calls> caller);
+    CompletableFuture<Answer> write(KeyState state, Put put, ManagedLease lease, Optional<Calls> caller);
 
     /** Reads the key. */
     CompletableFuture<Answer> read();
@@ -39,16 +39,16 @@ interface KeyHost {
      * Tells the host that the client need not write the key with this lease: the key is current, or another process has
      * taken it. A lost session waits for this from each of its keys.
      */
-    default void settled(KeptLease lease) {}
+    default void settled(ManagedLease lease) {}
 
     /** Tells the host that etcd has refused a write for which no caller waits. The key tries again by itself. */
-    default void refused(KeptLease lease, Throwable refusal) {}
+    default void refused(ManagedLease lease, Throwable refusal) {}
 
     /** Gives back a lease that has arrived only after the key was closed. */
-    default void discard(KeptLease lease) {}
+    default void discard(ManagedLease lease) {}
 
     /** Asks the host not to revoke the lease, because the first write has failed but may have replaced a value. */
-    default void letExpire(KeptLease lease) {}
+    default void letExpire(ManagedLease lease) {}
 
     /**
      * Removes the key, so that no write under way can bring it back. The result completes when a member has answered,
@@ -56,5 +56,5 @@ interface KeyHost {
      *
      * @param mayArriveLate whether a write may still be applied that does not need the key to be on the lease
      */
-    CompletableFuture<Boolean> release(@Nullable KeptLease lease, KeyState state, boolean mayArriveLate);
+    CompletableFuture<Boolean> release(@Nullable ManagedLease lease, KeyState state, boolean mayArriveLate);
 }

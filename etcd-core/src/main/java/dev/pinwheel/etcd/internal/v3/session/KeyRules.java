@@ -1,12 +1,12 @@
 package dev.pinwheel.etcd.internal.v3.session;
 
 import dev.pinwheel.etcd.WatchPosition;
-import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
+import dev.pinwheel.etcd.internal.v3.lease.ManagedLease;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what a {@link KeptKey} does when others change its key. With {@link RegistrationRules} it goes on, and with
- * {@link ExclusiveKeyRules} it ends. Messages call the key by {@code toString}.
+ * Decides what a {@link ManagedKey} does when others change its key. With {@link RegistrationRules} it goes on, and
+ * with {@link ExclusiveKeyRules} it ends. Messages call the key by {@code toString}.
  */
 interface KeyRules {
     /**
@@ -15,7 +15,7 @@ interface KeyRules {
      *
      * @param whenLost runs if the key is later lost for good
      */
-    default boolean begin(KeyState state, @Nullable KeptLease lease, WatchPosition position, Runnable whenLost) {
+    default boolean begin(KeyState state, @Nullable ManagedLease lease, WatchPosition position, Runnable whenLost) {
         return true;
     }
 

@@ -8,8 +8,8 @@ import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.v3.Refusals;
 import dev.pinwheel.etcd.internal.v3.WorkFailures;
-import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
-import dev.pinwheel.etcd.internal.v3.session.KeyWrites.Answer;
+import dev.pinwheel.etcd.internal.v3.lease.ManagedLease;
+import dev.pinwheel.etcd.internal.v3.session.KeyRequests.Answer;
 import dev.pinwheel.etcd.v3.kv.Condition;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.kv.Txn;
@@ -24,13 +24,13 @@ import org.jspecify.annotations.Nullable;
  * therefore requires that another key, the <i>fence</i>, is absent. {@link KeyRemoval} creates the fence if needed.
  */
 final class SessionKeyHost implements KeyHost {
-    private final KeptSession session;
+    private final ManagedSession session;
     private final Bytes name;
-    private final KeyWrites writes;
+    private final KeyRequests writes;
     private final String fence;
     private final KeyRules rules;
     private final int size;
-    private final KeptKey kept;
+    private final ManagedKey kept;
     /** Completes when neither this key nor an earlier one of its name will change etcd again. */
     private final CompletableFuture<Void> gone = new CompletableFuture<>();
 
@@ -39,21 +39,21 @@ final class SessionKeyHost implements KeyHost {
     private volatile boolean hasWarned;
 
     /** Writes nothing yet. */
-    SessionKeyHost(KeptSession session, Put put, KeyRules rules) {
+    SessionKeyHost(ManagedSession session, Put put, KeyRules rules) {
         this.session = session;
         this.name = put.keyBytes();
         this.writes = session.writesOf(name);
         this.fence = session.newFence();
         this.rules = rules;
         this.size = put.valueBytes().length();
-        this.kept = new KeptKey(session.services(), session.calls(), this, put, rules);
+        this.kept = new ManagedKey(session.services(), session.calls(), this, put, rules);
     }
 
     Bytes name() {
         return name;
     }
 
-    KeptKey kept() {
+    ManagedKey kept() {
         return kept;
     }
 
@@ -75,7 +75,7 @@ final class SessionKeyHost implements KeyHost {
     }
 
     @Override
-    public KeyWrites writes() {
+    public KeyRequests writes() {
         return writes;
     }
 
@@ -85,8 +85,8 @@ final class SessionKeyHost implements KeyHost {
     }
 
     @Override
-    public CompletableFuture<KeptLease> lease(Optional<Calls> caller) {
-        CompletableFuture<KeptLease> lease = new CompletableFuture<>();
+    public CompletableFuture<ManagedLease> lease(Optional<Calls> caller) {
+        CompletableFuture<ManagedLease> lease = new CompletableFuture<>();
         Futures.onSuccess(earlier, done -> session.lease().give(lease, caller.isPresent()));
         if (caller.isEmpty() || lease.isDone()) {
             return lease;
@@ -96,7 +96,7 @@ final class SessionKeyHost implements KeyHost {
     }
 
     @Override
-    public CompletableFuture<Answer> write(KeyState state, Put put, KeptLease lease, Optional<Calls> caller) {
+    public CompletableFuture<Answer> write(KeyState state, Put put, ManagedLease lease, Optional<Calls> caller) {
         boolean mayFence = session.mayFence();
         Txn txn = mayFence ? state.write(put, Condition.missing(fence)) : state.write(put);
         if (!mayFence) {
@@ -131,13 +131,13 @@ final class SessionKeyHost implements KeyHost {
     }
 
     @Override
-    public void settled(KeptLease lease) {
+    public void settled(ManagedLease lease) {
         hasWarned = false;
         session.settled(this, lease);
     }
 
     @Override
-    public void refused(KeptLease lease, Throwable refusal) {
+    public void refused(ManagedLease lease, Throwable refusal) {
         if (!hasWarned) {
             hasWarned = true;
             session.log()
@@ -150,7 +150,7 @@ final class SessionKeyHost implements KeyHost {
     }
 
     @Override
-    public CompletableFuture<Boolean> release(@Nullable KeptLease lease, KeyState state, boolean mayArriveLate) {
+    public CompletableFuture<Boolean> release(@Nullable ManagedLease lease, KeyState state, boolean mayArriveLate) {
         session.left(this);
         if (lease == null || session.isClosed()) {
             removed();

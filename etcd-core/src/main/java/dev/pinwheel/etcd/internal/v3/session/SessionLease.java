@@ -7,8 +7,8 @@ import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.internal.v3.RestatedFailures;
 import dev.pinwheel.etcd.internal.v3.Retries;
-import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
-import dev.pinwheel.etcd.internal.v3.lease.KeptLeases;
+import dev.pinwheel.etcd.internal.v3.lease.LeaseManager;
+import dev.pinwheel.etcd.internal.v3.lease.ManagedLease;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,14 +22,14 @@ import org.jspecify.annotations.Nullable;
  * except for {@link #give}, {@link #idForHolder} and {@link #isAlive}.
  */
 final class SessionLease {
-    private final KeptSession session;
+    private final ManagedSession session;
     private final Executor steps;
-    private final KeptLeases leases;
+    private final LeaseManager leases;
     private final Calls calls;
     private final Duration ttl;
     private final Retries retries;
-    private final List<CompletableFuture<KeptLease>> callers = new ArrayList<>();
-    private final List<CompletableFuture<KeptLease>> others = new ArrayList<>();
+    private final List<CompletableFuture<ManagedLease>> callers = new ArrayList<>();
+    private final List<CompletableFuture<ManagedLease>> others = new ArrayList<>();
 
     /**
      * Makes the application a holder of the lease, so that a revocation waits for the margin. Nothing depends on this
@@ -37,11 +37,11 @@ final class SessionLease {
      */
     private final CompletableFuture<String> application = new CompletableFuture<>();
 
-    private volatile @Nullable KeptLease lease;
-    private @Nullable CompletableFuture<KeptLease> grant;
+    private volatile @Nullable ManagedLease lease;
+    private @Nullable CompletableFuture<ManagedLease> grant;
     private Timer.Task next = Timer.Task.NEVER;
 
-    SessionLease(KeptSession session, Executor steps, Duration ttl) {
+    SessionLease(ManagedSession session, Executor steps, Duration ttl) {
         this.session = session;
         this.steps = steps;
         this.leases = session.services().leases();
@@ -51,7 +51,7 @@ final class SessionLease {
     }
 
     boolean isAlive() {
-        KeptLease now = lease;
+        ManagedLease now = lease;
         return now != null && now.isAlive();
     }
 
@@ -60,7 +60,7 @@ final class SessionLease {
      * does not know, so it counts as a holder from now on, and gets its time to stop after a loss (L1.2).
      */
     OptionalLong idForHolder() {
-        KeptLease now = lease;
+        ManagedLease now = lease;
         if (now == null) {
             return OptionalLong.empty();
         }
@@ -68,12 +68,12 @@ final class SessionLease {
         return now.isAlive() ? OptionalLong.of(now.id()) : OptionalLong.empty();
     }
 
-    boolean is(KeptLease other) {
+    boolean is(ManagedLease other) {
         return lease == other;
     }
 
     /** Takes over a lease. */
-    void keep(KeptLease granted) {
+    void keep(ManagedLease granted) {
         lease = granted;
         granted.onLoss(reason -> steps.execute(this::noticeLoss));
     }
@@ -83,7 +83,7 @@ final class SessionLease {
      *
      * @param isForCaller whether to end the pause between two grants, and to pass the failure of the next one on
      */
-    void give(CompletableFuture<KeptLease> wanted, boolean isForCaller) {
+    void give(CompletableFuture<ManagedLease> wanted, boolean isForCaller) {
         steps.execute(() -> {
             noticeLoss();
             if (lease != null) {
@@ -98,7 +98,7 @@ final class SessionLease {
     }
 
     private void noticeLoss() {
-        KeptLease last = lease;
+        ManagedLease last = lease;
         if (last != null && !last.isAlive()) {
             lease = null;
             session.lost();
@@ -114,7 +114,7 @@ final class SessionLease {
         }
     }
 
-    private void answered(KeptLease granted, @Nullable Throwable failure) {
+    private void answered(ManagedLease granted, @Nullable Throwable failure) {
         grant = null;
         if (session.isClosed()) {
             if (failure == null) {
@@ -147,7 +147,7 @@ final class SessionLease {
 
     /** Revokes the lease. The result completes when a member has answered, or the deadline for calls has passed. */
     CompletableFuture<Boolean> close() {
-        KeptLease last = lease;
+        ManagedLease last = lease;
         lease = null;
         next.cancel();
         if (grant != null) {

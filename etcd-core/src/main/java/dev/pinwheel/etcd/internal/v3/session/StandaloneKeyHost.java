@@ -1,9 +1,9 @@
 package dev.pinwheel.etcd.internal.v3.session;
 
 import dev.pinwheel.etcd.internal.engine.Calls;
-import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
-import dev.pinwheel.etcd.internal.v3.lease.KeptLeases;
-import dev.pinwheel.etcd.internal.v3.session.KeyWrites.Answer;
+import dev.pinwheel.etcd.internal.v3.lease.LeaseManager;
+import dev.pinwheel.etcd.internal.v3.lease.ManagedLease;
+import dev.pinwheel.etcd.internal.v3.session.KeyRequests.Answer;
 import dev.pinwheel.etcd.v3.kv.Put;
 import java.time.Duration;
 import java.util.Optional;
@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** The host of a registration that has its leases to itself. Thread-safe. */
-record StandaloneKeyHost(KeptLeases leases, Calls calls, KeyWrites writes, Duration ttl) implements KeyHost {
+record StandaloneKeyHost(LeaseManager leases, Calls calls, KeyRequests writes, Duration ttl) implements KeyHost {
 
     @Override
     public boolean isShared() {
@@ -19,12 +19,12 @@ record StandaloneKeyHost(KeptLeases leases, Calls calls, KeyWrites writes, Durat
     }
 
     @Override
-    public CompletableFuture<KeptLease> lease(Optional<Calls> caller) {
+    public CompletableFuture<ManagedLease> lease(Optional<Calls> caller) {
         return leases.grant(caller.orElse(calls), ttl);
     }
 
     @Override
-    public CompletableFuture<Answer> write(KeyState state, Put put, KeptLease lease, Optional<Calls> caller) {
+    public CompletableFuture<Answer> write(KeyState state, Put put, ManagedLease lease, Optional<Calls> caller) {
         return caller.orElse(calls).startInBackground(writes.commit(state.write(put)));
     }
 
@@ -34,7 +34,7 @@ record StandaloneKeyHost(KeptLeases leases, Calls calls, KeyWrites writes, Durat
     }
 
     @Override
-    public void discard(KeptLease lease) {
+    public void discard(ManagedLease lease) {
         leases.discard(lease);
     }
 
@@ -42,13 +42,13 @@ record StandaloneKeyHost(KeptLeases leases, Calls calls, KeyWrites writes, Durat
      * Keeps the key until the lease expires. A revocation would delete it, and leave neither the old nor the new value.
      */
     @Override
-    public void letExpire(KeptLease lease) {
+    public void letExpire(ManagedLease lease) {
         leases.letExpire(lease);
     }
 
     /** A write that is under way needs the lease, so it cannot outlast the revocation. */
     @Override
-    public CompletableFuture<Boolean> release(@Nullable KeptLease lease, KeyState state, boolean mayArriveLate) {
+    public CompletableFuture<Boolean> release(@Nullable ManagedLease lease, KeyState state, boolean mayArriveLate) {
         return lease == null
                 ? CompletableFuture.completedFuture(true)
                 : leases.end(lease, calls).thenApply(isGone -> true);

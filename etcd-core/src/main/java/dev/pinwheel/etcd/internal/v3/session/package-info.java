@@ -6,15 +6,15 @@
  * shares that of a <i>session</i>, which replaces its lease after each loss. An <i>exclusive key</i> of a session is
  * created only if it is absent, and its first loss is final, as for a lock.
  *
- * <p>One {@link KeptKey} runs each key. It awaits one request at a time, but a failed one may still arrive. Its host
+ * <p>One {@link ManagedKey} runs each key. It awaits one request at a time, but a failed one may still arrive. Its host
  * gives it leases and sends its requests: {@link StandaloneKeyHost} or {@link SessionKeyHost}. Its rules say whether it
  * goes on after a loss: {@link RegistrationRules} or {@link ExclusiveKeyRules}. For an exclusive key, {@link KeyClaim}
- * starts a new {@code KeptKey} for each try, and waits between tries until the other holder's key is gone.
+ * starts a new {@code ManagedKey} for each try, and waits between tries until the other holder's key is gone.
  *
  * <p><b>States.</b> The client reads a key when a watch shows a change, and every 30 s in case the watch misses one.
  * {@link KeyState} compares each response with what the client has written. The key is {@code CURRENT},
  * {@code MISSING}, {@code OUTDATED} (it has an earlier value or lease of this registration) or {@code TAKEN} (another
- * process has written it). An exclusive key is lost unless it is {@code CURRENT}. A {@link KeptSession} is
+ * process has written it). An exclusive key is lost unless it is {@code CURRENT}. A {@link ManagedSession} is
  * {@code ALIVE}, {@code LOST} or {@code CLOSED}.
  *
  * <p><b>Invariants.</b>
@@ -27,7 +27,7 @@
  *       and its lease are as last seen, and otherwise reads it. A write that expects no key can still succeed late,
  *       after a deletion. If it brings back an old value, the key counts as outdated, and is written again.
  *   <li><i>A closed key does not come back.</i> A standalone registration revokes its lease, so etcd refuses late
- *       writes. But a session's lease outlives its keys. So each {@code KeptKey} of a session has a marker key, its
+ *       writes. But a session's lease outlives its keys. So each {@code ManagedKey} of a session has a marker key, its
  *       <i>fence</i>, and writes only if that is absent. Closing first awaits a write that would attach the key to the
  *       lease. If one may still arrive, {@link KeyRemoval} creates the fence, on that lease, in the transaction that
  *       deletes the key. It tries until etcd has answered or the lease has ended, and only then may the session use the
@@ -35,9 +35,9 @@
  * </ul>
  *
  * <p>The first two invariants need the right to read the key. Without it, a standalone registration sends plain puts;
- * see {@link KeyRights}.
+ * see {@link KeyPermissions}.
  *
- * <p><b>Threads.</b> The package has no thread. Each {@code KeptKey}, {@code KeptSession}, {@code KeyClaim} and
+ * <p><b>Threads.</b> The package has no thread. Each {@code ManagedKey}, {@code ManagedSession}, {@code KeyClaim} and
  * {@link KeyBatches} has a {@code Mailbox}, which runs its steps in order on the thread that delivers them: the
  * application's, a timer's or the transport's. So a step must not block. The listeners of a session's state run on the
  * threads of {@code LossNotices}.

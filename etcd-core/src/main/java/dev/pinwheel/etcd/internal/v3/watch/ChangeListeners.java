@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * entries that were replaced meanwhile. Thread-safe.
  */
 final class ChangeListeners {
-    private final LocalCopy copy;
+    private final MirrorStore copy;
     private final Executor callbacks;
     private final ClientEvents events;
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
@@ -26,20 +26,20 @@ final class ChangeListeners {
     /** A listener, and what it has seen last; null until its first call has ended. */
     private static final class Listener {
         private final Consumer<List<KeyValue>> consumer;
-        private volatile LocalCopy.@Nullable State seen;
+        private volatile MirrorStore.@Nullable State seen;
 
         private Listener(Consumer<List<KeyValue>> consumer) {
             this.consumer = consumer;
         }
 
         @SuppressWarnings("ReferenceEquality") // Each change makes another state, and comparing entries takes long.
-        private boolean isOutdated(LocalCopy.State latest) {
-            LocalCopy.State known = seen;
+        private boolean isOutdated(MirrorStore.State latest) {
+            MirrorStore.State known = seen;
             return known != null && known != latest;
         }
     }
 
-    ChangeListeners(LocalCopy copy, Executor callbacks, ClientEvents events) {
+    ChangeListeners(MirrorStore copy, Executor callbacks, ClientEvents events) {
         this.copy = copy;
         this.callbacks = callbacks;
         this.events = events;
@@ -48,7 +48,7 @@ final class ChangeListeners {
 
     /** Calls a listener on this thread, and later after each change. If it throws now, it is not called again. */
     void add(Consumer<List<KeyValue>> consumer) {
-        LocalCopy.State first = copy.state();
+        MirrorStore.State first = copy.state();
         Listener listener = new Listener(consumer);
         listeners.add(listener);
         try {
@@ -77,7 +77,7 @@ final class ChangeListeners {
         } while (!changes.compareAndSet(before, 0));
     }
 
-    private void callAll(LocalCopy.State latest) {
+    private void callAll(MirrorStore.State latest) {
         for (Listener listener : listeners) {
             if (listener.isOutdated(latest)) {
                 listener.seen = latest;

@@ -4,17 +4,19 @@ import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.v3.Refusals;
-import dev.pinwheel.etcd.internal.v3.watch.KnownHistory.Sample;
+import dev.pinwheel.etcd.internal.v3.watch.RestoreDetector.Sample;
 import dev.pinwheel.etcd.v3.kv.Get;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Reads the entries that {@link KnownHistory} doubts, one at a time. No event waits for these reads. Thread-safe. */
+/**
+ * Reads the entries that {@link RestoreDetector} doubts, one at a time. No event waits for these reads. Thread-safe.
+ */
 final class HistoryCheck {
-    private final KnownHistory history;
+    private final RestoreDetector history;
     private final AtomicBoolean isReading = new AtomicBoolean();
 
-    HistoryCheck(KnownHistory history) {
+    HistoryCheck(RestoreDetector history) {
         this.history = history;
     }
 

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 
 /** Calls one listener of {@link Mirror#onKeyChanges}, one call at a time (V5.3). Thread-safe. */
 final class KeyListener {
-    private final LocalCopy copy;
+    private final MirrorStore copy;
     private final Consumer<Mirror.Changes> consumer;
     private final ClientEvents events;
     private final PendingChanges pending;
@@ -27,7 +27,7 @@ final class KeyListener {
     private final AtomicBoolean isBusy = new AtomicBoolean(true);
 
     KeyListener(
-            LocalCopy copy,
+            MirrorStore copy,
             Consumer<Mirror.Changes> consumer,
             Executor callbacks,
             ClientRuntime runtime,

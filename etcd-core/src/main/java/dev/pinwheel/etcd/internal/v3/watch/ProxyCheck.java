@@ -54,7 +54,7 @@ final class ProxyCheck {
     }
 
     /** Asks whether the first revision of a watch is compacted. Passes on false if the endpoint does not say. */
-    void isCompacted(URI endpoint, MemberWatch one, Consumer<Boolean> then) {
+    void isCompacted(URI endpoint, ServerWatch one, Consumer<Boolean> then) {
         WatchedRange range = one.watch().range();
         Get get = Get.range(KeyRange.key(range.keys().start())).countOnly().atRevision(one.start());
         byte[] message = new KvRequests(range.namespace()).get(get);

@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 /** The mirror that users get. If the application forgets to close one that has no listener, the client does. */
 final class RangeMirror implements Mirror {
     private final MirrorWatch watch;
-    private final LocalCopy copy;
+    private final MirrorStore copy;
     private final Calls calls;
     private final ChangeListeners listeners;
     private final UnclosedResources.Tracking tracking;

@@ -44,7 +44,7 @@ final class Watch implements EventSource {
     // Only steps use the fields below.
     private WatchState state;
     private WatchOptions optionsOfMember;
-    private int lossesAtStart; // See KnownHistory.losses.
+    private int lossesAtStart; // See RestoreDetector.losses.
     private boolean hasBegun;
     private boolean isBehind;
     private boolean isReloading;
@@ -204,7 +204,7 @@ final class Watch implements EventSource {
         } else if (task instanceof WatchTask.ReportGap gap) {
             endNow(() -> WatchExceptions.gap(range, gap));
         } else {
-            MemberWatch created = watches.request(this, optionsOfMember, state.next(), opensEarly);
+            ServerWatch created = watches.request(this, optionsOfMember, state.next(), opensEarly);
             if (skipsPast) {
                 created.skipPast();
             }
@@ -302,7 +302,7 @@ final class Watch implements EventSource {
 
     // The stream that carries the watch calls the methods below, on any thread.
 
-    void created(MemberWatch by, Header header) {
+    void created(ServerWatch by, Header header) {
         steps.addIfCurrent(by, () -> {
             withoutStream.caughtUp();
             advance(state.created(header.clusterId(), header.revision()));
@@ -313,7 +313,7 @@ final class Watch implements EventSource {
     }
 
     /** Returns whether the watch takes more changes. Otherwise it leaves the stream, and receives them again later. */
-    boolean hasRoom(MemberWatch by) {
+    boolean hasRoom(ServerWatch by) {
         boolean isFull = backlog.isFull();
         if (isFull) {
             interrupted(by);
@@ -322,7 +322,7 @@ final class Watch implements EventSource {
     }
 
     /** Runs an action when the listener has taken most events. */
-    void whenCaughtUp(MemberWatch by, Runnable action) {
+    void whenCaughtUp(ServerWatch by, Runnable action) {
         steps.addIfCurrent(by, () -> {
             backlog.whenCaughtUp(action);
             advance(state);
@@ -334,7 +334,7 @@ final class Watch implements EventSource {
      *
      * @param size how many bytes they take until they are events
      */
-    void received(MemberWatch by, List<WatchedChange> changes, boolean isFragment, int size) {
+    void received(ServerWatch by, List<WatchedChange> changes, boolean isFragment, int size) {
         backlog.reserve(size);
         steps.addIfCurrent(by, () -> advance(state.received(changes, isFragment, this::hides)));
         steps.addCleanUp(() -> backlog.release(size));
@@ -345,7 +345,7 @@ final class Watch implements EventSource {
     }
 
     /** All changes up to the revision were sent before. */
-    void progressed(MemberWatch by, long revision) {
+    void progressed(ServerWatch by, long revision) {
         steps.addIfCurrent(by, () -> advance(state.progressed(revision)));
     }
 
@@ -353,7 +353,7 @@ final class Watch implements EventSource {
      * The member has ended the watch, because it no longer has all changes before {@code firstKept}. The watch may not
      * need them: it may have started early, or the member was about to repeat a change.
      */
-    void compacted(MemberWatch by, long firstKept) {
+    void compacted(ServerWatch by, long firstKept) {
         steps.addIfCurrent(by, () -> {
             leaveMember();
             advance(state.next() < firstKept ? state.compacted() : state.failed());
@@ -361,20 +361,20 @@ final class Watch implements EventSource {
     }
 
     /** The watch has to start at a revision that the member has reached, so that other watches get reports. */
-    void reopenEarly(MemberWatch by) {
+    void reopenEarly(ServerWatch by) {
         steps.addIfCurrent(by, () -> opensEarly = true);
         interrupted(by);
     }
 
     /** The watch has to get changes of all kinds, and drop those that its listener does not want. */
-    void reopenUnfiltered(MemberWatch by) {
+    void reopenUnfiltered(ServerWatch by) {
         WatchOptions all = WatchOptions.fromNow();
         steps.addIfCurrent(by, () -> optionsOfMember = options.hasPrevious() ? all.withPrevious() : all);
         interrupted(by);
     }
 
     /** The watch has to be created again, perhaps on another stream. */
-    void interrupted(MemberWatch by) {
+    void interrupted(ServerWatch by) {
         steps.addIfCurrent(by, () -> {
             isBehind = backlog.isLarge();
             leaveMember();
@@ -388,13 +388,13 @@ final class Watch implements EventSource {
      *
      * @param isFinal whether the response was for this watch, and the member had cut it as far as it can
      */
-    void tooLarge(MemberWatch by, boolean isFinal, GrpcStream.End how) {
+    void tooLarge(ServerWatch by, boolean isFinal, GrpcStream.End how) {
         steps.addIfCurrent(by, () -> isBehind = true);
         ended(by, new GrpcStream.End(isFinal ? Kind.REFUSED : Kind.LOST, how.exception()));
     }
 
     /** The member has ended this watch, or has not created it. */
-    void ended(MemberWatch by, GrpcStream.End how) {
+    void ended(ServerWatch by, GrpcStream.End how) {
         steps.addIfCurrent(by, () -> {
             if (how.kind() == Kind.REFUSED) {
                 endNow(how.exception());

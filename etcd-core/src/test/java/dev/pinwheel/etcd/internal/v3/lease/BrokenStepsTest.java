@@ -19,7 +19,8 @@ class BrokenStepsTest {
         try (Timer timer = new Timer(new SystemRuntime())) {
             for (long id = 1; id <= 2; id++) {
                 LeaseTiming timing = LeaseTiming.startingAt(System.nanoTime(), Duration.ofHours(1));
-                KeptLease lease = new KeptLease(id, timing, broken, timer, new LostLeases(), (which, reason) -> {});
+                ManagedLease lease =
+                        new ManagedLease(id, timing, broken, timer, new LostLeases(), (which, reason) -> {});
                 CompletableFuture<String> loss = new CompletableFuture<>();
                 lease.onLoss(loss::complete);
                 lease.failed(timing.sentAt()); // Sets the timer for the next renewal.

@@ -1,9 +1,9 @@
 package dev.pinwheel.etcd.internal.v3.once;
 
-import dev.pinwheel.etcd.internal.v3.once.GuardFinding.Changed;
-import dev.pinwheel.etcd.internal.v3.once.GuardFinding.FirstChange;
-import dev.pinwheel.etcd.internal.v3.once.GuardFinding.Found;
-import dev.pinwheel.etcd.internal.v3.once.GuardFinding.Plain;
+import dev.pinwheel.etcd.internal.v3.once.GuardObservation.Changed;
+import dev.pinwheel.etcd.internal.v3.once.GuardObservation.FirstChange;
+import dev.pinwheel.etcd.internal.v3.once.GuardObservation.Found;
+import dev.pinwheel.etcd.internal.v3.once.GuardObservation.Plain;
 import dev.pinwheel.etcd.internal.v3.once.WriteTask.Request;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +39,7 @@ record ModelStore(int revision, List<List<Change>> guards, int compacted, boolea
     record Copy(Request request, int name, long guard, int write, Kind kind) {}
 
     /** What etcd answers, and its state afterwards. */
-    record Processed(ModelStore store, GuardFinding answer) {}
+    record Processed(ModelStore store, GuardObservation answer) {}
 
     Processed process(Copy copy, Rules rules) {
         ModelStore store = this;
@@ -118,7 +118,7 @@ record ModelStore(int revision, List<List<Change>> guards, int compacted, boolea
                         : new Found(changed.revision, number, mark));
     }
 
-    private GuardFinding firstChange(Copy copy, Rules rules) {
+    private GuardObservation firstChange(Copy copy, Rules rules) {
         if (copy.guard() < compacted) {
             return Plain.COMPACTED;
         }

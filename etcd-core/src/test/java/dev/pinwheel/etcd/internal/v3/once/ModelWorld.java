@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.once;
 
-import dev.pinwheel.etcd.internal.v3.once.GuardFinding.Plain;
+import dev.pinwheel.etcd.internal.v3.once.GuardObservation.Plain;
 import dev.pinwheel.etcd.internal.v3.once.ModelStore.Copy;
 import dev.pinwheel.etcd.internal.v3.once.ModelStore.Effect;
 import dev.pinwheel.etcd.internal.v3.once.ModelStore.Kind;
@@ -178,7 +178,7 @@ record ModelWorld(
         return more;
     }
 
-    private ModelWorld answered(GuardFinding answer, Setup setup) {
+    private ModelWorld answered(GuardObservation answer, Setup setup) {
         return moved(setup.rules().after(client, answer), setup);
     }
 

@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.once;
 
-import dev.pinwheel.etcd.internal.v3.once.GuardFinding.Found;
-import dev.pinwheel.etcd.internal.v3.once.GuardFinding.Plain;
+import dev.pinwheel.etcd.internal.v3.once.GuardObservation.Found;
+import dev.pinwheel.etcd.internal.v3.once.GuardObservation.Plain;
 import dev.pinwheel.etcd.internal.v3.once.WriteTask.Request;
 
 /** The protocol, or the protocol without one of its rules. */
@@ -19,7 +19,7 @@ enum Rules {
     NAME_OF_A_LOST_GUARD_IS_USED_AGAIN;
 
     /** Returns what the client makes of an answer. */
-    WriteState after(WriteState state, GuardFinding answer) {
+    WriteState after(WriteState state, GuardObservation answer) {
         if (this == NO_FENCE_AFTER_A_REFUSAL && state.task() == Request.WRITE && isNegative(state, answer)) {
             return new WriteState(state.task(), state.guard(), false, state.cause()).after(answer);
         }
@@ -39,7 +39,7 @@ enum Rules {
                 : next;
     }
 
-    private static boolean isNegative(WriteState state, GuardFinding answer) {
+    private static boolean isNegative(WriteState state, GuardObservation answer) {
         return answer == Plain.REFUSED || (answer instanceof Found found && found.revision() == state.guard());
     }
 }

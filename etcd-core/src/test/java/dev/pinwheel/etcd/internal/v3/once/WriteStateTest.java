@@ -2,10 +2,10 @@ package dev.pinwheel.etcd.internal.v3.once;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pinwheel.etcd.internal.v3.once.GuardFinding.Changed;
-import dev.pinwheel.etcd.internal.v3.once.GuardFinding.FirstChange;
-import dev.pinwheel.etcd.internal.v3.once.GuardFinding.Found;
-import dev.pinwheel.etcd.internal.v3.once.GuardFinding.Plain;
+import dev.pinwheel.etcd.internal.v3.once.GuardObservation.Changed;
+import dev.pinwheel.etcd.internal.v3.once.GuardObservation.FirstChange;
+import dev.pinwheel.etcd.internal.v3.once.GuardObservation.Found;
+import dev.pinwheel.etcd.internal.v3.once.GuardObservation.Plain;
 import dev.pinwheel.etcd.internal.v3.once.WriteTask.Applied;
 import dev.pinwheel.etcd.internal.v3.once.WriteTask.Cause;
 import dev.pinwheel.etcd.internal.v3.once.WriteTask.NotApplied;
@@ -56,7 +56,7 @@ class WriteStateTest {
 
     @ParameterizedTest
     @MethodSource("decisions")
-    void answer_decidesWhatComesNext(WriteState state, GuardFinding answer, WriteTask next) {
+    void answer_decidesWhatComesNext(WriteState state, GuardObservation answer, WriteTask next) {
         assertThat(state.after(answer).task()).isEqualTo(next);
     }
 }

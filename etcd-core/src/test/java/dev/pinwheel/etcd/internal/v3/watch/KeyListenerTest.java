@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 
 /** The changes that a listener gets, key by key (V5.3). Callbacks run only when a test lets them. */
 class KeyListenerTest {
-    private final LocalCopy copy = new LocalCopy(reason -> {});
+    private final MirrorStore copy = new MirrorStore(reason -> {});
     private final Queue<Runnable> callbacks = new ArrayDeque<>();
     private final List<Mirror.Changes> heard = new ArrayList<>();
     private final List<Throwable> failures = new ArrayList<>();

@@ -87,7 +87,7 @@ final class ModelCluster {
     private WatchState state;
     private boolean isCreated;
     private ModelStream stream;
-    private ProgressReports<Integer> reports = new ProgressReports<>();
+    private ProgressNotifications<Integer> reports = new ProgressNotifications<>();
     private int current = NONE; // The id of the watch at the member.
     private int lastId;
 
@@ -158,7 +158,7 @@ final class ModelCluster {
         current = NONE;
         interrupt();
         stream = new ModelStream(release, this::changes, applied);
-        reports = new ProgressReports<>();
+        reports = new ProgressNotifications<>();
         stream.requestReport();
         reports.creating(ModelStream.NEIGHBOR, applied);
         stream.create(ModelStream.NEIGHBOR, applied);
@@ -287,7 +287,7 @@ final class ModelCluster {
     }
 
     private void create() {
-        int start = (int) MemberWatch.start(state.next(), release.version().losesDeletions());
+        int start = (int) ServerWatch.start(state.next(), release.version().losesDeletions());
         current = ++lastId;
         reports.creating(current, start);
         stream.create(current, start);

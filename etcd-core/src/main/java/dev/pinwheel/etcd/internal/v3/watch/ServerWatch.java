@@ -4,7 +4,7 @@ import dev.pinwheel.etcd.internal.v3.wire.WatchRequests;
 import dev.pinwheel.etcd.v3.watch.WatchOptions;
 
 /** What a watch requests of a member, on one stream. Not final, so that a test can count steps. Thread-safe. */
-class MemberWatch {
+class ServerWatch {
     /** A member sends the changes of at most so many revisions at a time. */
     private static final int REVISIONS_OF_A_RESPONSE = 1000;
 
@@ -26,7 +26,7 @@ class MemberWatch {
      * @param isEarly whether to start one revision before that on any member
      * @param isCut whether the member has to cut long responses
      */
-    MemberWatch(Watch watch, WatchOptions options, long id, long next, boolean isEarly, boolean isCut) {
+    ServerWatch(Watch watch, WatchOptions options, long id, long next, boolean isEarly, boolean isCut) {
         this.watch = watch;
         this.options = options;
         this.id = id;

@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The copy that a mirror shows, and the listeners of its changes. */
-class LocalCopyTest {
-    private final LocalCopy copy = new LocalCopy(reason -> {});
+class MirrorStoreTest {
+    private final MirrorStore copy = new MirrorStore(reason -> {});
     private final List<String> seen = new ArrayList<>();
     private final List<Throwable> failures = new ArrayList<>();
     private final Deque<Runnable> callbacks = new ArrayDeque<>();

@@ -2,8 +2,8 @@ package dev.pinwheel.etcd.internal.v3.hold;
 
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.runtime.Timer;
-import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
-import dev.pinwheel.etcd.internal.v3.lease.KeptLeases;
+import dev.pinwheel.etcd.internal.v3.lease.LeaseManager;
+import dev.pinwheel.etcd.internal.v3.lease.ManagedLease;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -11,17 +11,17 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * A lease of the {@link LeasePool} while one contender has it. Once the use has ended, it can no longer affect the
  * lease, which the next contender may have. Thread-safe.
  */
-final class LeaseUse {
-    private final KeptLeases leases;
+final class BorrowedLease {
+    private final LeaseManager leases;
     private final LeasePool pool;
-    private final KeptLease lease;
+    private final ManagedLease lease;
     private final boolean isReused;
     private final CompletableFuture<String> loss = new CompletableFuture<>();
     private final Runnable stopFollowing;
     private final AtomicBoolean hasEnded = new AtomicBoolean();
     private volatile Timer.Task leftovers = Timer.Task.NEVER;
 
-    LeaseUse(KeptLeases leases, LeasePool pool, KeptLease lease, boolean isReused) {
+    BorrowedLease(LeaseManager leases, LeasePool pool, ManagedLease lease, boolean isReused) {
         this.leases = leases;
         this.pool = pool;
         this.lease = lease;
@@ -29,7 +29,7 @@ final class LeaseUse {
         this.stopFollowing = lease.onLoss(loss::complete);
     }
 
-    KeptLease lease() {
+    ManagedLease lease() {
         return lease;
     }
 
@@ -73,7 +73,7 @@ final class LeaseUse {
         return !end() || pool.giveBack(lease) ? CompletableFuture.completedFuture(false) : leases.end(lease, calls);
     }
 
-    /** Ends the use and the lease; see {@link KeptLeases#end}. */
+    /** Ends the use and the lease; see {@link LeaseManager#end}. */
     CompletableFuture<Boolean> revoke(Calls calls) {
         retire();
         return end() ? leases.end(lease, calls) : CompletableFuture.completedFuture(false);

@@ -17,16 +17,16 @@ import java.util.Queue;
  * chooses ids itself, and responds in any order. So the first request goes alone. If the response has another id, all
  * others go alone, too. Thread-safe.
  */
-final class MemberWatches {
-    private final ProgressReports<Long> reports;
+final class ServerWatches {
+    private final ProgressNotifications<Long> reports;
     private final WatchGroups created;
 
     @GuardedBy("this")
-    private final Queue<MemberWatch> waiting = new ArrayDeque<>();
+    private final Queue<ServerWatch> waiting = new ArrayDeque<>();
 
     /** Those that the member was asked to create, in this order, by the ids that the client has chosen. */
     @GuardedBy("this")
-    private final Map<Long, MemberWatch> requested = new LinkedHashMap<>();
+    private final Map<Long, ServerWatch> requested = new LinkedHashMap<>();
 
     @GuardedBy("this")
     private Server server = Server.UNKNOWN;
@@ -45,23 +45,23 @@ final class MemberWatches {
      *
      * @param created gets the watches that the member has created
      */
-    MemberWatches(ProgressReports<Long> reports, WatchGroups created) {
+    ServerWatches(ProgressNotifications<Long> reports, WatchGroups created) {
         this.reports = reports;
         this.created = created;
     }
 
-    synchronized void add(MemberWatch one) {
+    synchronized void add(ServerWatch one) {
         waiting.add(one);
     }
 
     /** Returns the watches that the member should create now. */
-    synchronized List<MemberWatch> next() {
+    synchronized List<ServerWatch> next() {
         if (isPinged) {
             return List.of(); // A refusal does not say which request it is for.
         }
-        List<MemberWatch> next = new ArrayList<>();
+        List<ServerWatch> next = new ArrayList<>();
         while ((server == Server.ETCD || requested.isEmpty()) && isAnyWaiting()) {
-            MemberWatch one = waiting.remove();
+            ServerWatch one = waiting.remove();
             requested.put(one.id(), one);
             next.add(one);
         }
@@ -78,7 +78,7 @@ final class MemberWatches {
     }
 
     /** Forgets a watch that {@link #next} has returned, and that the member was not asked to create. */
-    synchronized void withdraw(MemberWatch one) {
+    synchronized void withdraw(ServerWatch one) {
         requested.remove(one.id());
     }
 
@@ -97,10 +97,10 @@ final class MemberWatches {
     }
 
     /** The member has created a watch, or has refused to. A refusal may have any id. */
-    synchronized MemberWatch created(WatchResponse response) throws MalformedMessageException {
+    synchronized ServerWatch created(WatchResponse response) throws MalformedMessageException {
         long id = response.id();
         boolean isRefused = response.isCanceled();
-        MemberWatch one = requested.remove(id);
+        ServerWatch one = requested.remove(id);
         if (one != null) {
             server = Server.ETCD;
         } else if (requested.size() == 1 || (isRefused && !requested.isEmpty())) {
@@ -140,8 +140,8 @@ final class MemberWatches {
     }
 
     /** Removes and returns all watches. */
-    synchronized List<MemberWatch> clear() {
-        List<MemberWatch> all = new ArrayList<>(created.clear());
+    synchronized List<ServerWatch> clear() {
+        List<ServerWatch> all = new ArrayList<>(created.clear());
         all.addAll(requested.values());
         all.addAll(waiting);
         requested.keySet().forEach(reports::remove);

@@ -7,8 +7,8 @@ import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Mailbox;
 import dev.pinwheel.etcd.internal.runtime.OrderedSet;
 import dev.pinwheel.etcd.internal.v3.kv.KvOperations;
-import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
 import dev.pinwheel.etcd.internal.v3.lease.LeaseServices;
+import dev.pinwheel.etcd.internal.v3.lease.ManagedLease;
 import dev.pinwheel.etcd.internal.v3.wire.Namespace;
 import dev.pinwheel.etcd.v3.lease.Session.State;
 import java.lang.System.Logger.Level;
@@ -25,7 +25,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /** What the keys of a session share, and the state that follows from its lease and its keys. Thread-safe. */
-final class KeptSession {
+final class ManagedSession {
     private static final System.Logger LOG = System.getLogger("dev.pinwheel.etcd");
 
     /** etcd checks a user's right to each key of a lease at each put, unless the user is root. */
@@ -57,7 +57,7 @@ final class KeptSession {
     private final List<Consumer<State>> listeners = new ArrayList<>();
 
     /** Takes over the first lease. */
-    KeptSession(LeaseServices services, Calls calls, String namespace, Duration ttl, KeptLease first) {
+    ManagedSession(LeaseServices services, Calls calls, String namespace, Duration ttl, ManagedLease first) {
         this.services = services;
         this.calls = calls;
         this.namespace = Namespace.of(namespace);
@@ -139,8 +139,8 @@ final class KeptSession {
         return log;
     }
 
-    KeyWrites writesOf(Bytes key) {
-        return new KeyWrites(operations, namespace.outside(key));
+    KeyRequests writesOf(Bytes key) {
+        return new KeyRequests(operations, namespace.outside(key));
     }
 
     String newFence() {
@@ -186,7 +186,7 @@ final class KeptSession {
     }
 
     /** Stops waiting for a key after a loss: with the new lease, it needs no write, or etcd denies the write. */
-    void settled(SessionKeyHost key, KeptLease on) {
+    void settled(SessionKeyHost key, ManagedLease on) {
         if (state == State.LOST) {
             steps.execute(() -> {
                 if (lease.is(on) && missing.remove(key)) {

@@ -14,7 +14,7 @@ package dev.pinwheel.etcd.internal.v3.session;
  *   <li>Only if etcd denies that, it sends a plain put.
  * </ol>
  */
-final class KeyRights {
+final class KeyPermissions {
     private boolean mayRead = true;
 
     /** Whether the first step has succeeded. That counts only for the write that follows it. */

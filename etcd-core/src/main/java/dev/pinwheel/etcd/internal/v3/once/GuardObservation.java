@@ -1,10 +1,10 @@
 package dev.pinwheel.etcd.internal.v3.once;
 
 /** What the client has learned from one request. */
-sealed interface GuardFinding {
+sealed interface GuardObservation {
 
     /** The request has changed the guard. */
-    record Changed(long revision, GuardMark mark) implements GuardFinding {}
+    record Changed(long revision, GuardMark mark) implements GuardObservation {}
 
     /**
      * The request has not changed the guard, because the guard or the write's conditions were not as it expected.
@@ -12,13 +12,13 @@ sealed interface GuardFinding {
      * @param storeRevision the revision of the whole store
      * @param revision that of the guard's last change; 0 if the guard is missing
      */
-    record Found(long storeRevision, long revision, GuardMark mark) implements GuardFinding {}
+    record Found(long storeRevision, long revision, GuardMark mark) implements GuardObservation {}
 
     /** The first change of a lost guard after the revision that the client knows. */
-    record FirstChange(long revision, GuardMark mark) implements GuardFinding {}
+    record FirstChange(long revision, GuardMark mark) implements GuardObservation {}
 
     /** An answer without details. */
-    enum Plain implements GuardFinding {
+    enum Plain implements GuardObservation {
         /** etcd refuses the request for good, and has not applied it. */
         REFUSED,
         /** etcd has no space left. It may have applied the request before it noticed. */

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * doubles while no watch delivers anything, because each attempt reads the whole range. Has no I/O or clock.
  * Thread-safe.
  */
-final class Stall {
+final class StallDetector {
     private static final long FIRST_LIMIT = Duration.ofSeconds(30).toNanos();
     private static final long MAX_LIMIT = Duration.ofMinutes(8).toNanos();
 
@@ -30,7 +30,7 @@ final class Stall {
     private long limit = FIRST_LIMIT;
 
     /** A read has found that this copy is outdated. Returns whether to load the range again. */
-    synchronized boolean isTooLong(LocalCopy.State outdated, long now) {
+    synchronized boolean isTooLong(MirrorStore.State outdated, long now) {
         if (outdated.position().equals(position)) {
             length += Math.min(now - lastRead, MAX_STEP);
         } else {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * The application's handle of a {@link Hold}. Subclasses add the methods of a leadership, an exclusive key and a shard.
  * Thread-safe.
  */
-public class HeldLock implements Lock, Guard {
+public class LockHandle implements Lock, Guard {
     /** How the lock of a job has ended. */
     public enum End {
         /** It was held until the job ended. */
@@ -42,7 +42,7 @@ public class HeldLock implements Lock, Guard {
      * @param release removes the key, and waits for that with {@link Hold#startCloseWait}, even if interrupted. Returns
      *     false if etcd shows that the key was lost
      */
-    public HeldLock(LeaseServices services, Hold hold, BooleanSupplier release) {
+    public LockHandle(LeaseServices services, Hold hold, BooleanSupplier release) {
         this.services = services;
         this.hold = hold;
         this.release = release;

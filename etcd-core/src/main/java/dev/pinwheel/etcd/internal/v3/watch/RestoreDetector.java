@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * client remembers the newest entry that a watch has received. Each new stream puts that entry in doubt, until a read
  * at the entry's revision has been answered. If the read finds something else, the history is lost.
  */
-final class KnownHistory {
+final class RestoreDetector {
     private final Runnable whenLost;
 
     @GuardedBy("this")
@@ -52,7 +52,7 @@ final class KnownHistory {
      *
      * @param whenLost runs after {@link #losses()} has grown, without the lock
      */
-    KnownHistory(Runnable whenLost) {
+    RestoreDetector(Runnable whenLost) {
         this.whenLost = whenLost;
     }
 

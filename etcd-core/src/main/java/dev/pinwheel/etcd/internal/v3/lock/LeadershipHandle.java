@@ -6,8 +6,8 @@ import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.v3.V3Names;
 import dev.pinwheel.etcd.internal.v3.WorkFailures;
-import dev.pinwheel.etcd.internal.v3.hold.HeldLock;
 import dev.pinwheel.etcd.internal.v3.hold.HeldPlace;
+import dev.pinwheel.etcd.internal.v3.hold.LockHandle;
 import dev.pinwheel.etcd.internal.v3.hold.Queues;
 import dev.pinwheel.etcd.provider.QueueRules.OwnKey;
 import dev.pinwheel.etcd.v3.kv.Condition;
@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * A leadership as the application has it: a lock with a value. Each write of the value needs the key to be unchanged,
  * so no copy of it that arrives late can overwrite a later one. Thread-safe.
  */
-final class HeldLeadership extends HeldLock implements Elections.Leadership {
+final class LeadershipHandle extends LockHandle implements Elections.Leadership {
     private record Answer(Txn.Result result, boolean isRepeated) {}
 
     private final Queues queues;
@@ -31,7 +31,7 @@ final class HeldLeadership extends HeldLock implements Elections.Leadership {
     /** The latest revision of the key that a response has shown. */
     private final AtomicLong modified;
 
-    HeldLeadership(HeldPlace place) {
+    LeadershipHandle(HeldPlace place) {
         super(place.queues().services().lease(), place.hold(), place::release);
         this.queues = place.queues();
         this.own = place.own();

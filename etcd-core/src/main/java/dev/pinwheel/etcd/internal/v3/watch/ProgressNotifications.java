@@ -24,7 +24,7 @@ import java.util.Map;
  *
  * @param <W> names a watch
  */
-final class ProgressReports<W> {
+final class ProgressNotifications<W> {
     private static final long NOT_CREATED = Long.MAX_VALUE;
 
     @GuardedBy("this")

@@ -14,15 +14,15 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class MemberWatchesTest {
+class ServerWatchesTest {
     private static final int COUNT = 2_000;
 
-    private final ProgressReports<Long> reports = new ProgressReports<>();
-    private final MemberWatches members = new MemberWatches(reports, new WatchGroups(reports));
+    private final ProgressNotifications<Long> reports = new ProgressNotifications<>();
+    private final ServerWatches members = new ServerWatches(reports, new WatchGroups(reports));
     private long steps;
 
     /** Counts how often it is looked at. Each third one is cancelled. */
-    private final class CountedWatch extends MemberWatch {
+    private final class CountedWatch extends ServerWatch {
         @SuppressWarnings("NullAway") // Nothing here uses the watch.
         CountedWatch(long number) {
             super(null, WatchOptions.fromNow(), FakeWatches.FIRST + number, 1, false, false);

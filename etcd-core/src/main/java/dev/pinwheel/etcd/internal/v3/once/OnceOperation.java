@@ -20,7 +20,7 @@ import java.util.function.UnaryOperator;
  * @param grants grants the leases of its keys
  * @param conversion turns the result into that of the caller
  */
-record OnceWork(
+record OnceOperation(
         ExactlyOnce client,
         Object subject,
         Steps<?> grants,

@@ -11,8 +11,8 @@ import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.v3.Refusals;
 import dev.pinwheel.etcd.internal.v3.WorkFailures;
 import dev.pinwheel.etcd.internal.v3.hold.KeyWatch;
-import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
-import dev.pinwheel.etcd.internal.v3.session.KeyWrites.Answer;
+import dev.pinwheel.etcd.internal.v3.lease.ManagedLease;
+import dev.pinwheel.etcd.internal.v3.session.KeyRequests.Answer;
 import dev.pinwheel.etcd.v3.kv.Put;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -23,20 +23,20 @@ import org.jspecify.annotations.Nullable;
  * The key of a registration as the client knows it. Passes each response on to its {@link KeyState}, its watch and its
  * rules. Only the steps of the registration call it, except for {@link #position}.
  */
-final class FollowedKey {
+final class ObservedKey {
     private record Write(Put put, CompletableFuture<Answer> answer) {}
 
     private final KeyHost host;
     private final KeyWatch watch;
     private final KeyRules rules;
-    private final KeyRights rights = new KeyRights();
+    private final KeyPermissions rights = new KeyPermissions();
     private volatile @Nullable WatchPosition position;
     private KeyState state;
     private boolean isAttaching; // A write is under way that would attach the key to the lease.
     private boolean isAttachingInDoubt;
     private @Nullable Write lastWrite;
 
-    FollowedKey(KeyHost host, Bytes value, KeyWatch watch, KeyRules rules) {
+    ObservedKey(KeyHost host, Bytes value, KeyWatch watch, KeyRules rules) {
         this.host = host;
         this.watch = watch;
         this.rules = rules;
@@ -63,7 +63,7 @@ final class FollowedKey {
         rules.leaseLost(reason);
     }
 
-    KeyRights rights() {
+    KeyPermissions rights() {
         return rights;
     }
 
@@ -82,7 +82,7 @@ final class FollowedKey {
      *
      * @param calls for a plain put for which no caller waits
      */
-    CompletableFuture<Answer> write(Put put, KeptLease lease, Optional<Calls> caller, Calls calls) {
+    CompletableFuture<Answer> write(Put put, ManagedLease lease, Optional<Calls> caller, Calls calls) {
         isAttaching =
                 state.seen().filter(entry -> entry.leaseId() == lease.id()).isEmpty();
         CompletableFuture<Answer> answer = rights.mayRead()

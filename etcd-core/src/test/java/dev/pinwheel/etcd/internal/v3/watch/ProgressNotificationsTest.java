@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 /** When reports count again. {@link WatchRecoveryProperties} checks that they never count too early. */
-class ProgressReportsTest {
-    private final ProgressReports<String> reports = new ProgressReports<>();
+class ProgressNotificationsTest {
+    private final ProgressNotifications<String> reports = new ProgressNotifications<>();
 
     private void create(String watch, long start, long revision) {
         reports.creating(watch, start);

@@ -17,25 +17,25 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** The application's handle of a registration. Thread-safe. */
-final class HeldRegistration implements Registration {
-    private final KeptKey key;
+final class RegistrationHandle implements Registration {
+    private final ManagedKey key;
     private final Runnable whenClosed;
 
     @SuppressWarnings("UnusedVariable") // A session is not forgotten while the application has one of its keys.
-    private final @Nullable HeldSession session;
+    private final @Nullable SessionHandle session;
 
     /** Returns the step that registers a key for the application. */
     static Steps<Registration> register(LeaseServices services, Calls calls, String namespace, Put put, Duration ttl) {
-        KeyWrites writes = new KeyWrites(
+        KeyRequests writes = new KeyRequests(
                 KvOperations.of(namespace), require(put, "register").keyBytes());
         KeyHost host = new StandaloneKeyHost(services.leases(), calls, writes, Ttl.require(ttl));
-        KeptKey key = new KeptKey(
+        ManagedKey key = new ManagedKey(
                 services, calls, host, put, new RegistrationRules(put.keyBytes(), calls.events(), () -> true));
         Throwable here = new Throwable("registered here");
         return new BackgroundWork<>(
                 key.toString(),
                 () -> key.start(calls),
-                started -> new HeldRegistration(services, key, here),
+                started -> new RegistrationHandle(services, key, here),
                 started -> key.discard(),
                 Outcome.UNKNOWN);
     }
@@ -53,13 +53,13 @@ final class HeldRegistration implements Registration {
         return put;
     }
 
-    private HeldRegistration(LeaseServices services, KeptKey key, Throwable openedHere) {
+    private RegistrationHandle(LeaseServices services, ManagedKey key, Throwable openedHere) {
         this.key = key;
         this.whenClosed = services.unclosed().report(this, "the " + key, key::isOpen, openedHere)::closed;
         this.session = null;
     }
 
-    HeldRegistration(KeptKey key, HeldSession session) {
+    RegistrationHandle(ManagedKey key, SessionHandle session) {
         this.key = key;
         this.whenClosed = () -> {};
         this.session = session;
@@ -76,7 +76,7 @@ final class HeldRegistration implements Registration {
     }
 
     /** Writes another value for the application, and waits for that. */
-    static void update(KeptKey key, Bytes value) {
+    static void update(ManagedKey key, Bytes value) {
         String what = "the update of the " + key;
         key.calls()
                 .observe(

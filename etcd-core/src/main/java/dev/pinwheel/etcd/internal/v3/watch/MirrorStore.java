@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** A copy of a range, to which the events of a watch are applied: one whole revision at a time (V5). Thread-safe. */
-final class LocalCopy implements Source.Listener<WatchEvent> {
+final class MirrorStore implements Source.Listener<WatchEvent> {
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final Consumer<Supplier<RuntimeException>> whenEnded;
     private volatile State state = new State(SortedEntries.NONE, new WatchPosition(ApiVersion.V3, "", 0), true);
@@ -37,7 +37,7 @@ final class LocalCopy implements Source.Listener<WatchEvent> {
      *
      * @param whenEnded gets the reason if the watch ends by itself
      */
-    LocalCopy(Consumer<Supplier<RuntimeException>> whenEnded) {
+    MirrorStore(Consumer<Supplier<RuntimeException>> whenEnded) {
         this.whenEnded = whenEnded;
     }
 

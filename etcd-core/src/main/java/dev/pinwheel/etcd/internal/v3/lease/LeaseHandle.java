@@ -9,10 +9,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** The application's handle of a lease. Thread-safe. */
-public final class HeldLease implements Lease {
+public final class LeaseHandle implements Lease {
     private final LeaseServices services;
     private final Calls calls;
-    private final KeptLease lease;
+    private final ManagedLease lease;
     private final CompletableFuture<String> notice = new CompletableFuture<>();
     private final UnclosedResources.Tracking tracking;
     private final AtomicBoolean isClosed = new AtomicBoolean();
@@ -20,11 +20,11 @@ public final class HeldLease implements Lease {
     /** Returns the step that grants a lease for the application. */
     public static Steps<Lease> grant(LeaseServices services, Calls calls, Duration ttl) {
         Throwable here = services.leases().traces().here();
-        return services.leases().grantFor(calls, ttl, lease -> new HeldLease(services, calls, lease, here));
+        return services.leases().grantFor(calls, ttl, lease -> new LeaseHandle(services, calls, lease, here));
     }
 
     /** The stack trace of {@code openedHere} shows where the application has asked for the lease. */
-    public HeldLease(LeaseServices services, Calls calls, KeptLease lease, Throwable openedHere) {
+    public LeaseHandle(LeaseServices services, Calls calls, ManagedLease lease, Throwable openedHere) {
         this.services = services;
         this.calls = calls;
         this.lease = lease;

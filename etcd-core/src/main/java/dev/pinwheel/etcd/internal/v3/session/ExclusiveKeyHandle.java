@@ -4,25 +4,25 @@ import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.LockLostException;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.runtime.Futures;
-import dev.pinwheel.etcd.internal.v3.hold.HeldLock;
 import dev.pinwheel.etcd.internal.v3.hold.Hold;
+import dev.pinwheel.etcd.internal.v3.hold.LockHandle;
 import dev.pinwheel.etcd.v3.lease.ExclusiveKey;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 
 /** The application's handle of an exclusive key. Thread-safe. */
-final class HeldExclusiveKey extends HeldLock implements ExclusiveKey {
-    private final KeptKey key;
+final class ExclusiveKeyHandle extends LockHandle implements ExclusiveKey {
+    private final ManagedKey key;
 
     @SuppressWarnings("UnusedVariable") // A session is not forgotten while the application has one of its keys.
-    private final HeldSession session;
+    private final SessionHandle session;
 
     /** The stack trace of {@code openedHere} shows where the application has claimed the key. */
-    HeldExclusiveKey(HeldSession session, SessionKeyHost won, Throwable openedHere) {
+    ExclusiveKeyHandle(SessionHandle session, SessionKeyHost won, Throwable openedHere) {
         super(session.kept().services(), holdOf(won), () -> remove(won));
         this.key = won.kept();
         this.session = session;
-        KeptSession kept = session.kept();
+        ManagedSession kept = session.kept();
         reportIfForgotten(key::isOpen, openedHere);
         Futures.onSuccess(hold().loss(), reason -> report(kept, won, reason));
     }
@@ -38,7 +38,7 @@ final class HeldExclusiveKey extends HeldLock implements ExclusiveKey {
         return wasThere.getNow(true);
     }
 
-    private static void report(KeptSession session, SessionKeyHost key, String reason) {
+    private static void report(ManagedSession session, SessionKeyHost key, String reason) {
         String name = new String(key.name().toByteArray(), StandardCharsets.UTF_8);
         session.calls()
                 .events()
@@ -53,7 +53,7 @@ final class HeldExclusiveKey extends HeldLock implements ExclusiveKey {
     @Override
     public void update(Bytes value) {
         try {
-            HeldRegistration.update(key, value);
+            RegistrationHandle.update(key, value);
         } catch (LockLostException reported) {
             lossReported();
             throw reported;

@@ -27,7 +27,7 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /** Grants leases, keeps them alive, and revokes them when they are no longer needed. Thread-safe. */
-public final class KeptLeases implements KeyLeases {
+public final class LeaseManager implements KeyLeases {
     private static final String REVOKED = "this client has revoked it";
 
     private final GrpcStreams streams;
@@ -59,7 +59,7 @@ public final class KeptLeases implements KeyLeases {
     private record TakeOver(long id, AtomicBoolean isRevoked) {}
 
     /** Keeps no lease yet. */
-    public KeptLeases(GrpcStreams streams, Calls calls) {
+    public LeaseManager(GrpcStreams streams, Calls calls) {
         this.streams = streams;
         this.pauses = new Pauses(calls.timer());
         this.firstRenewal = 0.2 + 0.8 * calls.random().nextDouble();
@@ -88,12 +88,12 @@ public final class KeptLeases implements KeyLeases {
      *
      * @param calls limits the time of the grant
      */
-    public CompletableFuture<KeptLease> grant(Calls calls, Duration ttl) {
+    public CompletableFuture<ManagedLease> grant(Calls calls, Duration ttl) {
         return unlessClosed(() -> grants.start(calls, ttl, this::keep, this::discard));
     }
 
     /** Returns the step that grants a lease for the application. In an outage, it asks again until the deadline. */
-    public <T> Steps<T> grantFor(Calls calls, Duration ttl, Function<KeptLease, T> handle) {
+    public <T> Steps<T> grantFor(Calls calls, Duration ttl, Function<ManagedLease, T> handle) {
         return BackgroundWork.acquiring(
                 GRANT,
                 () -> new Retries(GRANT, calls).run(pauses, within -> grant(within, ttl), this::discard),
@@ -128,7 +128,7 @@ public final class KeptLeases implements KeyLeases {
     }
 
     /** Keeps a lease alive that the application has named. A closing client leaves it alone, for a successor. */
-    public KeptLease takeOver(long id, Supplier<LeaseTiming> renewal) {
+    public ManagedLease takeOver(long id, Supplier<LeaseTiming> renewal) {
         TakeOver takeOver = new TakeOver(id, new AtomicBoolean());
         takeOvers.add(takeOver);
         try {
@@ -137,7 +137,7 @@ public final class KeptLeases implements KeyLeases {
             if (isClosed) {
                 throw ClientClosed.exception();
             }
-            KeptLease lease = keep(id, timing);
+            ManagedLease lease = keep(id, timing);
             if (wasRevoking || takeOver.isRevoked().get()) {
                 lease.lose(REVOKED);
             } else if (!lostHandles(id).isEmpty()) {
@@ -155,14 +155,14 @@ public final class KeptLeases implements KeyLeases {
                 .forEach(takeOver -> takeOver.isRevoked().set(true));
     }
 
-    private List<KeptLease> lostHandles(long id) {
+    private List<ManagedLease> lostHandles(long id) {
         return kept.withId(id).stream()
                 .filter(handle -> handle.lossReason().isPresent())
                 .toList();
     }
 
-    private KeptLease keep(long id, LeaseTiming timing) {
-        KeptLease lease = new KeptLease(
+    private ManagedLease keep(long id, LeaseTiming timing) {
+        ManagedLease lease = new ManagedLease(
                 id,
                 timing.renewedFirstAfter(firstRenewal),
                 renewals,
@@ -182,7 +182,7 @@ public final class KeptLeases implements KeyLeases {
     }
 
     /** Revokes a lost lease, because etcd may still have it, and its keys would block others. */
-    private void revokeLost(KeptLease lease) {
+    private void revokeLost(ManagedLease lease) {
         boolean haveAllStopped = lostHandles(lease.id()).stream()
                 .allMatch(handle -> handle.vacated().isDone());
         if (!isClosed && haveAllStopped && kept.contains(lease)) {
@@ -190,7 +190,7 @@ public final class KeptLeases implements KeyLeases {
         }
     }
 
-    private void onLoss(KeptLease lease, String reason) {
+    private void onLoss(ManagedLease lease, String reason) {
         // Only the first lost handle tells the others, so that the stack does not grow with their number.
         if (lostHandles(lease.id()).indexOf(lease) == 0) {
             kept.withId(lease.id()).forEach(handle -> handle.lose(reason));
@@ -209,7 +209,7 @@ public final class KeptLeases implements KeyLeases {
 
     /** Counts all leases as lost, because the client follows another cluster now. Revokes none of them there. */
     public void loseAll(String reason) {
-        List<KeptLease> old = kept.all();
+        List<ManagedLease> old = kept.all();
         old.forEach(kept::remove);
         revocations.forgetAll();
         old.forEach(lease -> lease.lose(reason));
@@ -232,7 +232,7 @@ public final class KeptLeases implements KeyLeases {
 
     /** Returns how many leases the client keeps alive, apart from idle ones. */
     public int count() {
-        return (int) kept.all().stream().filter(KeptLease::isInUse).count();
+        return (int) kept.all().stream().filter(ManagedLease::isInUse).count();
     }
 
     /**
@@ -241,7 +241,7 @@ public final class KeptLeases implements KeyLeases {
      * @param calls limits how long the result takes
      * @return whether etcd has confirmed that the lease is gone
      */
-    public CompletableFuture<Boolean> end(KeptLease lease, Calls calls) {
+    public CompletableFuture<Boolean> end(ManagedLease lease, Calls calls) {
         if (!kept.contains(lease) || !lease.end()) {
             lease.vacate();
             return CompletableFuture.completedFuture(false); // It was lost, or has ended before.
@@ -249,7 +249,7 @@ public final class KeptLeases implements KeyLeases {
         return revoke(lease, calls);
     }
 
-    private CompletableFuture<Boolean> revoke(KeptLease lease, Calls calls) {
+    private CompletableFuture<Boolean> revoke(ManagedLease lease, Calls calls) {
         revoked(lease.id());
         CompletableFuture<Boolean> isGone = revocations.now(lease.id(), calls);
         forget(lease.id());
@@ -265,14 +265,14 @@ public final class KeptLeases implements KeyLeases {
     /** Removes all handles of a lease whose revocation has begun, so that none of them revokes it again. */
     private void forget(long id) {
         markTakeOversRevoked(id);
-        for (KeptLease handle : kept.withId(id)) {
+        for (ManagedLease handle : kept.withId(id)) {
             kept.remove(handle);
             handle.lose(REVOKED); // Another thread may have added it just before the revocation began.
         }
     }
 
     /** Ends a lease in the background. */
-    public void discard(KeptLease lease) {
+    public void discard(ManagedLease lease) {
         if (kept.contains(lease) && lease.end()) {
             revokeLater(lease.id());
         } else {
@@ -283,7 +283,7 @@ public final class KeptLeases implements KeyLeases {
     /**
      * Stops the renewals of a lease that may have keys which must not be deleted early. Returns false if it had ended.
      */
-    public boolean letExpire(KeptLease lease) {
+    public boolean letExpire(ManagedLease lease) {
         boolean isFirst = lease.letExpire();
         if (isFirst) {
             kept.remove(lease); // Otherwise its loss has to find it there, to revoke it.
@@ -329,8 +329,8 @@ public final class KeptLeases implements KeyLeases {
      */
     public void close(Calls calls) {
         isClosed = true;
-        List<KeptLease> last = kept.all();
-        last.forEach(KeptLease::clientClosed);
+        List<ManagedLease> last = kept.all();
+        last.forEach(ManagedLease::clientClosed);
         pauses.close();
         closing.complete(null);
         Calls together = calls.withSharedDeadline();
@@ -347,11 +347,11 @@ public final class KeptLeases implements KeyLeases {
     }
 
     /** Revokes the leases of jobs when these have stopped, and all others now. */
-    private CompletableFuture<Void> revokeAll(List<KeptLease> last, Calls within) {
+    private CompletableFuture<Void> revokeAll(List<ManagedLease> last, Calls within) {
         Map<Long, CompletableFuture<Void>> endsOfJobs = jobs.ends();
-        List<KeptLease> withoutJobs = new ArrayList<>();
+        List<ManagedLease> withoutJobs = new ArrayList<>();
         List<CompletableFuture<?>> revoked = new ArrayList<>();
-        for (KeptLease lease : last) {
+        for (ManagedLease lease : last) {
             CompletableFuture<Void> stopped = endsOfJobs.get(lease.id());
             if (stopped == null) {
                 withoutJobs.add(lease);
@@ -361,7 +361,7 @@ public final class KeptLeases implements KeyLeases {
         }
         List<Long> ids = withoutJobs.stream()
                 .filter(lease -> !lease.isLeftToExpire()) // Another thread may have detached it meanwhile.
-                .map(KeptLease::id)
+                .map(ManagedLease::id)
                 .toList();
         revoked.add(revocations.finish(ids, within));
         withoutJobs.forEach(kept::remove);

@@ -15,10 +15,10 @@ import dev.pinwheel.etcd.internal.v3.Refusals;
 import dev.pinwheel.etcd.internal.v3.Retries;
 import dev.pinwheel.etcd.internal.v3.WorkFailures;
 import dev.pinwheel.etcd.internal.v3.hold.KeyWatch;
-import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
-import dev.pinwheel.etcd.internal.v3.lease.KeptLeases;
+import dev.pinwheel.etcd.internal.v3.lease.LeaseManager;
 import dev.pinwheel.etcd.internal.v3.lease.LeaseServices;
-import dev.pinwheel.etcd.internal.v3.session.KeyWrites.Answer;
+import dev.pinwheel.etcd.internal.v3.lease.ManagedLease;
+import dev.pinwheel.etcd.internal.v3.session.KeyRequests.Answer;
 import dev.pinwheel.etcd.v3.kv.Put;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
  * Keeps a key in etcd: does what its {@link KeyState} decides, with one request at a time. Its {@link KeyHost} gives it
  * leases, and its {@link KeyRules} say whether it goes on after a loss. Thread-safe.
  */
-final class KeptKey {
-    private final KeptLeases leases;
+final class ManagedKey {
+    private final LeaseManager leases;
     private final Calls calls;
     private final KeyHost host;
     private final Put first;
@@ -45,11 +45,11 @@ final class KeptKey {
     private volatile boolean mayHaveWritten;
 
     // Only the steps use the fields below.
-    private final Queue<KeyChange> changes = new ArrayDeque<>();
+    private final Queue<PendingUpdate> changes = new ArrayDeque<>();
     private final Retries retries;
     private final KeyWatch watch;
-    private final FollowedKey key;
-    private @Nullable KeptLease lease;
+    private final ObservedKey key;
+    private @Nullable ManagedLease lease;
     private Runnable stopFollowing = () -> {};
     private @Nullable CompletableFuture<?> request;
     private Timer.Task next = Timer.Task.NEVER;
@@ -57,7 +57,7 @@ final class KeptKey {
     private boolean isClosed;
 
     /** Writes nothing yet. */
-    KeptKey(LeaseServices services, Calls calls, KeyHost host, Put put, KeyRules rules) {
+    ManagedKey(LeaseServices services, Calls calls, KeyHost host, Put put, KeyRules rules) {
         this.leases = services.leases();
         this.calls = calls;
         this.host = host;
@@ -66,7 +66,7 @@ final class KeptKey {
         this.retries = new Retries("writing the " + this + " again", calls);
         this.watch = new KeyWatch(
                 services, host.writes().watched(calls), host.isShared(), event -> true, steps, this::advance);
-        this.key = new FollowedKey(host, put.valueBytes(), watch, rules);
+        this.key = new ObservedKey(host, put.valueBytes(), watch, rules);
         if (host.isShared()) {
             retries.logNothing(); // The session limits what its keys log.
         }
@@ -85,7 +85,7 @@ final class KeptKey {
 
     /** Writes a value, also if another process has the key. In an outage, tries again until the deadline for calls. */
     CompletableFuture<Void> update(Bytes value, Calls within) {
-        KeyChange change = new KeyChange(value, new Retries("writing the " + this, within));
+        PendingUpdate change = new PendingUpdate(value, new Retries("writing the " + this, within));
         steps.execute(() -> {
             if (isClosed) {
                 change.fail(rules.closed());
@@ -104,7 +104,7 @@ final class KeptKey {
      * Fails a change that has not begun at its deadline. The request before it has no deadline in an outage, because it
      * waits for the session's lease or for a batch.
      */
-    private void limitWait(KeyChange change, Deadline until) {
+    private void limitWait(PendingUpdate change, Deadline until) {
         Runnable giveUp = () -> {
             if (!change.hasBegun() && changes.remove(change)) {
                 String text = "the update of the " + this + " was not sent within its deadline of "
@@ -147,14 +147,14 @@ final class KeptKey {
         while (!changes.isEmpty() && changes.element().done().isDone()) {
             changes.remove();
         }
-        KeyChange change = changes.peek();
+        PendingUpdate change = changes.peek();
         if (change == null && !wasWritten) {
             return; // The first write was cancelled.
         }
         if (change != null && !change.hasBegun()) {
             key.updateBegins();
         }
-        Optional<Calls> caller = Optional.ofNullable(change).map(KeyChange::begin);
+        Optional<Calls> caller = Optional.ofNullable(change).map(PendingUpdate::begin);
         if (lease == null) {
             send(host.lease(caller), this::granted, failure -> fail(failure, change));
         } else if (change != null || key.state().needsWrite()) {
@@ -178,13 +178,13 @@ final class KeptKey {
                     } else if (!isClosed) {
                         onAnswer.accept(answer);
                         advance();
-                    } else if (answer instanceof KeptLease unused) {
+                    } else if (answer instanceof ManagedLease unused) {
                         host.discard(unused);
                     }
                 }));
     }
 
-    private void granted(KeptLease granted) {
+    private void granted(ManagedLease granted) {
         lease = granted;
         key.granted(granted.id());
         stopFollowing = granted.onLoss(reason -> steps.execute(() -> lost(granted, reason)));
@@ -194,7 +194,7 @@ final class KeptKey {
      * Forgets a lost lease. Advances even if the loss was known before, because a write that was under way then has
      * kept the key from asking for a new lease.
      */
-    private void lost(KeptLease which, String reason) {
+    private void lost(ManagedLease which, String reason) {
         if (lease == which) {
             lease = null;
             key.leaseLost(reason);
@@ -202,7 +202,7 @@ final class KeptKey {
         advance();
     }
 
-    private void write(KeptLease with, Optional<Calls> caller, @Nullable KeyChange change) {
+    private void write(ManagedLease with, Optional<Calls> caller, @Nullable PendingUpdate change) {
         Put put = Put.of(host.writes().key(), change == null ? key.state().value() : change.value())
                 .withLease(with.id());
         if (change != null) {
@@ -220,11 +220,11 @@ final class KeptKey {
                 failure -> writeFailed(put, with, failure, change));
     }
 
-    private void answered(Put put, Answer answer, @Nullable KeyChange change) {
+    private void answered(Put put, Answer answer, @Nullable PendingUpdate change) {
         retries.succeeded();
         boolean hasValue = key.answered(put, answer);
         if (!wasWritten && !rules.begin(key.state(), lease, answer.position(), this::discard)) {
-            KeyChange claim = changes.remove();
+            PendingUpdate claim = changes.remove();
             claim.sent(answer.isWritten() || answer.isRepeated());
             mayHaveWritten = claim.outcome() == Outcome.UNKNOWN;
             end(waiting -> rules.closed());
@@ -239,7 +239,7 @@ final class KeptKey {
         }
     }
 
-    private void writeFailed(Put put, KeptLease with, Throwable failure, @Nullable KeyChange change) {
+    private void writeFailed(Put put, ManagedLease with, Throwable failure, @Nullable PendingUpdate change) {
         if (change != null) {
             change.sent(WorkFailures.mayBeApplied(failure));
         }
@@ -257,7 +257,7 @@ final class KeptKey {
     }
 
     /** Tries again later. A caller who waits for a change gets a refusal at once, and an outage at the deadline. */
-    private void fail(Throwable failure, @Nullable KeyChange change) {
+    private void fail(Throwable failure, @Nullable PendingUpdate change) {
         if (failure instanceof IllegalStateException clientClosed) {
             rules.abort(clientClosed);
             end(waiting -> clientClosed);
@@ -278,7 +278,7 @@ final class KeptKey {
         next = leases.after(pause.orElse(Duration.ZERO), () -> steps.execute(this::advance));
     }
 
-    private void failToStart(KeyChange change, Throwable failure) {
+    private void failToStart(PendingUpdate change, Throwable failure) {
         if (lease != null && change.outcome() == Outcome.UNKNOWN && key.mayHaveReplaced()) {
             host.letExpire(lease);
         }
@@ -323,10 +323,10 @@ final class KeptKey {
         rules.close();
     }
 
-    private void end(Function<KeyChange, Throwable> reason) {
+    private void end(Function<PendingUpdate, Throwable> reason) {
         giveUp();
         isClosed = true;
-        KeptLease last = lease;
+        ManagedLease last = lease;
         lease = null;
         boolean isAwaited = host.isShared() && last != null && request != null && key.isAttaching();
         try {
@@ -348,7 +348,7 @@ final class KeptKey {
         }
     }
 
-    private void release(@Nullable KeptLease last) {
+    private void release(@Nullable ManagedLease last) {
         Futures.whenDone(
                 host.release(last, key.state(), key.mayArriveLate()),
                 (wasThere, failure) -> ended.complete(failure != null || wasThere));

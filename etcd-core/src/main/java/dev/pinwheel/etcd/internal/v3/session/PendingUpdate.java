@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 /**
  * A value that a caller wants to write to the key of a registration, and waits for until the deadline. Not thread-safe.
  */
-final class KeyChange {
+final class PendingUpdate {
     private final Bytes value;
     private final Retries retries;
     private final CompletableFuture<Void> done = new CompletableFuture<>();
@@ -18,7 +18,7 @@ final class KeyChange {
     private boolean isInDoubt;
     private boolean isSending;
 
-    KeyChange(Bytes value, Retries retries) {
+    PendingUpdate(Bytes value, Retries retries) {
         this.value = value;
         this.retries = retries;
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.WatchPosition;
-import dev.pinwheel.etcd.internal.v3.watch.KnownHistory.Sample;
+import dev.pinwheel.etcd.internal.v3.watch.RestoreDetector.Sample;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.watch.WatchEvent;
 import java.util.List;
@@ -13,9 +13,9 @@ import org.junit.jupiter.api.Test;
 
 /** Which entry the client reads after a reconnection, and what follows from the response (V4.4). */
 @SuppressWarnings("NullAway") // The history only passes the reader on, so these tests have none.
-class KnownHistoryTest {
+class RestoreDetectorTest {
     private int notices;
-    private final KnownHistory history = new KnownHistory(() -> notices++);
+    private final RestoreDetector history = new RestoreDetector(() -> notices++);
 
     private static WatchPosition at(String cluster, long revision) {
         return new WatchPosition(WatchPosition.ApiVersion.V3, cluster, revision);

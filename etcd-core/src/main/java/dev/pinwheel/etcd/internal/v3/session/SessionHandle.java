@@ -21,8 +21,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** The application's handle of a session. Thread-safe. */
-final class HeldSession implements Session {
-    private final KeptSession session;
+final class SessionHandle implements Session {
+    private final ManagedSession session;
     private final UnclosedResources.Tracking tracking;
 
     /**
@@ -37,15 +37,15 @@ final class HeldSession implements Session {
                 .grantFor(
                         opening,
                         ttl,
-                        lease -> new HeldSession(new KeptSession(services, calls, namespace, ttl, lease), here));
+                        lease -> new SessionHandle(new ManagedSession(services, calls, namespace, ttl, lease), here));
     }
 
-    private HeldSession(KeptSession session, Throwable openedHere) {
+    private SessionHandle(ManagedSession session, Throwable openedHere) {
         this.session = session;
         this.tracking = session.services().unclosed().report(this, "a session", () -> !session.isClosed(), openedHere);
     }
 
-    KeptSession kept() {
+    ManagedSession kept() {
         return session;
     }
 
@@ -54,11 +54,11 @@ final class HeldSession implements Session {
         return session.calls().observe(V3Names.LEASE_REGISTER, put, on -> {
             KeyRules rules =
                     new RegistrationRules(put.keyBytes(), session.calls().events(), session.log()::hasRoom);
-            SessionKeyHost key = new SessionKeyHost(session, HeldRegistration.require(put, "register"), rules);
+            SessionKeyHost key = new SessionKeyHost(session, RegistrationHandle.require(put, "register"), rules);
             return on.await(new BackgroundWork<Void, Registration>(
                     key.kept().toString(),
                     () -> start(key, on),
-                    started -> new HeldRegistration(key.kept(), this),
+                    started -> new RegistrationHandle(key.kept(), this),
                     started -> key.kept().discard(),
                     Outcome.UNKNOWN));
         });
@@ -78,7 +78,7 @@ final class HeldSession implements Session {
 
     @Override
     public ExclusiveKey claim(Put put) {
-        return claim(HeldRegistration.require(put, "claim"), Optional.empty()).orElseThrow();
+        return claim(RegistrationHandle.require(put, "claim"), Optional.empty()).orElseThrow();
     }
 
     @Override
@@ -86,7 +86,7 @@ final class HeldSession implements Session {
         if (atMost.isNegative()) {
             throw new IllegalArgumentException("atMost is " + atMost + "; give zero to try once, or a longer time");
         }
-        return claim(HeldRegistration.require(put, "tryClaim"), Optional.of(atMost));
+        return claim(RegistrationHandle.require(put, "tryClaim"), Optional.of(atMost));
     }
 
     private Optional<ExclusiveKey> claim(Put put, Optional<Duration> atMost) {
@@ -96,7 +96,7 @@ final class HeldSession implements Session {
                 .await(new BackgroundWork<Optional<SessionKeyHost>, Optional<ExclusiveKey>>(
                         claim.toString(),
                         () -> claim.start(atMost),
-                        won -> won.map(key -> new HeldExclusiveKey(this, key, here)),
+                        won -> won.map(key -> new ExclusiveKeyHandle(this, key, here)),
                         won -> won.ifPresent(key -> key.kept().discard()),
                         Outcome.UNKNOWN));
     }

@@ -21,13 +21,13 @@ import java.util.function.Consumer;
  * <p>After a loss, the <i>holders</i> are told before anything else happens. The lease is revoked only when they have
  * stopped or the margin has passed, because the revocation lets their rivals begin (L1.2).
  */
-public final class KeptLease {
+public final class ManagedLease {
     private final long id;
     private final Duration ttl;
     private final Renewals renewals;
     private final Timer timer;
     private final LostLeases losses;
-    private final BiConsumer<KeptLease, String> whenLost;
+    private final BiConsumer<ManagedLease, String> whenLost;
     private final CompletableFuture<Void> vacated = new CompletableFuture<>();
     private volatile boolean isIdle;
 
@@ -59,13 +59,13 @@ public final class KeptLease {
     @GuardedBy("this")
     private boolean isLeftToExpire;
 
-    KeptLease(
+    ManagedLease(
             long id,
             LeaseTiming timing,
             Renewals renewals,
             Timer timer,
             LostLeases losses,
-            BiConsumer<KeptLease, String> whenLost) {
+            BiConsumer<ManagedLease, String> whenLost) {
         this.id = id;
         this.timing = timing;
         this.ttl = timing.granted();

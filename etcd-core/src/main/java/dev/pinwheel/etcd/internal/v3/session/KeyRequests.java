@@ -14,7 +14,7 @@ import dev.pinwheel.etcd.v3.kv.Txn;
 import java.util.Optional;
 
 /** Builds the calls that read and write one kept key. It starts none of them. */
-record KeyWrites(KvOperations operations, Bytes key) {
+record KeyRequests(KvOperations operations, Bytes key) {
 
     /**
      * What a response says about the key.
