@@ -102,7 +102,7 @@ public interface QueueRules {
     }
 
     /** Waits until a key of the blockers is deleted after a revision, and then looks again. */
-    record Wait(KeyRange blockers, OwnKey own, long revision, Send look) implements Step {}
+    record Wait(KeyRange blockers, OwnKey own, long revision, Send recheck) implements Step {}
 
     /** Ends as the holder of a key, which was intact at the revision. */
     record Held(OwnKey own, long revision) implements Step {}

@@ -17,16 +17,16 @@ final class BorrowedLease {
     private final ManagedLease lease;
     private final boolean isReused;
     private final CompletableFuture<String> loss = new CompletableFuture<>();
-    private final Runnable stopFollowing;
+    private final Runnable removeLossListener;
     private final AtomicBoolean hasEnded = new AtomicBoolean();
-    private volatile Timer.Task leftovers = Timer.Task.NEVER;
+    private volatile Timer.Task leftoverCheck = Timer.Task.NEVER;
 
     BorrowedLease(LeaseManager leases, LeasePool pool, ManagedLease lease, boolean isReused) {
         this.leases = leases;
         this.pool = pool;
         this.lease = lease;
         this.isReused = isReused;
-        this.stopFollowing = lease.onLoss(loss::complete);
+        this.removeLossListener = lease.addLossListener(loss::complete);
     }
 
     ManagedLease lease() {
@@ -52,9 +52,9 @@ final class BorrowedLease {
      * Notes that the contender has created a key at a revision. On a reused lease, plans the deletion of the keys that
      * are older than the contender's first one.
      */
-    void entered(long revision) {
-        if (isReused && leftovers.equals(Timer.Task.NEVER)) {
-            leftovers = pool.checkLater(lease, revision);
+    void onKeyCreated(long revision) {
+        if (isReused && leftoverCheck.equals(Timer.Task.NEVER)) {
+            leftoverCheck = pool.checkLater(lease, revision);
         }
     }
 
@@ -88,8 +88,8 @@ final class BorrowedLease {
     }
 
     private boolean end() {
-        stopFollowing.run();
-        leftovers.cancel();
+        removeLossListener.run();
+        leftoverCheck.cancel();
         return !hasEnded.getAndSet(true);
     }
 }

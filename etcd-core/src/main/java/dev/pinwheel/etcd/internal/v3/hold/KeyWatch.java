@@ -27,15 +27,15 @@ public final class KeyWatch {
     private final WatchedRange range;
     private final boolean isAligned;
     private final Predicate<WatchEvent> isRelevant;
-    private final Executor steps;
+    private final Executor mailbox;
     private final Runnable whenDue;
 
     private @Nullable Changes watch;
     private Timer.Task next = Timer.Task.NEVER;
-    private long known; // The revision of the last response.
-    private long changed; // That of the last event, which can come before the response to the same write.
+    private long responseRevision; // The revision of the last response.
+    private long eventRevision; // That of the last event, which can come before the response to the same write.
     private boolean isDue;
-    private boolean isRefused; // Until the next read begins, or a response shows the key.
+    private boolean isReadDenied; // Until the next read begins, or a response shows the key.
     private int failures;
 
     /**
@@ -50,29 +50,29 @@ public final class KeyWatch {
             WatchedRange range,
             boolean isAligned,
             Predicate<WatchEvent> isRelevant,
-            Executor steps,
+            Executor mailbox,
             Runnable whenDue) {
         this.services = services;
         this.range = range;
         this.isAligned = isAligned;
         this.isRelevant = isRelevant;
-        this.steps = steps;
+        this.mailbox = mailbox;
         this.whenDue = whenDue;
     }
 
     /** Returns whether a read is due. It has to begin now, and so sees all changes that were reported until now. */
     public boolean beginRead() {
-        boolean wasDue = isDue || changed > known;
-        isRefused &= !wasDue;
+        boolean wasDue = isDue || eventRevision > responseRevision;
+        isReadDenied &= !wasDue;
         isDue = false;
-        changed = 0;
+        eventRevision = 0;
         return wasDue;
     }
 
     /** A response has shown the key at this position. */
-    public void seenAt(WatchPosition position) {
-        known = position.revision();
-        isRefused = false;
+    public void onKeySeen(WatchPosition position) {
+        responseRevision = position.revision();
+        isReadDenied = false;
         readRegularly();
         if (watch == null) {
             watch = new Changes(position);
@@ -80,7 +80,7 @@ public final class KeyWatch {
     }
 
     /** The read or the watch has failed. */
-    public void failed() {
+    public void onFailure() {
         readAfter(Retries.pause(++failures, services.environment().random()), false);
     }
 
@@ -88,14 +88,14 @@ public final class KeyWatch {
      * Stops the watch after etcd has denied a read, and leaves only the regular read. Further calls of this method do
      * not postpone that read.
      */
-    public void refused() {
-        if (isRefused) {
+    public void onReadDenied() {
+        if (isReadDenied) {
             return;
         }
-        isRefused = true;
+        isReadDenied = true;
         stop();
         isDue = false;
-        changed = 0;
+        eventRevision = 0;
         readRegularly();
     }
 
@@ -104,8 +104,8 @@ public final class KeyWatch {
      * stays due, unless the caller reports a denial with {@link #refused}.
      */
     public boolean beginCheck() {
-        isRefused &= !isDue;
-        return !isRefused;
+        isReadDenied &= !isDue;
+        return !isReadDenied;
     }
 
     public void stop() {
@@ -127,7 +127,7 @@ public final class KeyWatch {
                 .timer()
                 .after(
                         pause,
-                        () -> steps.execute(() -> {
+                        () -> mailbox.execute(() -> {
                             failures = isRegular ? 0 : failures;
                             isDue = true;
                             whenDue.run();
@@ -146,7 +146,7 @@ public final class KeyWatch {
         public void event(WatchEvent event) {
             ifCurrent(() -> {
                 if (isRelevant.test(event)) {
-                    changed = event.position().revision();
+                    eventRevision = event.position().revision();
                 }
                 failures = 0;
                 source.request(1);
@@ -158,15 +158,15 @@ public final class KeyWatch {
         public void ended(Supplier<RuntimeException> reason) {
             ifCurrent(() -> {
                 watch = null;
-                changed = 0;
-                failed();
+                eventRevision = 0;
+                onFailure();
             });
         }
 
-        private void ifCurrent(Runnable step) {
-            steps.execute(() -> {
+        private void ifCurrent(Runnable task) {
+            mailbox.execute(() -> {
                 if (watch == this) {
-                    step.run();
+                    task.run();
                 }
             });
         }

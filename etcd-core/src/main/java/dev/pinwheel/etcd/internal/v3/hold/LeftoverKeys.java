@@ -21,7 +21,7 @@ import java.util.Iterator;
  *
  * @param entered the revision of the contender's first key. Keys that are written from then on end with the lease
  */
-record LeftoverKeys(Calls calls, ManagedLease lease, long entered) {
+record LeftoverKeys(Calls calls, ManagedLease lease, long entryRevision) {
     private static final System.Logger LOG = System.getLogger("dev.pinwheel.etcd");
     private static final KvOperations ALL_KEYS = KvOperations.of("");
 
@@ -56,7 +56,7 @@ record LeftoverKeys(Calls calls, ManagedLease lease, long entered) {
         KeyRange key = KeyRange.key(keys.next());
         Txn deletion = Txn.when(
                         Condition.lease(key).is(lease.id()),
-                        Condition.modRevision(key).lessThan(entered))
+                        Condition.modRevision(key).lessThan(entryRevision))
                 .then(Delete.range(key));
         return ALL_KEYS.commitRepeatably(deletion).then(result -> delete(keys));
     }

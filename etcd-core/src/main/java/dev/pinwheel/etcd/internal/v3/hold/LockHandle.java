@@ -102,7 +102,7 @@ public class LockHandle implements Lock, Guard {
     }
 
     /** The application has got an exception that tells of the loss, so {@link #close} need not throw. */
-    protected final void lossReported() {
+    protected final void markLossReported() {
         isLossReported = true;
     }
 
@@ -151,7 +151,7 @@ public class LockHandle implements Lock, Guard {
             boolean seemedHeld = hold.close();
             boolean wasHeld = release.getAsBoolean() && seemedHeld;
             if (!wasHeld) {
-                hold.wasLost(Hold.GONE);
+                hold.reportLoss(Hold.GONE);
             }
             return wasHeld;
         } finally {

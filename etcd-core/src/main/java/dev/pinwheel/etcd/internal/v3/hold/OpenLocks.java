@@ -28,7 +28,7 @@ public final class OpenLocks {
     }
 
     @SuppressWarnings("CollectionUndefinedEquality") // A future equals only itself.
-    void waitsUntil(CompletableFuture<?> acquisition) {
+    void addWaiter(CompletableFuture<?> acquisition) {
         waiting.add(acquisition);
         Futures.whenDone(acquisition, (place, failure) -> waiting.remove(acquisition));
     }

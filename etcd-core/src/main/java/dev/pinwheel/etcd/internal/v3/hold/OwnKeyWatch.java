@@ -30,7 +30,7 @@ final class OwnKeyWatch {
 
     private final Queues queues;
     private final OwnKey own;
-    private final Mailbox steps = new Mailbox(this::onInternalError);
+    private final Mailbox mailbox = new Mailbox(this::onInternalError);
     private final CompletableFuture<String> loss = new CompletableFuture<>();
 
     // Only the steps use the fields below.
@@ -47,7 +47,7 @@ final class OwnKeyWatch {
                 queues.watched(KeyRange.key(own.key())),
                 false,
                 this::needsRead,
-                steps,
+                mailbox,
                 this::readIfDue);
     }
 
@@ -61,17 +61,17 @@ final class OwnKeyWatch {
     }
 
     /** The key was intact at a revision, and the contender waits. */
-    void waitsAt(long revision) {
-        steps.execute(() -> watchSoon(SHORT_WAIT, revision));
+    void watchAsWaiter(long revision) {
+        mailbox.execute(() -> watchSoon(SHORT_WAIT, revision));
     }
 
     /** The key was intact at a revision, and the contender holds it. */
-    void holdsAt(long revision) {
-        steps.execute(() -> watchSoon(SHORT_HOLD, revision));
+    void watchAsHolder(long revision) {
+        mailbox.execute(() -> watchSoon(SHORT_HOLD, revision));
     }
 
     void stop() {
-        steps.execute(() -> {
+        mailbox.execute(() -> {
             isStopped = true;
             start.cancel();
             watch.stop();
@@ -81,7 +81,7 @@ final class OwnKeyWatch {
     private void watchSoon(Duration delay, long revision) {
         Runnable follow = () -> {
             hasBegun = true;
-            watch.seenAt(new WatchPosition(ApiVersion.V3, "", revision));
+            watch.onKeySeen(new WatchPosition(ApiVersion.V3, "", revision));
         };
         start.cancel();
         if (hasBegun) {
@@ -103,10 +103,10 @@ final class OwnKeyWatch {
                     queues.calls().startInBackground(queues.operations().get(Get.key(own.key()))),
                     (found, failure) -> unlessStopped(() -> {
                         if (failure == null) {
-                            watch.seenAt(found.position());
+                            watch.onKeySeen(found.position());
                             check(found.first());
                         } else {
-                            watch.failed();
+                            watch.onFailure();
                         }
                     }));
         }
@@ -119,10 +119,10 @@ final class OwnKeyWatch {
         }
     }
 
-    private void unlessStopped(Runnable step) {
-        steps.execute(() -> {
+    private void unlessStopped(Runnable task) {
+        mailbox.execute(() -> {
             if (!isStopped) {
-                step.run();
+                task.run();
             }
         });
     }

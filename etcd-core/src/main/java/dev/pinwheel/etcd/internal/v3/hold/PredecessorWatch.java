@@ -41,7 +41,7 @@ final class PredecessorWatch implements Source.Listener<WatchEvent> {
         PredecessorWatch listener = new PredecessorWatch(queues, range, revision);
         Source watch = queues.watches()
                 .openSkippingPast(
-                        queues.watched(range), WatchOptions.after(revision).withoutPuts(), listener, listener::compare);
+                        queues.watched(range), WatchOptions.after(revision).withoutPuts(), listener, listener::checkForEarlierDeletion);
         watch.request(1);
         Futures.whenDone(listener.woken, (done, cancelled) -> watch.cancel());
         return listener.woken;
@@ -51,7 +51,7 @@ final class PredecessorWatch implements Source.Listener<WatchEvent> {
      * Wakes the contender if a key was deleted before the watch began. Counts only keys that were created up to the
      * contender's last read, because a reused lease creates the same key again.
      */
-    private void compare() {
+    private void checkForEarlierDeletion() {
         Get keys = Get.range(range).keysOnly();
         CompletableFuture<Txn.Result> read = queues.calls()
                 .startInBackground(

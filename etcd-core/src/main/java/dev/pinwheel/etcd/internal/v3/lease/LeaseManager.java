@@ -41,7 +41,7 @@ public final class LeaseManager implements KeyLeases {
     private final GrantTraces traces = new GrantTraces();
 
     /** A lease leaves this set after the revocations have got it, so that {@link #close} finds it in one of them. */
-    private final LeaseHandles kept = new LeaseHandles();
+    private final LeasesById managed = new LeasesById();
 
     /**
      * The random part of the usual interval after which each lease is first renewed. It spreads the load after an
@@ -89,7 +89,7 @@ public final class LeaseManager implements KeyLeases {
      * @param calls limits the time of the grant
      */
     public CompletableFuture<ManagedLease> grant(Calls calls, Duration ttl) {
-        return unlessClosed(() -> grants.start(calls, ttl, this::keep, this::discard));
+        return unlessClosed(() -> grants.start(calls, ttl, this::manage, this::discard));
     }
 
     /** Returns the step that grants a lease for the application. In an outage, it asks again until the deadline. */
@@ -132,12 +132,12 @@ public final class LeaseManager implements KeyLeases {
         TakeOver takeOver = new TakeOver(id, new AtomicBoolean());
         takeOvers.add(takeOver);
         try {
-            boolean wasRevoking = revocations.isOpen(id);
+            boolean wasRevoking = revocations.isPending(id);
             LeaseTiming timing = renewal.get();
             if (isClosed) {
                 throw ClientClosed.exception();
             }
-            ManagedLease lease = keep(id, timing);
+            ManagedLease lease = manage(id, timing);
             if (wasRevoking || takeOver.isRevoked().get()) {
                 lease.lose(REVOKED);
             } else if (!lostHandles(id).isEmpty()) {
@@ -156,27 +156,27 @@ public final class LeaseManager implements KeyLeases {
     }
 
     private List<ManagedLease> lostHandles(long id) {
-        return kept.withId(id).stream()
+        return managed.withId(id).stream()
                 .filter(handle -> handle.lossReason().isPresent())
                 .toList();
     }
 
-    private ManagedLease keep(long id, LeaseTiming timing) {
+    private ManagedLease manage(long id, LeaseTiming timing) {
         ManagedLease lease = new ManagedLease(
                 id,
                 timing.renewedFirstAfter(firstRenewal),
                 renewals,
                 streams.options().timer(),
                 losses,
-                this::onLoss);
-        kept.add(lease);
+                this::onLeaseLost);
+        managed.add(lease);
         if (isClosed) {
-            lease.clientClosed(); // A contender may still get this lease, and must not hold a lock with it.
+            lease.onClientClosed(); // A contender may still get this lease, and must not hold a lock with it.
             grantedWhileClosing.add(id);
             revocations.later(id);
-            kept.remove(lease);
+            managed.remove(lease);
         } else {
-            lease.follow();
+            lease.renewIfDue();
         }
         return lease;
     }
@@ -184,33 +184,33 @@ public final class LeaseManager implements KeyLeases {
     /** Revokes a lost lease, because etcd may still have it, and its keys would block others. */
     private void revokeLost(ManagedLease lease) {
         boolean haveAllStopped = lostHandles(lease.id()).stream()
-                .allMatch(handle -> handle.vacated().isDone());
-        if (!isClosed && haveAllStopped && kept.contains(lease)) {
+                .allMatch(handle -> handle.revocable().isDone());
+        if (!isClosed && haveAllStopped && managed.contains(lease)) {
             revokeLater(lease.id());
         }
     }
 
-    private void onLoss(ManagedLease lease, String reason) {
+    private void onLeaseLost(ManagedLease lease, String reason) {
         // Only the first lost handle tells the others, so that the stack does not grow with their number.
         if (lostHandles(lease.id()).indexOf(lease) == 0) {
-            kept.withId(lease.id()).forEach(handle -> handle.lose(reason));
+            managed.withId(lease.id()).forEach(handle -> handle.lose(reason));
         }
-        Futures.onSuccess(lease.vacated(), done -> revokeLost(lease));
+        Futures.onSuccess(lease.revocable(), done -> revokeLost(lease));
         if (!lease.isIdle()) {
             streams.options().events().leaseLost(lease.id(), lease.ttl(), reason);
         }
     }
 
     /** Counts all open handles of a lease as lost, because this client revokes it, or may have done so (L1.14). */
-    public void revoked(long id) {
+    public void onRevoked(long id) {
         markTakeOversRevoked(id);
-        kept.withId(id).forEach(lease -> lease.lose(REVOKED));
+        managed.withId(id).forEach(lease -> lease.lose(REVOKED));
     }
 
     /** Counts all leases as lost, because the client follows another cluster now. Revokes none of them there. */
     public void loseAll(String reason) {
-        List<ManagedLease> old = kept.all();
-        old.forEach(kept::remove);
+        List<ManagedLease> old = managed.all();
+        old.forEach(managed::remove);
         revocations.forgetAll();
         old.forEach(lease -> lease.lose(reason));
     }
@@ -232,7 +232,7 @@ public final class LeaseManager implements KeyLeases {
 
     /** Returns how many leases the client keeps alive, apart from idle ones. */
     public int count() {
-        return (int) kept.all().stream().filter(ManagedLease::isInUse).count();
+        return (int) managed.all().stream().filter(ManagedLease::isInUse).count();
     }
 
     /**
@@ -242,22 +242,22 @@ public final class LeaseManager implements KeyLeases {
      * @return whether etcd has confirmed that the lease is gone
      */
     public CompletableFuture<Boolean> end(ManagedLease lease, Calls calls) {
-        if (!kept.contains(lease) || !lease.end()) {
-            lease.vacate();
+        if (!managed.contains(lease) || !lease.end()) {
+            lease.allowRevocation();
             return CompletableFuture.completedFuture(false); // It was lost, or has ended before.
         }
         return revoke(lease, calls);
     }
 
     private CompletableFuture<Boolean> revoke(ManagedLease lease, Calls calls) {
-        revoked(lease.id());
+        onRevoked(lease.id());
         CompletableFuture<Boolean> isGone = revocations.now(lease.id(), calls);
         forget(lease.id());
         return isGone;
     }
 
     private void revokeLater(long id) {
-        revoked(id);
+        onRevoked(id);
         revocations.later(id);
         forget(id);
     }
@@ -265,18 +265,18 @@ public final class LeaseManager implements KeyLeases {
     /** Removes all handles of a lease whose revocation has begun, so that none of them revokes it again. */
     private void forget(long id) {
         markTakeOversRevoked(id);
-        for (ManagedLease handle : kept.withId(id)) {
-            kept.remove(handle);
+        for (ManagedLease handle : managed.withId(id)) {
+            managed.remove(handle);
             handle.lose(REVOKED); // Another thread may have added it just before the revocation began.
         }
     }
 
     /** Ends a lease in the background. */
     public void discard(ManagedLease lease) {
-        if (kept.contains(lease) && lease.end()) {
+        if (managed.contains(lease) && lease.end()) {
             revokeLater(lease.id());
         } else {
-            lease.vacate();
+            lease.allowRevocation();
         }
     }
 
@@ -284,9 +284,9 @@ public final class LeaseManager implements KeyLeases {
      * Stops the renewals of a lease that may have keys which must not be deleted early. Returns false if it had ended.
      */
     public boolean letExpire(ManagedLease lease) {
-        boolean isFirst = lease.letExpire();
+        boolean isFirst = lease.detach();
         if (isFirst) {
-            kept.remove(lease); // Otherwise its loss has to find it there, to revoke it.
+            managed.remove(lease); // Otherwise its loss has to find it there, to revoke it.
         }
         return isFirst;
     }
@@ -329,8 +329,8 @@ public final class LeaseManager implements KeyLeases {
      */
     public void close(Calls calls) {
         isClosed = true;
-        List<ManagedLease> last = kept.all();
-        last.forEach(ManagedLease::clientClosed);
+        List<ManagedLease> last = managed.all();
+        last.forEach(ManagedLease::onClientClosed);
         pauses.close();
         closing.complete(null);
         Calls together = calls.withSharedDeadline();
@@ -360,11 +360,11 @@ public final class LeaseManager implements KeyLeases {
             }
         }
         List<Long> ids = withoutJobs.stream()
-                .filter(lease -> !lease.isLeftToExpire()) // Another thread may have detached it meanwhile.
+                .filter(lease -> !lease.isDetached()) // Another thread may have detached it meanwhile.
                 .map(ManagedLease::id)
                 .toList();
         revoked.add(revocations.finish(ids, within));
-        withoutJobs.forEach(kept::remove);
+        withoutJobs.forEach(managed::remove);
         return CompletableFuture.allOf(revoked.toArray(CompletableFuture[]::new));
     }
 }

@@ -28,7 +28,7 @@ public final class ManagedLease {
     private final Timer timer;
     private final LostLeases losses;
     private final BiConsumer<ManagedLease, String> whenLost;
-    private final CompletableFuture<Void> vacated = new CompletableFuture<>();
+    private final CompletableFuture<Void> revocable = new CompletableFuture<>();
     private volatile boolean isIdle;
 
     // Nothing that can block is called while the monitor is held.
@@ -36,7 +36,7 @@ public final class ManagedLease {
     private final Set<CompletableFuture<String>> holders = new LinkedHashSet<>(2);
 
     @GuardedBy("this")
-    private final Set<Consumer<String>> followers = new LinkedHashSet<>(2);
+    private final Set<Consumer<String>> lossListeners = new LinkedHashSet<>(2);
 
     @GuardedBy("this")
     private final List<URI> tried = new ArrayList<>(0); // Since the last answer.
@@ -116,18 +116,18 @@ public final class ManagedLease {
                 return;
             }
         }
-        vacate();
+        allowRevocation();
     }
 
     /** Completes when a lost lease may be revoked. */
-    CompletableFuture<Void> vacated() {
-        return vacated;
+    CompletableFuture<Void> revocable() {
+        return revocable;
     }
 
     /** Ends the wait for the holders, if the lease is lost. */
-    void vacate() {
+    void allowRevocation() {
         if (lossReason().isPresent()) {
-            vacated.complete(null);
+            revocable.complete(null);
         }
     }
 
@@ -181,20 +181,20 @@ public final class ManagedLease {
      *
      * @return removes the action, which the lease may outlive by far
      */
-    public Runnable onLoss(Consumer<String> action) {
-        addFollower(action).ifPresent(action);
-        return () -> removeFollower(action);
+    public Runnable addLossListener(Consumer<String> listener) {
+        addListenerUnlessLost(listener).ifPresent(listener);
+        return () -> removeLossListener(listener);
     }
 
-    private synchronized Optional<String> addFollower(Consumer<String> action) {
+    private synchronized Optional<String> addListenerUnlessLost(Consumer<String> listener) {
         if (lossReason.isEmpty()) {
-            followers.add(action);
+            lossListeners.add(listener);
         }
         return lossReason;
     }
 
-    private synchronized void removeFollower(Consumer<String> action) {
-        followers.remove(action);
+    private synchronized void removeLossListener(Consumer<String> listener) {
+        lossListeners.remove(listener);
     }
 
     /** Returns the reason of a loss as soon as {@link #isAlive} is false, which can be before {@link #onLoss} tells. */
@@ -203,7 +203,7 @@ public final class ManagedLease {
     }
 
     /** Renews the lease when it is time. After a long pause of the process, looks first whether it is too late (L1). */
-    void follow() {
+    void renewIfDue() {
         long now = timer.runtime().nanoTime();
         boolean isDue;
         synchronized (this) {
@@ -216,7 +216,7 @@ public final class ManagedLease {
                 timing = timing.sending(now);
             }
             if (!timing.isLost()) {
-                followLater();
+                scheduleWakeUp();
             }
         }
         if (isDue) {
@@ -227,11 +227,11 @@ public final class ManagedLease {
     }
 
     @GuardedBy("this")
-    private void followLater() {
+    private void scheduleWakeUp() {
         next.cancel();
         Duration pause =
                 Duration.ofNanos(Math.max(0, timing.wakesAt() - timer.runtime().nanoTime()));
-        next = timer.after(pause, () -> Futures.guard(this::follow, this::onInternalError));
+        next = timer.after(pause, () -> Futures.guard(this::renewIfDue, this::onInternalError));
     }
 
     private void onInternalError(Throwable thrown) {
@@ -259,9 +259,9 @@ public final class ManagedLease {
         return !refusal.isEmpty();
     }
 
-    void renewed(long sentAt, Renewal answer) {
+    void onRenewalResponse(long sentAt, Renewal answer) {
         if (!answer.isAlive()) {
-            endedByEtcd();
+            onEndedByEtcd();
             return;
         }
         synchronized (this) {
@@ -272,28 +272,28 @@ public final class ManagedLease {
             timing = timing.at(now).renewed(sentAt, answer.ttl(), now);
             tried.clear();
             refusal = "";
-            followLater();
+            scheduleWakeUp();
         }
     }
 
-    void failed(long sentAt) {
+    void onRenewalFailed(long sentAt) {
         synchronized (this) {
             if (!isOver) {
                 timing = timing.failed(sentAt, timer.runtime().nanoTime());
-                followLater();
+                scheduleWakeUp();
             }
         }
     }
 
     /** A renewal has failed for a reason that explains a later loss. */
-    void refused(long sentAt, String reason) {
+    void onRenewalRefused(long sentAt, String reason) {
         synchronized (this) {
             refusal = reason;
         }
-        failed(sentAt);
+        onRenewalFailed(sentAt);
     }
 
-    public void endedByEtcd() {
+    public void onEndedByEtcd() {
         lose("etcd has ended it");
     }
 
@@ -315,40 +315,40 @@ public final class ManagedLease {
             }
             losses.add(id, message, timer.runtime().now()); // Before any thread can see the loss.
         }
-        if (tellHolders(message)) {
-            Futures.guard(() -> timer.after(margin(), this::vacate).cancelWhenDone(vacated), Futures::log);
+        if (notifyHolders(message)) {
+            Futures.guard(() -> timer.after(margin(), this::allowRevocation).cancelWhenDone(revocable), Futures::log);
         } else {
-            vacate();
+            allowRevocation();
         }
-        tellFollowers(message);
+        notifyLossListeners(message);
         Futures.guard(() -> whenLost.accept(this, reason), Futures::log);
     }
 
     /** Returns false if there is no holder. */
-    private boolean tellHolders(String message) {
+    private boolean notifyHolders(String message) {
         List<CompletableFuture<String>> notices = holders();
         notices.forEach(notice -> notice.complete(message));
         return !notices.isEmpty();
     }
 
-    private void tellFollowers(String message) {
-        followers().forEach(action -> Futures.guard(() -> action.accept(message), Futures::log));
+    private void notifyLossListeners(String message) {
+        lossListeners().forEach(listener -> Futures.guard(() -> listener.accept(message), Futures::log));
     }
 
     private synchronized List<CompletableFuture<String>> holders() {
         return List.copyOf(holders);
     }
 
-    private synchronized List<Consumer<String>> followers() {
-        return List.copyOf(followers);
+    private synchronized List<Consumer<String>> lossListeners() {
+        return List.copyOf(lossListeners);
     }
 
     /** Stops the renewals and notifies the holders, unless the lease has ended or was lost before. */
-    void clientClosed() {
+    void onClientClosed() {
         String message = "the client was closed";
         if (endAsLost(message)) {
-            tellHolders(message);
-            tellFollowers(message);
+            notifyHolders(message);
+            notifyLossListeners(message);
         }
     }
 
@@ -361,13 +361,13 @@ public final class ManagedLease {
     }
 
     /** Ends the lease as {@link #end} does, and notes that it must not be revoked. */
-    synchronized boolean letExpire() {
+    synchronized boolean detach() {
         boolean isFirst = end();
         isLeftToExpire |= isFirst;
         return isFirst;
     }
 
-    synchronized boolean isLeftToExpire() {
+    synchronized boolean isDetached() {
         return isLeftToExpire;
     }
 

@@ -132,7 +132,7 @@ final class Renewals {
                 if (answered == null) {
                     throw new MalformedMessageException("the renewal of a lease that was not asked for");
                 }
-                answered.forEach(due -> due.lease().renewed(due.sentAt(), answer));
+                answered.forEach(due -> due.lease().onRenewalResponse(due.sentAt(), answer));
                 if (unanswered.isEmpty()) {
                     open.finish();
                 }
@@ -169,13 +169,13 @@ final class Renewals {
         }
 
         private static void refuse(List<Due> handles, String reason) {
-            handles.forEach(due -> due.lease().refused(due.sentAt(), reason));
+            handles.forEach(due -> due.lease().onRenewalRefused(due.sentAt(), reason));
         }
 
         private void fail() {
             unanswered.values().stream()
                     .flatMap(List::stream)
-                    .forEach(due -> due.lease().failed(due.sentAt()));
+                    .forEach(due -> due.lease().onRenewalFailed(due.sentAt()));
             unanswered.clear();
         }
     }

@@ -50,16 +50,16 @@ record ElectionRules(LockQueue queue, Bytes value) implements QueueRules {
                 return new Send(own.deletionIfOverwritten(), deleted -> new Gone());
             }
             boolean isAlone = all.entries().equals(List.of(entry)) && !all.hasMore();
-            return isAlone ? new Held(own, result.header().revision()) : look(own, CandidatePage.first(queue));
+            return isAlone ? new Held(own, result.header().revision()) : recheck(own, CandidatePage.first(queue));
         });
     }
 
     /** Searches for an older candidate. The pages need no common revision, because none can enter before this one. */
-    private Send look(OwnKey own, CandidatePage page) {
+    private Send recheck(OwnKey own, CandidatePage page) {
         return new Send(
                 own.ifIntact().then(page.read()),
                 result -> result.succeeded() ? decide(own, page, result) : new Gone(),
-                failure -> page.smallerAfter(failure).map(smaller -> look(own, smaller)));
+                failure -> page.smallerAfter(failure).map(smaller -> recheck(own, smaller)));
     }
 
     private Step decide(OwnKey own, CandidatePage page, Txn.Result result) {
@@ -69,9 +69,9 @@ record ElectionRules(LockQueue queue, Bytes value) implements QueueRules {
                 .max(Comparator.comparingLong(KeyValue::createRevision));
         if (before.isPresent()) {
             return new Wait(
-                    KeyRange.key(before.get().keyBytes()), own, revision, look(own, CandidatePage.first(queue)));
+                    KeyRange.key(before.get().keyBytes()), own, revision, recheck(own, CandidatePage.first(queue)));
         }
-        return page.next(result.get(0)).<Step>map(next -> look(own, next)).orElseGet(() -> new Held(own, revision));
+        return page.next(result.get(0)).<Step>map(next -> recheck(own, next)).orElseGet(() -> new Held(own, revision));
     }
 
     @Override

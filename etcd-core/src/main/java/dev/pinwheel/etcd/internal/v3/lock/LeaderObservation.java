@@ -56,7 +56,7 @@ final class LeaderObservation implements Elections.Observation {
             return;
         }
         try {
-            Futures.whenDone(opened.onKeyChanges(changes -> changed(opened)), (closed, failure) -> {
+            Futures.whenDone(opened.onKeyChanges(changes -> onCandidatesChanged(opened)), (closed, failure) -> {
                 opened.close();
                 if (failure != null) {
                     openLater(failure);
@@ -69,7 +69,7 @@ final class LeaderObservation implements Elections.Observation {
     }
 
     /** Looks at the latest entries, so that a slow listener skips the leaders that it has missed. */
-    private void changed(Mirror candidates) {
+    private void onCandidatesChanged(Mirror candidates) {
         List<KeyValue> entries;
         try {
             entries = candidates.entries();

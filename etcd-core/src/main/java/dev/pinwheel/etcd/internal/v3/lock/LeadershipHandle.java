@@ -59,7 +59,7 @@ final class LeadershipHandle extends LockHandle implements Elections.Leadership 
         return write.then(
                 answer -> {
                     if (answer.result().succeeded()) {
-                        return written(answer.result().header().revision());
+                        return onWritten(answer.result().header().revision());
                     }
                     boolean isInDoubt = wasInDoubt || answer.isRepeated();
                     KeyValue now = answer.result()
@@ -68,7 +68,7 @@ final class LeadershipHandle extends LockHandle implements Elections.Leadership 
                             .filter(own::isIntact)
                             .orElseThrow(() -> lost(isInDoubt ? Outcome.UNKNOWN : Outcome.NOT_APPLIED));
                     return answer.isRepeated() && now.valueBytes().equals(value)
-                            ? written(now.modRevision())
+                            ? onWritten(now.modRevision())
                             : write(value, now.modRevision(), isInDoubt);
                 },
                 failure -> {
@@ -76,7 +76,7 @@ final class LeadershipHandle extends LockHandle implements Elections.Leadership 
                 });
     }
 
-    private Steps<Boolean> written(long revision) {
+    private Steps<Boolean> onWritten(long revision) {
         modified.accumulateAndGet(revision, Math::max);
         return Steps.done(true);
     }

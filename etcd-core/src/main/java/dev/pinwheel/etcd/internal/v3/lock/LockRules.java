@@ -54,11 +54,11 @@ record LockRules(LockQueue queue) implements QueueRules {
                 enter,
                 result -> result.succeeded()
                         ? decide(new OwnKey(key, lease, result.header().revision()), result)
-                        : enteredBefore(key, lease, result));
+                        : onKeyExists(key, lease, result));
     }
 
     /** An earlier attempt has written the key. */
-    private Step enteredBefore(String key, long lease, Txn.Result result) {
+    private Step onKeyExists(String key, long lease, Txn.Result result) {
         KeyValue entry = result.get(0).first().orElseThrow();
         OwnKey own = new OwnKey(key, lease, entry.createRevision());
         if (!own.isIntact(entry)) {
@@ -66,12 +66,12 @@ record LockRules(LockQueue queue) implements QueueRules {
         }
         return result.get(1).first().equals(Optional.of(entry))
                 ? new Held(own, result.header().revision())
-                : look(own);
+                : recheck(own);
     }
 
-    private Send look(OwnKey own) {
-        Txn look = own.ifIntact().then(newest().createdBetween(0, own.created() - 1), oldest());
-        return new Send(look, result -> result.succeeded() ? decide(own, result) : new Gone());
+    private Send recheck(OwnKey own) {
+        Txn recheck = own.ifIntact().then(newest().createdBetween(0, own.created() - 1), oldest());
+        return new Send(recheck, result -> result.succeeded() ? decide(own, result) : new Gone());
     }
 
     /** Reads a response that begins with the key directly before the contender, and the oldest one. */
@@ -83,7 +83,7 @@ record LockRules(LockQueue queue) implements QueueRules {
         }
         result.get(1).first().ifPresent(this::requireContender);
         requireContender(before.get());
-        return new Wait(KeyRange.key(before.get().keyBytes()), own, revision, look(own));
+        return new Wait(KeyRange.key(before.get().keyBytes()), own, revision, recheck(own));
     }
 
     private void requireContender(KeyValue entry) {

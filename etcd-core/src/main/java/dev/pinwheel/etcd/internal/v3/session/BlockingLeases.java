@@ -88,11 +88,11 @@ public record BlockingLeases(LeaseServices services, Calls calls, String namespa
                 existed = on.await(LeaseOperations.revoke(id));
             } catch (EtcdException failure) {
                 if (WorkFailures.mayBeApplied(failure)) {
-                    services.leases().revoked(id);
+                    services.leases().onRevoked(id);
                 }
                 throw failure;
             }
-            services.leases().revoked(id);
+            services.leases().onRevoked(id);
             if (!existed) {
                 throw LeaseOperations.missing(id);
             }

@@ -19,12 +19,12 @@ final class ExclusiveKeyHandle extends LockHandle implements ExclusiveKey {
 
     /** The stack trace of {@code openedHere} shows where the application has claimed the key. */
     ExclusiveKeyHandle(SessionHandle session, SessionKeyHost won, Throwable openedHere) {
-        super(session.kept().services(), holdOf(won), () -> remove(won));
-        this.key = won.kept();
+        super(session.managedSession().services(), holdOf(won), () -> remove(won));
+        this.key = won.managedKey();
         this.session = session;
-        ManagedSession kept = session.kept();
+        ManagedSession managedSession = session.managedSession();
         reportIfForgotten(key::isOpen, openedHere);
-        Futures.onSuccess(hold().loss(), reason -> report(kept, won, reason));
+        Futures.onSuccess(hold().loss(), reason -> report(managedSession, won, reason));
     }
 
     private static Hold holdOf(SessionKeyHost won) {
@@ -32,8 +32,8 @@ final class ExclusiveKeyHandle extends LockHandle implements ExclusiveKey {
     }
 
     private static boolean remove(SessionKeyHost won) {
-        Calls calls = won.kept().calls();
-        CompletableFuture<Boolean> wasThere = won.kept().close();
+        Calls calls = won.managedKey().calls();
+        CompletableFuture<Boolean> wasThere = won.managedKey().close();
         calls.runtime().awaitEnd(holdOf(won).startCloseWait(calls, wasThere));
         return wasThere.getNow(true);
     }
@@ -42,7 +42,7 @@ final class ExclusiveKeyHandle extends LockHandle implements ExclusiveKey {
         String name = new String(key.name().toByteArray(), StandardCharsets.UTF_8);
         session.calls()
                 .events()
-                .lockLost(name, "the " + key.kept(), reason, session.log().hasRoom());
+                .lockLost(name, "the " + key.managedKey(), reason, session.log().hasRoom());
     }
 
     @Override
@@ -55,7 +55,7 @@ final class ExclusiveKeyHandle extends LockHandle implements ExclusiveKey {
         try {
             RegistrationHandle.update(key, value);
         } catch (LockLostException reported) {
-            lossReported();
+            markLossReported();
             throw reported;
         }
     }

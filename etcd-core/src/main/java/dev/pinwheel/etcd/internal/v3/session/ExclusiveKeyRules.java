@@ -51,7 +51,7 @@ final class ExclusiveKeyRules implements KeyRules {
     }
 
     @Override
-    public void found(KeyState state) {
+    public void onKeySeen(KeyState state) {
         Hold now = hold;
         if (now == null) {
             return;
@@ -66,7 +66,7 @@ final class ExclusiveKeyRules implements KeyRules {
     }
 
     @Override
-    public void leaseLost(String reason) {
+    public void onLeaseLost(String reason) {
         hold().ifPresent(now -> now.lose(reason));
     }
 
@@ -87,9 +87,9 @@ final class ExclusiveKeyRules implements KeyRules {
     }
 
     @Override
-    public RuntimeException closed() {
+    public RuntimeException closedException() {
         return hold().<RuntimeException>map(now -> now.exception(Outcome.NOT_APPLIED))
-                .orElseGet(ManagedSession::closed);
+                .orElseGet(ManagedSession::closedException);
     }
 
     @Override

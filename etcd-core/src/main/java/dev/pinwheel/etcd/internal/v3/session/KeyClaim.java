@@ -25,7 +25,7 @@ final class KeyClaim {
 
     private final ManagedSession session;
     private final Put put;
-    private final Mailbox steps = new Mailbox(this::onInternalError);
+    private final Mailbox mailbox = new Mailbox(this::onInternalError);
     private final CompletableFuture<Optional<SessionKeyHost>> result = new CompletableFuture<>();
     private volatile @Nullable SessionKeyHost trying;
 
@@ -43,10 +43,10 @@ final class KeyClaim {
         this.put = put;
         this.watch = new KeyWatch(
                 session.services(),
-                session.writesOf(put.keyBytes()).watched(session.calls()),
+                session.requestsFor(put.keyBytes()).watched(session.calls()),
                 false,
                 KeyClaim::endsWait,
-                steps,
+                mailbox,
                 this::tryIfChanged);
         this.retries = new Retries(toString(), session.calls());
     }
@@ -56,9 +56,9 @@ final class KeyClaim {
         session.claims().add(this);
         Futures.whenDone(result, (won, failure) -> {
             giveUpTry(); // At once, because the caller may claim the key again.
-            steps.execute(this::stop);
+            mailbox.execute(this::stop);
         });
-        steps.execute(() -> {
+        mailbox.execute(() -> {
             atMost.ifPresent(this::limitTo);
             tryNow();
         });
@@ -72,12 +72,12 @@ final class KeyClaim {
         if (!isTimeUp) {
             session.calls()
                     .timer()
-                    .after(time, () -> steps.execute(this::timeUp))
+                    .after(time, () -> mailbox.execute(this::onTimeUp))
                     .cancelWhenDone(result);
         }
     }
 
-    private void timeUp() {
+    private void onTimeUp() {
         isTimeUp = true;
         tryNow();
     }
@@ -109,8 +109,8 @@ final class KeyClaim {
         if (own.isEmpty()) {
             trying = attempt;
             Futures.whenDone(
-                    attempt.kept().start(session.calls()),
-                    (done, failure) -> steps.execute(() -> tried(attempt, failure)));
+                    attempt.managedKey().start(session.calls()),
+                    (done, failure) -> mailbox.execute(() -> onTryEnded(attempt, failure)));
         } else if (isTimeUp) {
             result.complete(Optional.empty());
         } else {
@@ -118,20 +118,20 @@ final class KeyClaim {
         }
     }
 
-    private void tried(SessionKeyHost attempt, @Nullable Throwable failure) {
+    private void onTryEnded(SessionKeyHost attempt, @Nullable Throwable failure) {
         trying = null;
         if (result.isDone()) {
-            attempt.kept().discard();
+            attempt.managedKey().discard();
             return;
         }
         Optional<ExclusiveKeyRules.Obstacle> obstacle = attempt.exclusiveRules().obstacle();
         if (failure != null) {
-            failed(failure);
+            onTryFailed(failure);
         } else if (obstacle.isPresent()) {
-            isInDoubt |= attempt.kept().mayHaveWritten();
+            isInDoubt |= attempt.managedKey().mayHaveWritten();
             waitFor(obstacle.get());
         } else if (!result.complete(Optional.of(attempt))) {
-            attempt.kept().discard();
+            attempt.managedKey().discard();
         }
     }
 
@@ -145,26 +145,26 @@ final class KeyClaim {
             result.complete(Optional.empty());
         } else {
             retries.succeeded();
-            watch.seenAt(obstacle.position());
+            watch.onKeySeen(obstacle.position());
             tryIfChanged();
         }
     }
 
-    private void failed(Throwable failure) {
+    private void onTryFailed(Throwable failure) {
         isInDoubt |= WorkFailures.mayBeApplied(failure);
         boolean isRetryable =
                 session.calls().isOutage(failure) || (!hasLimit && Refusals.isLateToken(failure, session.calls()));
         if (isTimeUp || !isRetryable) {
             fail(failure);
         } else {
-            next = session.services().leases().after(retries.pauseAfter(failure), () -> steps.execute(this::tryNow));
+            next = session.services().leases().after(retries.pauseAfter(failure), () -> mailbox.execute(this::tryNow));
         }
     }
 
     /** A key of the session is removed. */
-    void keyLeft(SessionKeyHost key) {
+    void onKeyRemoved(SessionKeyHost key) {
         if (key.name().equals(put.keyBytes())) {
-            steps.execute(() -> {
+            mailbox.execute(() -> {
                 if (key.equals(ownKey)) {
                     tryNow();
                 }
@@ -176,8 +176,8 @@ final class KeyClaim {
      * Fails a waiting claim, through a try that the closed session refuses. A try that is under way ends with the
      * session, and reports its own outcome.
      */
-    void sessionClosed() {
-        steps.execute(this::tryNow);
+    void onSessionClosed() {
+        mailbox.execute(this::tryNow);
     }
 
     private void fail(Throwable failure) {
@@ -200,7 +200,7 @@ final class KeyClaim {
     private void giveUpTry() {
         SessionKeyHost attempt = trying;
         if (attempt != null) {
-            attempt.kept().discard();
+            attempt.managedKey().discard();
         }
     }
 

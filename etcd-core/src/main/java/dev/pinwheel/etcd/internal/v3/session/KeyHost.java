@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 interface KeyHost {
 
     /** Returns the requests for the key. */
-    KeyRequests writes();
+    KeyRequests requests();
 
     /**
      * Whether other keys have the same lease. Such a key needs the right to read, and is checked together with them.
@@ -39,10 +39,10 @@ interface KeyHost {
      * Tells the host that the client need not write the key with this lease: the key is current, or another process has
      * taken it. A lost session waits for this from each of its keys.
      */
-    default void settled(ManagedLease lease) {}
+    default void onSettled(ManagedLease lease) {}
 
     /** Tells the host that etcd has refused a write for which no caller waits. The key tries again by itself. */
-    default void refused(ManagedLease lease, Throwable refusal) {}
+    default void onRewriteRefused(ManagedLease lease, Throwable refusal) {}
 
     /** Gives back a lease that has arrived only after the key was closed. */
     default void discard(ManagedLease lease) {}

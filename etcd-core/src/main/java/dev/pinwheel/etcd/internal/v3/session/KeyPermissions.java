@@ -31,7 +31,7 @@ final class KeyPermissions {
     }
 
     /** etcd has allowed the write without effect, so the condition gets another try. */
-    void writeCheckPassed() {
+    void onWriteCheckPassed() {
         isWriteChecked = true;
         mayRead = true;
     }
@@ -46,15 +46,15 @@ final class KeyPermissions {
         mayRead = true;
     }
 
-    void readDenied() {
+    void onReadDenied() {
         mayRead = false;
     }
 
     /** etcd has denied a write or its check. Returns whether to go on at once, because only reading may be denied. */
-    boolean writeDenied() {
+    boolean onWriteDenied() {
         boolean hadCondition = mayRead;
         if (hadCondition) {
-            readDenied();
+            onReadDenied();
         } else {
             // The user has no right at all. The role may come back with both rights, so begin again.
             assumeReadAllowed();

@@ -25,9 +25,9 @@ interface KeyRules {
     }
 
     /** A response has shown the key. */
-    void found(KeyState state);
+    void onKeySeen(KeyState state);
 
-    void leaseLost(String reason);
+    void onLeaseLost(String reason);
 
     /** The user may not read the key. */
     default void cannotRead() {}
@@ -39,5 +39,5 @@ interface KeyRules {
     void abort(Throwable reason);
 
     /** Returns the exception for a write after the end of the key. */
-    RuntimeException closed();
+    RuntimeException closedException();
 }

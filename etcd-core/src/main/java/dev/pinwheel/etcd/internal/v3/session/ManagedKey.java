@@ -39,18 +39,18 @@ final class ManagedKey {
     private final KeyHost host;
     private final Put first;
     private final KeyRules rules;
-    private final Mailbox steps = new Mailbox(this::onInternalError);
+    private final Mailbox mailbox = new Mailbox(this::onInternalError);
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
     private volatile boolean isGivenUp;
     private volatile boolean mayHaveWritten;
 
     // Only the steps use the fields below.
-    private final Queue<PendingUpdate> changes = new ArrayDeque<>();
+    private final Queue<PendingUpdate> updates = new ArrayDeque<>();
     private final Retries retries;
     private final KeyWatch watch;
     private final ObservedKey key;
     private @Nullable ManagedLease lease;
-    private Runnable stopFollowing = () -> {};
+    private Runnable removeLossListener = () -> {};
     private @Nullable CompletableFuture<?> request;
     private Timer.Task next = Timer.Task.NEVER;
     private boolean wasWritten;
@@ -65,7 +65,7 @@ final class ManagedKey {
         this.rules = rules;
         this.retries = new Retries("writing the " + this + " again", calls);
         this.watch = new KeyWatch(
-                services, host.writes().watched(calls), host.isShared(), event -> true, steps, this::advance);
+                services, host.requests().watched(calls), host.isShared(), event -> true, mailbox, this::advance);
         this.key = new ObservedKey(host, put.valueBytes(), watch, rules);
         if (host.isShared()) {
             retries.logNothing(); // The session limits what its keys log.
@@ -85,34 +85,34 @@ final class ManagedKey {
 
     /** Writes a value, also if another process has the key. In an outage, tries again until the deadline for calls. */
     CompletableFuture<Void> update(Bytes value, Calls within) {
-        PendingUpdate change = new PendingUpdate(value, new Retries("writing the " + this, within));
-        steps.execute(() -> {
+        PendingUpdate update = new PendingUpdate(value, new Retries("writing the " + this, within));
+        mailbox.execute(() -> {
             if (isClosed) {
-                change.fail(rules.closed());
+                update.fail(rules.closedException());
             } else {
-                changes.add(change);
+                updates.add(update);
                 advance();
-                if (host.isShared() && !change.hasBegun()) {
-                    change.retries().calls().newDeadline().ifPresent(until -> limitWait(change, until));
+                if (host.isShared() && !update.hasBegun()) {
+                    update.retries().calls().newDeadline().ifPresent(until -> limitWait(update, until));
                 }
             }
         });
-        return change.done();
+        return update.done();
     }
 
     /**
      * Fails a change that has not begun at its deadline. The request before it has no deadline in an outage, because it
      * waits for the session's lease or for a batch.
      */
-    private void limitWait(PendingUpdate change, Deadline until) {
+    private void limitWait(PendingUpdate update, Deadline until) {
         Runnable giveUp = () -> {
-            if (!change.hasBegun() && changes.remove(change)) {
+            if (!update.hasBegun() && updates.remove(update)) {
                 String text = "the update of the " + this + " was not sent within its deadline of "
                         + until.allowed().toMillis() + " ms, because its session still waits for etcd";
-                change.fail(new DeadlineExceededException(text, Outcome.NOT_APPLIED));
+                update.fail(new DeadlineExceededException(text, Outcome.NOT_APPLIED));
             }
         };
-        calls.timer().after(until.left(), () -> steps.execute(giveUp)).cancelWhenDone(change.done());
+        calls.timer().after(until.left(), () -> mailbox.execute(giveUp)).cancelWhenDone(update.done());
     }
 
     Calls calls() {
@@ -139,29 +139,29 @@ final class ManagedKey {
             return;
         }
         if (lease != null && !key.state().needsWrite()) {
-            host.settled(lease);
+            host.onSettled(lease);
         }
         if (request != null) {
             return;
         }
-        while (!changes.isEmpty() && changes.element().done().isDone()) {
-            changes.remove();
+        while (!updates.isEmpty() && updates.element().done().isDone()) {
+            updates.remove();
         }
-        PendingUpdate change = changes.peek();
-        if (change == null && !wasWritten) {
+        PendingUpdate update = updates.peek();
+        if (update == null && !wasWritten) {
             return; // The first write was cancelled.
         }
-        if (change != null && !change.hasBegun()) {
-            key.updateBegins();
+        if (update != null && !update.hasBegun()) {
+            key.onUpdateBegins();
         }
-        Optional<Calls> caller = Optional.ofNullable(change).map(PendingUpdate::begin);
+        Optional<Calls> caller = Optional.ofNullable(update).map(PendingUpdate::begin);
         if (lease == null) {
-            send(host.lease(caller), this::granted, failure -> fail(failure, change));
-        } else if (change != null || key.state().needsWrite()) {
-            write(lease, caller, change);
+            send(host.lease(caller), this::onLeaseGranted, failure -> fail(failure, update));
+        } else if (update != null || key.state().needsWrite()) {
+            write(lease, caller, update);
         } else if (watch.beginRead()) {
-            send(host.read(), key::read, failure -> {
-                key.readFailed(failure);
+            send(host.read(), key::onReadResponse, failure -> {
+                key.onReadFailed(failure);
                 advance();
             });
         }
@@ -171,7 +171,7 @@ final class ManagedKey {
         request = sent;
         Futures.whenDone(
                 sent,
-                (answer, failure) -> steps.execute(() -> {
+                (answer, failure) -> mailbox.execute(() -> {
                     request = null;
                     if (!isClosed && failure != null) {
                         onFailure.accept(failure);
@@ -184,102 +184,102 @@ final class ManagedKey {
                 }));
     }
 
-    private void granted(ManagedLease granted) {
+    private void onLeaseGranted(ManagedLease granted) {
         lease = granted;
-        key.granted(granted.id());
-        stopFollowing = granted.onLoss(reason -> steps.execute(() -> lost(granted, reason)));
+        key.onLeaseGranted(granted.id());
+        removeLossListener = granted.addLossListener(reason -> mailbox.execute(() -> onLeaseLost(granted, reason)));
     }
 
     /**
      * Forgets a lost lease. Advances even if the loss was known before, because a write that was under way then has
      * kept the key from asking for a new lease.
      */
-    private void lost(ManagedLease which, String reason) {
+    private void onLeaseLost(ManagedLease which, String reason) {
         if (lease == which) {
             lease = null;
-            key.leaseLost(reason);
+            key.onLeaseLost(reason);
         }
         advance();
     }
 
-    private void write(ManagedLease with, Optional<Calls> caller, @Nullable PendingUpdate change) {
-        Put put = Put.of(host.writes().key(), change == null ? key.state().value() : change.value())
+    private void write(ManagedLease with, Optional<Calls> caller, @Nullable PendingUpdate update) {
+        Put put = Put.of(host.requests().key(), update == null ? key.state().value() : update.value())
                 .withLease(with.id());
-        if (change != null) {
-            change.sending();
-        } else if (key.rights().needsWriteCheck()) {
+        if (update != null) {
+            update.onSending();
+        } else if (key.permissions().needsWriteCheck()) {
             send(
-                    calls.startInBackground(host.writes().checkWrite(put)),
-                    allowed -> key.rights().writeCheckPassed(),
-                    failure -> writeFailed(put, with, failure, null));
+                    calls.startInBackground(host.requests().checkWrite(put)),
+                    allowed -> key.permissions().onWriteCheckPassed(),
+                    failure -> onWriteFailed(put, with, failure, null));
             return;
         }
         send(
                 key.write(put, with, caller, calls),
-                answer -> answered(put, answer, change),
-                failure -> writeFailed(put, with, failure, change));
+                answer -> onWriteResponse(put, answer, update),
+                failure -> onWriteFailed(put, with, failure, update));
     }
 
-    private void answered(Put put, Answer answer, @Nullable PendingUpdate change) {
+    private void onWriteResponse(Put put, Answer answer, @Nullable PendingUpdate update) {
         retries.succeeded();
-        boolean hasValue = key.answered(put, answer);
+        boolean hasValue = key.onWriteResponse(put, answer);
         if (!wasWritten && !rules.begin(key.state(), lease, answer.position(), this::discard)) {
-            PendingUpdate claim = changes.remove();
-            claim.sent(answer.isWritten() || answer.isRepeated());
+            PendingUpdate claim = updates.remove();
+            claim.onRequestEnded(answer.isWritten() || answer.isRepeated());
             mayHaveWritten = claim.outcome() == Outcome.UNKNOWN;
-            end(waiting -> rules.closed());
+            end(waiting -> rules.closedException());
             claim.done().complete(null);
-        } else if (hasValue && change != null && lease == null && !wasWritten) {
-            change.sent(true); // The lost lease will delete the key, so write it again with a new one.
-        } else if (hasValue && change != null) {
+        } else if (hasValue && update != null && lease == null && !wasWritten) {
+            update.onRequestEnded(true); // The lost lease will delete the key, so write it again with a new one.
+        } else if (hasValue && update != null) {
             wasWritten = true;
-            change.done().complete(null);
-        } else if (change != null) {
-            change.sent(answer.isRepeated());
+            update.done().complete(null);
+        } else if (update != null) {
+            update.onRequestEnded(answer.isRepeated());
         }
     }
 
-    private void writeFailed(Put put, ManagedLease with, Throwable failure, @Nullable PendingUpdate change) {
-        if (change != null) {
-            change.sent(WorkFailures.mayBeApplied(failure));
+    private void onWriteFailed(Put put, ManagedLease with, Throwable failure, @Nullable PendingUpdate update) {
+        if (update != null) {
+            update.onRequestEnded(WorkFailures.mayBeApplied(failure));
         }
-        if (key.writeFailed(put, failure)) {
+        if (key.onWriteFailed(put, failure)) {
             advance();
         } else if (Refusals.is(failure, Reason.LEASE_NOT_FOUND)) {
-            with.endedByEtcd();
-            lost(with, "etcd has ended its lease");
+            with.onEndedByEtcd();
+            onLeaseLost(with, "etcd has ended its lease");
         } else {
-            if (change == null && failure instanceof RefusedException) {
-                host.refused(with, failure);
+            if (update == null && failure instanceof RefusedException) {
+                host.onRewriteRefused(with, failure);
             }
-            fail(failure, change);
+            fail(failure, update);
         }
     }
 
     /** Tries again later. A caller who waits for a change gets a refusal at once, and an outage at the deadline. */
-    private void fail(Throwable failure, @Nullable PendingUpdate change) {
+    private void fail(Throwable failure, @Nullable PendingUpdate update) {
         if (failure instanceof IllegalStateException clientClosed) {
             rules.abort(clientClosed);
             end(waiting -> clientClosed);
             return;
         }
-        Optional<Duration> pause = change == null
+        Optional<Duration> pause = update == null
                 ? Optional.of(retries.pauseAfter(failure))
-                : change.retries().pauseWithinDeadline(failure);
-        if (change != null && pause.isEmpty()) {
-            Throwable result = change.retries().result(failure);
+                : update.retries().pauseWithinDeadline(failure);
+        if (update != null && pause.isEmpty()) {
+            Throwable result = update.retries().result(failure);
             if (!wasWritten) {
-                failToStart(change, result);
+                failToStart(update, result);
                 return;
             }
-            change.fail(result);
+            update.fail(result);
         }
         next.cancel();
-        next = leases.after(pause.orElse(Duration.ZERO), () -> steps.execute(this::advance));
+        next = leases.after(pause.orElse(Duration.ZERO), () -> mailbox.execute(this::advance));
     }
 
-    private void failToStart(PendingUpdate change, Throwable failure) {
-        if (lease != null && change.outcome() == Outcome.UNKNOWN && key.mayHaveReplaced()) {
+    private void failToStart(PendingUpdate update, Throwable failure) {
+        if (lease != null && update.outcome() == Outcome.UNKNOWN && key.mayHaveReplaced()) {
             host.letExpire(lease);
         }
         end(waiting -> failure);
@@ -287,7 +287,7 @@ final class ManagedKey {
 
     /** Ends the key because its session has failed. */
     void abort(Throwable thrown) {
-        steps.execute(() -> endWithInternalError(thrown));
+        mailbox.execute(() -> endWithInternalError(thrown));
     }
 
     private void onInternalError(Throwable thrown) {
@@ -298,7 +298,7 @@ final class ManagedKey {
     private void endWithInternalError(Throwable thrown) {
         if (!isClosed) {
             rules.abort(WorkFailures.internalError("the " + this, thrown, Outcome.NOT_APPLIED));
-            end(change -> WorkFailures.internalError("the " + this, thrown, change.outcome()));
+            end(update -> WorkFailures.internalError("the " + this, thrown, update.outcome()));
         }
     }
 
@@ -311,9 +311,9 @@ final class ManagedKey {
     /** Deletes the key in the background. */
     void discard() {
         giveUp();
-        steps.execute(() -> {
+        mailbox.execute(() -> {
             if (!isClosed) {
-                end(change -> rules.closed());
+                end(update -> rules.closedException());
             }
         });
     }
@@ -331,7 +331,7 @@ final class ManagedKey {
         boolean isAwaited = host.isShared() && last != null && request != null && key.isAttaching();
         try {
             next.cancel();
-            stopFollowing.run();
+            removeLossListener.run();
             watch.stop();
             if (request != null && !isAwaited) {
                 request.cancel(false);
@@ -339,12 +339,12 @@ final class ManagedKey {
         } finally {
             if (isAwaited) {
                 // A cancelled write could still create the key, which a session can only prevent at a cost.
-                key.afterWrite(steps, () -> release(last));
+                key.afterWrite(mailbox, () -> release(last));
             } else {
                 release(last);
             }
-            changes.forEach(change -> change.fail(reason.apply(change)));
-            changes.clear();
+            updates.forEach(update -> update.fail(reason.apply(update)));
+            updates.clear();
         }
     }
 

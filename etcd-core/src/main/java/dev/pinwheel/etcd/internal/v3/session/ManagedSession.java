@@ -35,7 +35,7 @@ final class ManagedSession {
     private final Calls calls;
     private final Namespace namespace;
     private final KvOperations operations = KvOperations.of(""); // Fences belong to no namespace.
-    private final Mailbox steps = new Mailbox(this::onInternalError);
+    private final Mailbox mailbox = new Mailbox(this::onInternalError);
     private final Set<KeyClaim> claims = new OrderedSet<>();
     private final SessionLease lease;
     private final KeyBatches batches;
@@ -64,8 +64,8 @@ final class ManagedSession {
         this.batches = new KeyBatches(calls, this::onInternalError);
         this.log = new SessionLog(calls.runtime());
         this.fences = services.guards().prefix().utf8() + Long.toHexString(first.id()) + "/";
-        this.lease = new SessionLease(this, steps, ttl);
-        steps.execute(() -> lease.keep(first));
+        this.lease = new SessionLease(this, mailbox, ttl);
+        mailbox.execute(() -> lease.adopt(first));
     }
 
     LeaseServices services() {
@@ -80,7 +80,7 @@ final class ManagedSession {
         return lease;
     }
 
-    static IllegalStateException closed() {
+    static IllegalStateException closedException() {
         return new IllegalStateException("the session or its client is closed; open another session");
     }
 
@@ -93,10 +93,10 @@ final class ManagedSession {
         int count;
         synchronized (this) {
             if (isClosed) {
-                throw closed();
+                throw closedException();
             }
             SessionKeyHost earlier = keys.get(key.name());
-            if (earlier != null && earlier.kept().isOpen()) {
+            if (earlier != null && earlier.managedKey().isOpen()) {
                 return Optional.of(earlier);
             } else if (earlier != null) {
                 key.comeAfter(earlier);
@@ -139,7 +139,7 @@ final class ManagedSession {
         return log;
     }
 
-    KeyRequests writesOf(Bytes key) {
+    KeyRequests requestsFor(Bytes key) {
         return new KeyRequests(operations, namespace.outside(key));
     }
 
@@ -151,7 +151,7 @@ final class ManagedSession {
         return mayFence.get();
     }
 
-    void cannotFence() {
+    void onFenceDenied() {
         if (mayFence.getAndSet(false)) {
             LOG.log(
                     Level.WARNING,
@@ -172,23 +172,23 @@ final class ManagedSession {
 
     /** Tells a listener of the present state, and of each later one. */
     void listen(Consumer<State> listener) {
-        steps.execute(() -> {
+        mailbox.execute(() -> {
             listeners.add(listener);
             listener.accept(state);
         });
     }
 
     /** The lease is lost. Runs as a step. */
-    void lost() {
+    void onLeaseLost() {
         missing.clear();
-        keys().stream().filter(key -> key.kept().isOpen()).forEach(missing::add);
+        keys().stream().filter(key -> key.managedKey().isOpen()).forEach(missing::add);
         become(State.LOST);
     }
 
     /** Stops waiting for a key after a loss: with the new lease, it needs no write, or etcd denies the write. */
-    void settled(SessionKeyHost key, ManagedLease on) {
+    void onSettled(SessionKeyHost key, ManagedLease on) {
         if (state == State.LOST) {
-            steps.execute(() -> {
+            mailbox.execute(() -> {
                 if (lease.is(on) && missing.remove(key)) {
                     checkRestored();
                 }
@@ -197,8 +197,8 @@ final class ManagedSession {
     }
 
     /** Stops waiting for a key that has ended. */
-    void left(SessionKeyHost key) {
-        steps.execute(() -> {
+    void onKeyClosed(SessionKeyHost key) {
+        mailbox.execute(() -> {
             missing.remove(key);
             checkRestored();
         });
@@ -221,7 +221,7 @@ final class ManagedSession {
 
     private void onInternalError(Throwable thrown) {
         Futures.log(thrown);
-        keys().forEach(key -> key.kept().abort(thrown));
+        keys().forEach(key -> key.managedKey().abort(thrown));
         discard();
     }
 
@@ -234,7 +234,7 @@ final class ManagedSession {
     /** Ends the session in the background. */
     void discard() {
         isClosed = true;
-        steps.execute(() -> {
+        mailbox.execute(() -> {
             if (state != State.CLOSED) {
                 end();
             }
@@ -244,8 +244,8 @@ final class ManagedSession {
     private void end() {
         try {
             become(State.CLOSED);
-            keys().forEach(key -> key.kept().discard());
-            claims.forEach(KeyClaim::sessionClosed);
+            keys().forEach(key -> key.managedKey().discard());
+            claims.forEach(KeyClaim::onSessionClosed);
         } finally {
             Futures.whenDone(lease.close(), (isGone, failure) -> ended.complete(null));
         }

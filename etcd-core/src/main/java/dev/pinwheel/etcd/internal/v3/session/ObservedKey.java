@@ -29,7 +29,7 @@ final class ObservedKey {
     private final KeyHost host;
     private final KeyWatch watch;
     private final KeyRules rules;
-    private final KeyPermissions rights = new KeyPermissions();
+    private final KeyPermissions permissions = new KeyPermissions();
     private volatile @Nullable WatchPosition position;
     private KeyState state;
     private boolean isAttaching; // A write is under way that would attach the key to the lease.
@@ -40,7 +40,7 @@ final class ObservedKey {
         this.host = host;
         this.watch = watch;
         this.rules = rules;
-        this.state = KeyState.of(host.writes().key(), value);
+        this.state = KeyState.of(host.requests().key(), value);
     }
 
     KeyState state() {
@@ -52,28 +52,28 @@ final class ObservedKey {
         return requireNonNull(position, "set by the first write");
     }
 
-    void granted(long leaseId) {
+    void onLeaseGranted(long leaseId) {
         state = state.granted(leaseId);
         isAttachingInDoubt = false;
-        rights.forgetWriteCheck();
+        permissions.forgetWriteCheck();
     }
 
-    void leaseLost(String reason) {
+    void onLeaseLost(String reason) {
         state = state.leaseLost();
-        rules.leaseLost(reason);
+        rules.onLeaseLost(reason);
     }
 
-    KeyPermissions rights() {
-        return rights;
+    KeyPermissions permissions() {
+        return permissions;
     }
 
     /**
      * Lets an update that begins test the right to read, by having a condition. Frequent updates could otherwise leave
      * no time for the regular read that tests it.
      */
-    void updateBegins() {
-        if (!rights.mayRead() && watch.beginCheck()) {
-            rights.assumeReadAllowed();
+    void onUpdateBegins() {
+        if (!permissions.mayRead() && watch.beginCheck()) {
+            permissions.assumeReadAllowed();
         }
     }
 
@@ -85,9 +85,9 @@ final class ObservedKey {
     CompletableFuture<Answer> write(Put put, ManagedLease lease, Optional<Calls> caller, Calls calls) {
         isAttaching =
                 state.seen().filter(entry -> entry.leaseId() == lease.id()).isEmpty();
-        CompletableFuture<Answer> answer = rights.mayRead()
+        CompletableFuture<Answer> answer = permissions.mayRead()
                 ? host.write(state, put, lease, caller)
-                : caller.orElse(calls).startInBackground(host.writes().put(put));
+                : caller.orElse(calls).startInBackground(host.requests().put(put));
         lastWrite = new Write(put, answer);
         return answer;
     }
@@ -98,13 +98,13 @@ final class ObservedKey {
     }
 
     /** Notes how the write that is under way ends, without a watch or a report. Then runs an action, as a step. */
-    void afterWrite(Executor steps, Runnable action) {
+    void afterWrite(Executor mailbox, Runnable action) {
         Write write = requireNonNull(lastWrite, "set when the write began");
         Futures.whenDone(
                 write.answer(),
-                (answer, failure) -> steps.execute(() -> {
+                (answer, failure) -> mailbox.execute(() -> {
                     if (failure == null) {
-                        writeEnded(answer.isRepeated());
+                        onWriteEnded(answer.isRepeated());
                         state = answer.isWritten()
                                 ? state.written(write.put(), answer.position().revision())
                                 : state.found(answer.entry());
@@ -121,26 +121,26 @@ final class ObservedKey {
     }
 
     private void noteFailure(Put put, Throwable failure) {
-        writeEnded(WorkFailures.mayArriveLate(failure));
+        onWriteEnded(WorkFailures.mayArriveLate(failure));
         if (WorkFailures.mayBeApplied(failure)) {
             state = state.perhapsWritten(put.valueBytes());
         }
     }
 
-    private void writeEnded(boolean hasLateCopy) {
+    private void onWriteEnded(boolean hasLateCopy) {
         isAttachingInDoubt |= isAttaching && hasLateCopy;
         isAttaching = false;
     }
 
     /** Whether a write may have replaced a value, if it was applied. */
     boolean mayHaveReplaced() {
-        return state.seen().isPresent() || !rights.mayRead();
+        return state.seen().isPresent() || !permissions.mayRead();
     }
 
     /** etcd has answered a write. Returns whether it has the value now. */
-    boolean answered(Put put, Answer answer) {
-        writeEnded(answer.isRepeated());
-        rights.forgetWriteCheck();
+    boolean onWriteResponse(Put put, Answer answer) {
+        onWriteEnded(answer.isRepeated());
+        permissions.forgetWriteCheck();
         if (answer.isWritten()) {
             see(state.written(put, answer.position().revision()), answer);
             return true;
@@ -153,25 +153,25 @@ final class ObservedKey {
     }
 
     /** A write has failed. Returns whether to go on at once, to find out whether only reading is denied. */
-    boolean writeFailed(Put put, Throwable failure) {
+    boolean onWriteFailed(Put put, Throwable failure) {
         noteFailure(put, failure);
         if (host.isShared() || !Refusals.is(failure, Reason.PERMISSION_DENIED)) {
-            rights.forgetWriteCheck();
+            permissions.forgetWriteCheck();
             return false;
         }
-        return rights.writeDenied();
+        return permissions.onWriteDenied();
     }
 
-    void read(Answer answer) {
-        rights.assumeReadAllowed();
+    void onReadResponse(Answer answer) {
+        permissions.assumeReadAllowed();
         see(state.found(answer.entry()), answer);
     }
 
-    void readFailed(Throwable failure) {
+    void onReadFailed(Throwable failure) {
         if (!host.isShared() && Refusals.is(failure, Reason.PERMISSION_DENIED)) {
-            cannotRead();
+            onReadDenied();
         } else {
-            watch.failed();
+            watch.onFailure();
         }
     }
 
@@ -180,17 +180,17 @@ final class ObservedKey {
             position = new WatchPosition(ApiVersion.V3, answer.position().clusterId(), now.writtenAt());
         }
         state = now;
-        rules.found(now);
-        if (rights.mayRead()) {
-            watch.seenAt(answer.position());
+        rules.onKeySeen(now);
+        if (permissions.mayRead()) {
+            watch.onKeySeen(answer.position());
         } else {
-            cannotRead();
+            onReadDenied();
         }
     }
 
-    private void cannotRead() {
-        rights.readDenied();
+    private void onReadDenied() {
+        permissions.onReadDenied();
         rules.cannotRead();
-        watch.refused();
+        watch.onReadDenied();
     }
 }

@@ -46,12 +46,12 @@ final class PendingUpdate {
         return hasBegun;
     }
 
-    void sending() {
+    void onSending() {
         isSending = true;
     }
 
     /** The request has ended. */
-    void sent(boolean mayBeApplied) {
+    void onRequestEnded(boolean mayBeApplied) {
         isSending = false;
         isInDoubt |= mayBeApplied;
     }

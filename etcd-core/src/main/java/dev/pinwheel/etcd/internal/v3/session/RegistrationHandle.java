@@ -26,9 +26,9 @@ final class RegistrationHandle implements Registration {
 
     /** Returns the step that registers a key for the application. */
     static Steps<Registration> register(LeaseServices services, Calls calls, String namespace, Put put, Duration ttl) {
-        KeyRequests writes = new KeyRequests(
+        KeyRequests requests = new KeyRequests(
                 KvOperations.of(namespace), require(put, "register").keyBytes());
-        KeyHost host = new StandaloneKeyHost(services.leases(), calls, writes, Ttl.require(ttl));
+        KeyHost host = new StandaloneKeyHost(services.leases(), calls, requests, Ttl.require(ttl));
         ManagedKey key = new ManagedKey(
                 services, calls, host, put, new RegistrationRules(put.keyBytes(), calls.events(), () -> true));
         Throwable here = new Throwable("registered here");

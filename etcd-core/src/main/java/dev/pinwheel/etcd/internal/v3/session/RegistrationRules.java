@@ -28,19 +28,19 @@ final class RegistrationRules implements KeyRules {
     }
 
     @Override
-    public void found(KeyState state) {
+    public void onKeySeen(KeyState state) {
         Finding finding = state.finding();
         switch (finding) {
-            case CURRENT -> restored();
-            case MISSING -> lost(finding, "the key was deleted" + AGAIN);
-            case OUTDATED -> lost(finding, "the key has an older value, as after a restore" + AGAIN);
-            case TAKEN -> lost(finding, "another process has written the key; it is written again once it is absent");
+            case CURRENT -> onCurrent();
+            case MISSING -> reportLoss(finding, "the key was deleted" + AGAIN);
+            case OUTDATED -> reportLoss(finding, "the key has an older value, as after a restore" + AGAIN);
+            case TAKEN -> reportLoss(finding, "another process has written the key; it is written again once it is absent");
         }
     }
 
     @Override
-    public void leaseLost(String reason) {
-        lost(Finding.MISSING, reason + AGAIN);
+    public void onLeaseLost(String reason) {
+        reportLoss(Finding.MISSING, reason + AGAIN);
     }
 
     @Override
@@ -61,7 +61,7 @@ final class RegistrationRules implements KeyRules {
         }
     }
 
-    private void lost(Finding finding, String reason) {
+    private void reportLoss(Finding finding, String reason) {
         boolean isNews = reported == Finding.CURRENT || (finding == Finding.TAKEN && reported != Finding.TAKEN);
         if (reported != null && isNews) {
             reported = finding;
@@ -69,7 +69,7 @@ final class RegistrationRules implements KeyRules {
         }
     }
 
-    private void restored() {
+    private void onCurrent() {
         boolean wasLost = reported != null && reported != Finding.CURRENT;
         reported = Finding.CURRENT;
         if (wasLost) {
@@ -78,7 +78,7 @@ final class RegistrationRules implements KeyRules {
     }
 
     @Override
-    public RuntimeException closed() {
+    public RuntimeException closedException() {
         return new IllegalStateException(this + " is closed; register the key again");
     }
 

@@ -45,7 +45,7 @@ final class SessionHandle implements Session {
         this.tracking = session.services().unclosed().report(this, "a session", () -> !session.isClosed(), openedHere);
     }
 
-    ManagedSession kept() {
+    ManagedSession managedSession() {
         return session;
     }
 
@@ -56,10 +56,10 @@ final class SessionHandle implements Session {
                     new RegistrationRules(put.keyBytes(), session.calls().events(), session.log()::hasRoom);
             SessionKeyHost key = new SessionKeyHost(session, RegistrationHandle.require(put, "register"), rules);
             return on.await(new BackgroundWork<Void, Registration>(
-                    key.kept().toString(),
+                    key.managedKey().toString(),
                     () -> start(key, on),
-                    started -> new RegistrationHandle(key.kept(), this),
-                    started -> key.kept().discard(),
+                    started -> new RegistrationHandle(key.managedKey(), this),
+                    started -> key.managedKey().discard(),
                     Outcome.UNKNOWN));
         });
     }
@@ -73,7 +73,7 @@ final class SessionHandle implements Session {
                                     + " in this session; end that claim first, or register another key"
                             : "the session has " + key.name() + " already; update that key, or close it first");
         }
-        return key.kept().start(within);
+        return key.managedKey().start(within);
     }
 
     @Override
@@ -97,7 +97,7 @@ final class SessionHandle implements Session {
                         claim.toString(),
                         () -> claim.start(atMost),
                         won -> won.map(key -> new ExclusiveKeyHandle(this, key, here)),
-                        won -> won.ifPresent(key -> key.kept().discard()),
+                        won -> won.ifPresent(key -> key.managedKey().discard()),
                         Outcome.UNKNOWN));
     }
 

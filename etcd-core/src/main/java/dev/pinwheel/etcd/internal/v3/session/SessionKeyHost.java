@@ -26,11 +26,11 @@ import org.jspecify.annotations.Nullable;
 final class SessionKeyHost implements KeyHost {
     private final ManagedSession session;
     private final Bytes name;
-    private final KeyRequests writes;
+    private final KeyRequests requests;
     private final String fence;
     private final KeyRules rules;
     private final int size;
-    private final ManagedKey kept;
+    private final ManagedKey managedKey;
     /** Completes when neither this key nor an earlier one of its name will change etcd again. */
     private final CompletableFuture<Void> gone = new CompletableFuture<>();
 
@@ -42,19 +42,19 @@ final class SessionKeyHost implements KeyHost {
     SessionKeyHost(ManagedSession session, Put put, KeyRules rules) {
         this.session = session;
         this.name = put.keyBytes();
-        this.writes = session.writesOf(name);
+        this.requests = session.requestsFor(name);
         this.fence = session.newFence();
         this.rules = rules;
         this.size = put.valueBytes().length();
-        this.kept = new ManagedKey(session.services(), session.calls(), this, put, rules);
+        this.managedKey = new ManagedKey(session.services(), session.calls(), this, put, rules);
     }
 
     Bytes name() {
         return name;
     }
 
-    ManagedKey kept() {
-        return kept;
+    ManagedKey managedKey() {
+        return managedKey;
     }
 
     /** Returns the rules of an exclusive key. */
@@ -75,8 +75,8 @@ final class SessionKeyHost implements KeyHost {
     }
 
     @Override
-    public KeyRequests writes() {
-        return writes;
+    public KeyRequests requests() {
+        return requests;
     }
 
     @Override
@@ -102,7 +102,7 @@ final class SessionKeyHost implements KeyHost {
         if (!mayFence) {
             isFenced = false;
         }
-        Steps<Answer> alone = writes.commit(txn).then(Steps::done, failure -> {
+        Steps<Answer> alone = requests.commit(txn).then(Steps::done, failure -> {
             if (mayFence && Refusals.is(failure, Reason.PERMISSION_DENIED) && !WorkFailures.mayBeApplied(failure)) {
                 return withoutFence(state.write(put));
             }
@@ -119,25 +119,25 @@ final class SessionKeyHost implements KeyHost {
      */
     private Steps<Answer> withoutFence(Txn write) {
         isFenced = false;
-        return writes.commit(write).map(answer -> {
-            session.cannotFence();
+        return requests.commit(write).map(answer -> {
+            session.onFenceDenied();
             return answer;
         });
     }
 
     @Override
     public CompletableFuture<Answer> read() {
-        return session.batches().read(writes, size);
+        return session.batches().read(requests, size);
     }
 
     @Override
-    public void settled(ManagedLease lease) {
+    public void onSettled(ManagedLease lease) {
         hasWarned = false;
-        session.settled(this, lease);
+        session.onSettled(this, lease);
     }
 
     @Override
-    public void refused(ManagedLease lease, Throwable refusal) {
+    public void onRewriteRefused(ManagedLease lease, Throwable refusal) {
         if (!hasWarned) {
             hasWarned = true;
             session.log()
@@ -145,29 +145,29 @@ final class SessionKeyHost implements KeyHost {
                             + refusal.getMessage());
         }
         if (Refusals.is(refusal, Reason.PERMISSION_DENIED)) {
-            session.settled(this, lease); // The other keys need not wait for an administrator.
+            session.onSettled(this, lease); // The other keys need not wait for an administrator.
         }
     }
 
     @Override
     public CompletableFuture<Boolean> release(@Nullable ManagedLease lease, KeyState state, boolean mayArriveLate) {
-        session.left(this);
+        session.onKeyClosed(this);
         if (lease == null || session.isClosed()) {
-            removed();
+            onRemoved();
             return CompletableFuture.completedFuture(true);
         }
         if (mayArriveLate && !isFenced) {
             lease.lose(KeyRemoval.withoutFence(name));
         }
         Optional<String> needed = mayArriveLate ? Optional.of(fence) : Optional.empty();
-        return new KeyRemoval(session, writes, lease, needed, this::removed).start(state);
+        return new KeyRemoval(session, requests, lease, needed, this::onRemoved).start(state);
     }
 
-    private void removed() {
+    private void onRemoved() {
         Futures.onSuccess(earlier, done -> {
             session.remove(this);
             gone.complete(null);
-            session.claims().forEach(claim -> claim.keyLeft(this));
+            session.claims().forEach(claim -> claim.onKeyRemoved(this));
         });
     }
 }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SessionLease {
     private final ManagedSession session;
-    private final Executor steps;
+    private final Executor mailbox;
     private final LeaseManager leases;
     private final Calls calls;
     private final Duration ttl;
@@ -41,9 +41,9 @@ final class SessionLease {
     private @Nullable CompletableFuture<ManagedLease> grant;
     private Timer.Task next = Timer.Task.NEVER;
 
-    SessionLease(ManagedSession session, Executor steps, Duration ttl) {
+    SessionLease(ManagedSession session, Executor mailbox, Duration ttl) {
         this.session = session;
-        this.steps = steps;
+        this.mailbox = mailbox;
         this.leases = session.services().leases();
         this.calls = session.calls();
         this.ttl = ttl;
@@ -73,9 +73,9 @@ final class SessionLease {
     }
 
     /** Takes over a lease. */
-    void keep(ManagedLease granted) {
+    void adopt(ManagedLease granted) {
         lease = granted;
-        granted.onLoss(reason -> steps.execute(this::noticeLoss));
+        granted.addLossListener(reason -> mailbox.execute(this::noticeLoss));
     }
 
     /**
@@ -84,7 +84,7 @@ final class SessionLease {
      * @param isForCaller whether to end the pause between two grants, and to pass the failure of the next one on
      */
     void give(CompletableFuture<ManagedLease> wanted, boolean isForCaller) {
-        steps.execute(() -> {
+        mailbox.execute(() -> {
             noticeLoss();
             if (lease != null) {
                 wanted.complete(lease);
@@ -101,7 +101,7 @@ final class SessionLease {
         ManagedLease last = lease;
         if (last != null && !last.isAlive()) {
             lease = null;
-            session.lost();
+            session.onLeaseLost();
             ask();
         }
     }
@@ -110,11 +110,11 @@ final class SessionLease {
         if (grant == null && lease == null && !session.isClosed()) {
             next.cancel();
             grant = leases.grant(calls, ttl);
-            Futures.whenDone(grant, (granted, failure) -> steps.execute(() -> answered(granted, failure)));
+            Futures.whenDone(grant, (granted, failure) -> mailbox.execute(() -> onGrantEnded(granted, failure)));
         }
     }
 
-    private void answered(ManagedLease granted, @Nullable Throwable failure) {
+    private void onGrantEnded(ManagedLease granted, @Nullable Throwable failure) {
         grant = null;
         if (session.isClosed()) {
             if (failure == null) {
@@ -122,12 +122,12 @@ final class SessionLease {
             }
         } else if (failure == null) {
             retries.succeeded();
-            keep(granted);
+            adopt(granted);
             session.checkRestored();
             take(callers).forEach(wanted -> wanted.complete(granted));
             take(others).forEach(wanted -> wanted.complete(granted));
         } else if (failure instanceof EtcdException known) {
-            next = leases.after(retries.pauseAfter(failure), () -> steps.execute(this::ask));
+            next = leases.after(retries.pauseAfter(failure), () -> mailbox.execute(this::ask));
             String reason = "the session has no lease: " + RestatedFailures.headline(known);
             take(callers)
                     .forEach(wanted ->

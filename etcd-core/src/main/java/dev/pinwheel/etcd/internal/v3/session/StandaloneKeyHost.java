@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** The host of a registration that has its leases to itself. Thread-safe. */
-record StandaloneKeyHost(LeaseManager leases, Calls calls, KeyRequests writes, Duration ttl) implements KeyHost {
+record StandaloneKeyHost(LeaseManager leases, Calls calls, KeyRequests requests, Duration ttl) implements KeyHost {
 
     @Override
     public boolean isShared() {
@@ -25,12 +25,12 @@ record StandaloneKeyHost(LeaseManager leases, Calls calls, KeyRequests writes, D
 
     @Override
     public CompletableFuture<Answer> write(KeyState state, Put put, ManagedLease lease, Optional<Calls> caller) {
-        return caller.orElse(calls).startInBackground(writes.commit(state.write(put)));
+        return caller.orElse(calls).startInBackground(requests.commit(state.write(put)));
     }
 
     @Override
     public CompletableFuture<Answer> read() {
-        return calls.startInBackground(writes.read());
+        return calls.startInBackground(requests.read());
     }
 
     @Override

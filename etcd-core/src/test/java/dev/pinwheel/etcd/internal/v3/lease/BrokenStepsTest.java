@@ -22,8 +22,8 @@ class BrokenStepsTest {
                 ManagedLease lease =
                         new ManagedLease(id, timing, broken, timer, new LostLeases(), (which, reason) -> {});
                 CompletableFuture<String> loss = new CompletableFuture<>();
-                lease.onLoss(loss::complete);
-                lease.failed(timing.sentAt()); // Sets the timer for the next renewal.
+                lease.addLossListener(loss::complete);
+                lease.onRenewalFailed(timing.sentAt()); // Sets the timer for the next renewal.
                 assertThat(loss.get(10, TimeUnit.SECONDS)).contains("the client has failed");
                 assertThat(lease.isAlive()).isFalse();
             }

@@ -51,11 +51,11 @@ class LockRulesTest {
 
     @Test
     void look_readsThePlace() {
-        Send look = (Send) next(ENTER, false, found(OWN), found(HOLDER));
+        Send recheck = (Send) next(ENTER, false, found(OWN), found(HOLDER));
 
-        assertThat(next(look, true, found(), found(OWN))).isEqualTo(FIRST);
-        assertWaitsForNext(next(look, true, found(NEXT), found(HOLDER)));
-        assertThat(next(look, false)).isEqualTo(new Gone());
+        assertThat(next(recheck, true, found(), found(OWN))).isEqualTo(FIRST);
+        assertWaitsForNext(next(recheck, true, found(NEXT), found(HOLDER)));
+        assertThat(next(recheck, false)).isEqualTo(new Gone());
     }
 
     static Stream<KeyValue> foreignKeys() {

@@ -67,10 +67,10 @@ record ReadWriteRules(String name, String prefix, List<KeyRange> blockers) imple
         if (blocker.isEmpty()) {
             return new Held(own, revision);
         }
-        Send look = new Send(
+        Send recheck = new Send(
                 own.ifIntact().then(newestBlockers(own.created())),
                 looked -> looked.succeeded() ? decide(own, looked) : new Gone());
-        return new Wait(KeyRange.key(blocker.get().keyBytes()), own, revision, look);
+        return new Wait(KeyRange.key(blocker.get().keyBytes()), own, revision, recheck);
     }
 
     private Get[] newestBlockers(long before) {

@@ -9,7 +9,7 @@ import java.util.Map;
  * The leases that a client keeps, by their ids. One lease can have several handles, because each {@code keepAlive} adds
  * one. Returns only copies. Thread-safe.
  */
-final class LeaseHandles {
+final class LeasesById {
     private final Map<Long, List<ManagedLease>> byId = new LinkedHashMap<>();
 
     synchronized void add(ManagedLease handle) {
