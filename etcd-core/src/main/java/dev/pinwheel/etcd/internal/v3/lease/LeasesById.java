@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.lease;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.Map;
  * one. Returns only copies. Thread-safe.
  */
 final class LeasesById {
+    @GuardedBy("this")
     private final Map<Long, List<ManagedLease>> byId = new LinkedHashMap<>();
 
     synchronized void add(ManagedLease handle) {

@@ -16,12 +16,32 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * A lease that the client renews until it ends or is lost. Follows its {@link LeaseTiming}. Thread-safe.
+ * A lease that the client renews, at the times that its {@link LeaseTiming} computes. Thread-safe.
  *
- * <p>After a loss, the <i>holders</i> are told before anything else happens. The lease is revoked only when they have
- * stopped or the margin has passed, because the revocation lets their rivals begin (L1.2).
+ * <pre>
+ * Alive → Ended | Detached | Lost
+ * </pre>
+ *
+ * <p>The three states on the right are final, and stop the renewals. Closing the client makes an {@code Alive} lease
+ * {@code Lost}.
+ *
+ * <p>After a loss, the lease first notifies its <i>holders</i>: the application's code that relies on it. A revocation
+ * lets other processes take over, so it waits until the holders have stopped or the {@link #margin} has passed (L1.2).
  */
 public final class ManagedLease {
+    private sealed interface State {}
+
+    private record Alive() implements State {}
+
+    /** The owner no longer needs the lease, and the client revokes it. */
+    private record Ended() implements State {}
+
+    /** The owner wants the keys to stay until the lease expires, so the client does not revoke it. */
+    private record Detached() implements State {}
+
+    /** The owner can no longer rely on the lease, although etcd may still have it. */
+    private record Lost(String reason) implements State {}
+
     private final long id;
     private final Duration ttl;
     private final Renewals renewals;
@@ -47,17 +67,12 @@ public final class ManagedLease {
     @GuardedBy("this")
     private Timer.Task next = Timer.Task.NEVER;
 
+    /** The latest refusal of a renewal, or invalid response, since the last successful renewal. */
     @GuardedBy("this")
-    private String refusal = "";
+    private Optional<String> refusal = Optional.empty();
 
     @GuardedBy("this")
-    private Optional<String> lossReason = Optional.empty();
-
-    @GuardedBy("this")
-    private boolean isOver;
-
-    @GuardedBy("this")
-    private boolean isLeftToExpire;
+    private State state = new Alive();
 
     ManagedLease(
             long id,
@@ -134,7 +149,7 @@ public final class ManagedLease {
     /** Returns whether the lease is certain to exist. */
     public boolean isAlive() {
         synchronized (this) {
-            if (isOver) {
+            if (!(state instanceof Alive)) {
                 return false;
             }
             timing = timing.at(timer.runtime().nanoTime());
@@ -158,7 +173,7 @@ public final class ManagedLease {
 
     /** Returns whether the lease is alive or lost, but was not ended on purpose. */
     synchronized boolean isOpen() {
-        return !isOver || lossReason.isPresent();
+        return state instanceof Alive || state instanceof Lost;
     }
 
     /** Returns whether the lease waits in the pool. Then the application has no interest in it. */
@@ -187,10 +202,10 @@ public final class ManagedLease {
     }
 
     private synchronized Optional<String> addListenerUnlessLost(Consumer<String> listener) {
-        if (lossReason.isEmpty()) {
+        if (!(state instanceof Lost)) {
             lossListeners.add(listener);
         }
-        return lossReason;
+        return lossReason();
     }
 
     private synchronized void removeLossListener(Consumer<String> listener) {
@@ -199,7 +214,7 @@ public final class ManagedLease {
 
     /** Returns the reason of a loss as soon as {@link #isAlive} is false, which can be before {@link #onLoss} tells. */
     public synchronized Optional<String> lossReason() {
-        return lossReason;
+        return state instanceof Lost lost ? Optional.of(lost.reason()) : Optional.empty();
     }
 
     /** Renews the lease when it is time. After a long pause of the process, looks first whether it is too late (L1). */
@@ -207,7 +222,7 @@ public final class ManagedLease {
         long now = timer.runtime().nanoTime();
         boolean isDue;
         synchronized (this) {
-            if (isOver) {
+            if (!(state instanceof Alive)) {
                 return;
             }
             timing = timing.at(now);
@@ -256,7 +271,7 @@ public final class ManagedLease {
      * stream of its own.
      */
     synchronized boolean isRefused() {
-        return !refusal.isEmpty();
+        return refusal.isPresent();
     }
 
     void onRenewalResponse(long sentAt, Renewal answer) {
@@ -265,20 +280,20 @@ public final class ManagedLease {
             return;
         }
         synchronized (this) {
-            if (isOver) {
+            if (!(state instanceof Alive)) {
                 return;
             }
             long now = timer.runtime().nanoTime();
             timing = timing.at(now).renewed(sentAt, answer.ttl(), now);
             tried.clear();
-            refusal = "";
+            refusal = Optional.empty();
             scheduleWakeUp();
         }
     }
 
     void onRenewalFailed(long sentAt) {
         synchronized (this) {
-            if (!isOver) {
+            if (state instanceof Alive) {
                 timing = timing.failed(sentAt, timer.runtime().nanoTime());
                 scheduleWakeUp();
             }
@@ -288,7 +303,7 @@ public final class ManagedLease {
     /** A renewal has failed for a reason that explains a later loss. */
     void onRenewalRefused(long sentAt, String reason) {
         synchronized (this) {
-            refusal = reason;
+            refusal = Optional.of(reason);
         }
         onRenewalFailed(sentAt);
     }
@@ -300,9 +315,7 @@ public final class ManagedLease {
     private void loseUnanswered() {
         String reason;
         synchronized (this) {
-            reason = refusal.isEmpty()
-                    ? "no renewal has succeeded for " + timing.silence().toMillis() + " ms"
-                    : refusal;
+            reason = refusal.orElse("no renewal has succeeded for " + timing.silence().toMillis() + " ms");
         }
         lose(reason);
     }
@@ -310,7 +323,7 @@ public final class ManagedLease {
     public void lose(String reason) {
         String message = LeaseOperations.name(id) + " was lost: " + reason;
         synchronized (this) {
-            if (!endAsLost(message)) {
+            if (!leaveAlive(new Lost(message))) {
                 return;
             }
             losses.add(id, message, timer.runtime().now()); // Before any thread can see the loss.
@@ -346,36 +359,32 @@ public final class ManagedLease {
     /** Stops the renewals and notifies the holders, unless the lease has ended or was lost before. */
     void onClientClosed() {
         String message = "the client was closed";
-        if (endAsLost(message)) {
+        if (leaveAlive(new Lost(message))) {
             notifyHolders(message);
             notifyLossListeners(message);
         }
     }
 
-    private synchronized boolean endAsLost(String reason) {
-        boolean isFirst = end();
-        if (isFirst) {
-            lossReason = Optional.of(reason);
-        }
-        return isFirst;
-    }
-
-    /** Ends the lease as {@link #end} does, and notes that it must not be revoked. */
-    synchronized boolean detach() {
-        boolean isFirst = end();
-        isLeftToExpire |= isFirst;
-        return isFirst;
+    /** Stops the renewals, so that the lease expires in etcd. Returns false if the lease was not {@code Alive}. */
+    boolean detach() {
+        return leaveAlive(new Detached());
     }
 
     synchronized boolean isDetached() {
-        return isLeftToExpire;
+        return state instanceof Detached;
     }
 
-    /** Stops the renewals. Returns false if the lease has ended or was lost before. */
-    synchronized boolean end() {
-        boolean isFirst = !isOver;
-        isOver = true;
+    /** Stops the renewals before a revocation. Returns false if the lease was not {@code Alive}. */
+    boolean end() {
+        return leaveAlive(new Ended());
+    }
+
+    private synchronized boolean leaveAlive(State finalState) {
+        if (!(state instanceof Alive)) {
+            return false;
+        }
+        state = finalState;
         next.cancel();
-        return isFirst;
+        return true;
     }
 }

@@ -2,7 +2,6 @@ package dev.pinwheel.etcd.internal.v3.session;
 
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.Outcome;
-import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.v3.hold.Hold;
 import dev.pinwheel.etcd.internal.v3.lease.ManagedLease;
@@ -16,33 +15,23 @@ import org.jspecify.annotations.Nullable;
  * changed it. Thread-safe.
  */
 final class ExclusiveKeyRules implements KeyRules {
-    /** The key that was in the way, as a response has shown it. */
-    record Obstacle(KeyValue entry, WatchPosition position) {}
-
     private final Bytes name;
     private volatile @Nullable Hold hold;
-    private volatile @Nullable Obstacle obstacle;
 
     ExclusiveKeyRules(Bytes name) {
         this.name = name;
     }
 
     @Override
-    public boolean begin(KeyState state, @Nullable ManagedLease lease, WatchPosition position, Runnable whenLost) {
+    public boolean begin(KeyState state, @Nullable ManagedLease lease, Runnable whenLost) {
         KeyValue entry = state.seen().orElseThrow();
         if (lease == null || !state.has(state.value())) {
-            obstacle = new Obstacle(entry, position);
             return false;
         }
         Hold begun = new Hold(toString(), state.key(), entry.createRevision(), lease);
         hold = begun;
         Futures.onSuccess(begun.loss(), reason -> whenLost.run());
         return true;
-    }
-
-    /** Returns why the ownership has not begun. */
-    Optional<Obstacle> obstacle() {
-        return Optional.ofNullable(obstacle);
     }
 
     /** Returns the hold, once the ownership has begun. */

@@ -10,6 +10,8 @@ import dev.pinwheel.etcd.internal.v3.Refusals;
 import dev.pinwheel.etcd.internal.v3.Retries;
 import dev.pinwheel.etcd.internal.v3.WorkFailures;
 import dev.pinwheel.etcd.internal.v3.hold.KeyWatch;
+import dev.pinwheel.etcd.internal.v3.hold.WaitLimit;
+import dev.pinwheel.etcd.internal.v3.session.UpdateResult.Blocked;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.watch.WatchEvent;
 import java.time.Duration;
@@ -18,27 +20,52 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Waits for an exclusive key. Each try is a new {@link ManagedKey}, which ends if the key exists already. The next try
- * begins when the existing key is deleted or has lost its lease. Thread-safe.
+ * Waits for an exclusive key. Each try is a new {@link ManagedKey}, which ends if the key exists already. Thread-safe.
+ *
+ * <pre>
+ * Waiting ⇄ Trying → the session holds the key
+ *            ↓ ↑
+ *         BackingOff
+ * </pre>
+ *
+ * <p>When the {@link WaitLimit} expires, the claim finishes its current try, or makes a last one. A cancellation ends
+ * the claim in any state. So does closing the session or the client.
  */
 final class KeyClaim {
+    private sealed interface State {}
+
+    /** Waits for nothing: before the first state, between two states, and after the last try. */
+    private record Idle() implements State {}
+
+    /** Waits for the result of a try to create the key. */
+    private record Trying(SessionKeyHost attempt) implements State {}
+
+    /** Waits until the existing key is deleted, or is no longer attached to a lease. */
+    private record Waiting() implements State {}
+
+    /** Pauses after a failed try. */
+    private record BackingOff(Timer.Task retry) implements State {}
 
     private final ManagedSession session;
     private final Put put;
     private final Mailbox mailbox = new Mailbox(this::onInternalError);
     private final CompletableFuture<Optional<SessionKeyHost>> result = new CompletableFuture<>();
-    private volatile @Nullable SessionKeyHost trying;
+
+    /** Only the mailbox's tasks change the state, but a thread that cancels the claim reads it. */
+    private volatile State state = new Idle();
 
     // Only the steps use the fields below.
     private final KeyWatch watch;
     private final Retries retries;
-    private @Nullable SessionKeyHost ownKey; // The key of this session that is in the way.
-    private Timer.Task next = Timer.Task.NEVER;
-    private boolean hasLimit;
-    private boolean isTimeUp;
+    private final WaitLimit limit;
+
+    /** The latest key of the same session that has blocked this claim. Its removal starts another try. */
+    private Optional<SessionKeyHost> blockerInSession = Optional.empty();
+
+    /** Whether an earlier try may have created the key. */
     private boolean isInDoubt;
 
-    KeyClaim(ManagedSession session, Put put) {
+    KeyClaim(ManagedSession session, Put put, Optional<Duration> atMost) {
         this.session = session;
         this.put = put;
         this.watch = new KeyWatch(
@@ -49,36 +76,25 @@ final class KeyClaim {
                 mailbox,
                 this::tryIfChanged);
         this.retries = new Retries(toString(), session.calls());
+        this.limit = new WaitLimit(session.calls(), atMost);
     }
 
     /** Returns the key, or nothing if the time is up. Cancelling the result ends the wait, and leaves no key. */
-    CompletableFuture<Optional<SessionKeyHost>> start(Optional<Duration> atMost) {
+    CompletableFuture<Optional<SessionKeyHost>> start() {
         session.claims().add(this);
         Futures.whenDone(result, (won, failure) -> {
             giveUpTry(); // At once, because the caller may claim the key again.
             mailbox.execute(this::stop);
         });
-        mailbox.execute(() -> {
-            atMost.ifPresent(this::limitTo);
-            tryNow();
-        });
+        mailbox.execute(this::begin);
         return result;
     }
 
-    private void limitTo(Duration time) {
-        retries.logNothing();
-        hasLimit = true;
-        isTimeUp = time.isZero();
-        if (!isTimeUp) {
-            session.calls()
-                    .timer()
-                    .after(time, () -> mailbox.execute(this::onTimeUp))
-                    .cancelWhenDone(result);
+    private void begin() {
+        if (limit.isSet()) {
+            retries.logNothing();
+            limit.start(mailbox, this::tryNow).cancelWhenDone(result);
         }
-    }
-
-    private void onTimeUp() {
-        isTimeUp = true;
         tryNow();
     }
 
@@ -88,16 +104,16 @@ final class KeyClaim {
     }
 
     private void tryIfChanged() {
-        if (trying == null && watch.beginRead()) {
+        if (!(state instanceof Trying) && watch.beginRead()) {
             tryNow();
         }
     }
 
     private void tryNow() {
-        if (trying != null || result.isDone()) {
+        if (state instanceof Trying || result.isDone()) {
             return;
         }
-        next.cancel();
+        cancelBackOff();
         SessionKeyHost attempt = new SessionKeyHost(session, put, new ExclusiveKeyRules(put.keyBytes()));
         Optional<SessionKeyHost> own;
         try {
@@ -107,45 +123,44 @@ final class KeyClaim {
             return;
         }
         if (own.isEmpty()) {
-            trying = attempt;
+            state = new Trying(attempt);
             Futures.whenDone(
                     attempt.managedKey().start(session.calls()),
-                    (done, failure) -> mailbox.execute(() -> onTryEnded(attempt, failure)));
-        } else if (isTimeUp) {
+                    (tried, failure) -> mailbox.execute(() -> onTryEnded(attempt, tried, failure)));
+        } else if (limit.isExpired()) {
             result.complete(Optional.empty());
         } else {
-            ownKey = own.get();
+            blockerInSession = own;
+            state = new Waiting();
         }
     }
 
-    private void onTryEnded(SessionKeyHost attempt, @Nullable Throwable failure) {
-        trying = null;
+    private void onTryEnded(SessionKeyHost attempt, @Nullable UpdateResult tried, @Nullable Throwable failure) {
+        state = new Idle();
         if (result.isDone()) {
             attempt.managedKey().discard();
-            return;
-        }
-        Optional<ExclusiveKeyRules.Obstacle> obstacle = attempt.exclusiveRules().obstacle();
-        if (failure != null) {
+        } else if (failure != null) {
             onTryFailed(failure);
-        } else if (obstacle.isPresent()) {
-            isInDoubt |= attempt.managedKey().mayHaveWritten();
-            waitFor(obstacle.get());
+        } else if (tried instanceof Blocked blocked) {
+            onBlocked(blocked);
         } else if (!result.complete(Optional.of(attempt))) {
             attempt.managedKey().discard();
         }
     }
 
-    private void waitFor(ExclusiveKeyRules.Obstacle obstacle) {
-        if (obstacle.entry().leaseId() == 0) {
+    private void onBlocked(Blocked blocked) {
+        isInDoubt |= blocked.outcome() == Outcome.UNKNOWN;
+        if (blocked.entry().leaseId() == 0) {
             fail(new RefusedException(
                     Reason.ALREADY_EXISTS,
                     put.keyBytes() + " cannot be claimed: it exists without a lease, so it never expires; delete it, or"
                             + " claim another key"));
-        } else if (isTimeUp) {
+        } else if (limit.isExpired()) {
             result.complete(Optional.empty());
         } else {
+            state = new Waiting();
             retries.succeeded();
-            watch.onKeySeen(obstacle.position());
+            watch.onKeySeen(blocked.position());
             tryIfChanged();
         }
     }
@@ -153,11 +168,12 @@ final class KeyClaim {
     private void onTryFailed(Throwable failure) {
         isInDoubt |= WorkFailures.mayBeApplied(failure);
         boolean isRetryable =
-                session.calls().isOutage(failure) || (!hasLimit && Refusals.isLateToken(failure, session.calls()));
-        if (isTimeUp || !isRetryable) {
+                session.calls().isOutage(failure) || (!limit.isSet() && Refusals.isLateToken(failure, session.calls()));
+        if (limit.isExpired() || !isRetryable) {
             fail(failure);
         } else {
-            next = session.services().leases().after(retries.pauseAfter(failure), () -> mailbox.execute(this::tryNow));
+            Duration pause = retries.pauseAfter(failure);
+            state = new BackingOff(session.services().leases().after(pause, () -> mailbox.execute(this::tryNow)));
         }
     }
 
@@ -165,7 +181,7 @@ final class KeyClaim {
     void onKeyRemoved(SessionKeyHost key) {
         if (key.name().equals(put.keyBytes())) {
             mailbox.execute(() -> {
-                if (key.equals(ownKey)) {
+                if (blockerInSession.equals(Optional.of(key))) {
                     tryNow();
                 }
             });
@@ -192,15 +208,21 @@ final class KeyClaim {
 
     private void stop() {
         session.claims().remove(this);
-        next.cancel();
+        cancelBackOff();
         watch.stop();
         giveUpTry();
     }
 
+    private void cancelBackOff() {
+        if (state instanceof BackingOff backingOff) {
+            backingOff.retry().cancel();
+            state = new Idle();
+        }
+    }
+
     private void giveUpTry() {
-        SessionKeyHost attempt = trying;
-        if (attempt != null) {
-            attempt.managedKey().discard();
+        if (state instanceof Trying trying) {
+            trying.attempt().managedKey().discard();
         }
     }
 

@@ -1,6 +1,5 @@
 package dev.pinwheel.etcd.internal.v3.session;
 
-import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.internal.v3.lease.ManagedLease;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +14,7 @@ interface KeyRules {
      *
      * @param whenLost runs if the key is later lost for good
      */
-    default boolean begin(KeyState state, @Nullable ManagedLease lease, WatchPosition position, Runnable whenLost) {
+    default boolean begin(KeyState state, @Nullable ManagedLease lease, Runnable whenLost) {
         return true;
     }
 

@@ -19,6 +19,8 @@ import dev.pinwheel.etcd.internal.v3.lease.LeaseManager;
 import dev.pinwheel.etcd.internal.v3.lease.LeaseServices;
 import dev.pinwheel.etcd.internal.v3.lease.ManagedLease;
 import dev.pinwheel.etcd.internal.v3.session.KeyRequests.Answer;
+import dev.pinwheel.etcd.internal.v3.session.UpdateResult.Blocked;
+import dev.pinwheel.etcd.internal.v3.session.UpdateResult.Written;
 import dev.pinwheel.etcd.v3.kv.Put;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -30,10 +32,27 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a key in etcd: does what its {@link KeyState} decides, with one request at a time. Its {@link KeyHost} gives it
- * leases, and its {@link KeyRules} say whether it goes on after a loss. Thread-safe.
+ * Keeps a key in etcd, with one request at a time. It sends the <i>updates</i> for which callers wait, and
+ * <i>rewrites</i> the key in the background when its {@link KeyState} asks for that. The {@link KeyHost} supplies the
+ * leases, and the {@link KeyRules} decide whether a loss is final. Thread-safe.
+ *
+ * <pre>
+ * CREATING → MAINTAINING → CLOSED
+ * </pre>
+ *
+ * <p>If the first write fails, is blocked or is cancelled, the key goes straight to {@code CLOSED}. Closing the session
+ * or the client closes the key, too.
  */
 final class ManagedKey {
+    private enum Phase {
+        /** The first write has not succeeded yet. The key sends nothing in the background. */
+        CREATING,
+        /** The key was written, and the client watches it for changes. */
+        MAINTAINING,
+        /** The key accepts no more updates. Its removal from etcd may still be under way. */
+        CLOSED
+    }
+
     private final LeaseManager leases;
     private final Calls calls;
     private final KeyHost host;
@@ -41,8 +60,9 @@ final class ManagedKey {
     private final KeyRules rules;
     private final Mailbox mailbox = new Mailbox(this::onInternalError);
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+
+    /** Stops new requests at once. Any thread can set it, before the mailbox makes the key {@code CLOSED}. */
     private volatile boolean isGivenUp;
-    private volatile boolean mayHaveWritten;
 
     // Only the steps use the fields below.
     private final Queue<PendingUpdate> updates = new ArrayDeque<>();
@@ -53,8 +73,7 @@ final class ManagedKey {
     private Runnable removeLossListener = () -> {};
     private @Nullable CompletableFuture<?> request;
     private Timer.Task next = Timer.Task.NEVER;
-    private boolean wasWritten;
-    private boolean isClosed;
+    private Phase phase = Phase.CREATING;
 
     /** Writes nothing yet. */
     ManagedKey(LeaseServices services, Calls calls, KeyHost host, Put put, KeyRules rules) {
@@ -73,8 +92,8 @@ final class ManagedKey {
     }
 
     /** Writes the key for the first time. If that fails or is cancelled, the registration ends. */
-    CompletableFuture<Void> start(Calls within) {
-        CompletableFuture<Void> written = update(first.valueBytes(), within);
+    CompletableFuture<UpdateResult> start(Calls within) {
+        CompletableFuture<UpdateResult> written = update(first.valueBytes(), within);
         Futures.whenDone(written, (done, failure) -> {
             if (written.isCancelled()) {
                 discard();
@@ -84,10 +103,10 @@ final class ManagedKey {
     }
 
     /** Writes a value, also if another process has the key. In an outage, tries again until the deadline for calls. */
-    CompletableFuture<Void> update(Bytes value, Calls within) {
+    CompletableFuture<UpdateResult> update(Bytes value, Calls within) {
         PendingUpdate update = new PendingUpdate(value, new Retries("writing the " + this, within));
         mailbox.execute(() -> {
-            if (isClosed) {
+            if (phase == Phase.CLOSED) {
                 update.fail(rules.closedException());
             } else {
                 updates.add(update);
@@ -124,16 +143,12 @@ final class ManagedKey {
         return key.position();
     }
 
-    /** After a claim has found the key taken: whether one of its own writes has created the key, or still may. */
-    boolean mayHaveWritten() {
-        return mayHaveWritten;
-    }
-
     /** Whether the key is neither given up nor lost for good. Calls nothing that can block. */
     boolean isOpen() {
         return !isGivenUp && !rules.isLost();
     }
 
+    /** Sends the next request, if one is needed and none is in flight. The updates of callers come first. */
     private void advance() {
         if (!isOpen()) {
             return;
@@ -147,18 +162,30 @@ final class ManagedKey {
         while (!updates.isEmpty() && updates.element().done().isDone()) {
             updates.remove();
         }
-        PendingUpdate update = updates.peek();
-        if (update == null && !wasWritten) {
-            return; // The first write was cancelled.
+        if (!updates.isEmpty()) {
+            advanceUpdate(updates.element());
+        } else if (phase == Phase.MAINTAINING) {
+            advanceInBackground();
         }
-        if (update != null && !update.hasBegun()) {
+    }
+
+    private void advanceUpdate(PendingUpdate update) {
+        if (!update.hasBegun()) {
             key.onUpdateBegins();
         }
-        Optional<Calls> caller = Optional.ofNullable(update).map(PendingUpdate::begin);
+        Optional<Calls> caller = Optional.of(update.begin());
         if (lease == null) {
-            send(host.lease(caller), this::onLeaseGranted, failure -> fail(failure, update));
-        } else if (update != null || key.state().needsWrite()) {
-            write(lease, caller, update);
+            send(host.lease(caller), this::onLeaseGranted, failure -> retryOrFail(update, failure));
+        } else {
+            sendUpdate(update, lease, caller);
+        }
+    }
+
+    private void advanceInBackground() {
+        if (lease == null) {
+            send(host.lease(Optional.empty()), this::onLeaseGranted, this::retryInBackground);
+        } else if (key.state().needsWrite()) {
+            sendRewrite(lease);
         } else if (watch.beginRead()) {
             send(host.read(), key::onReadResponse, failure -> {
                 key.onReadFailed(failure);
@@ -173,13 +200,15 @@ final class ManagedKey {
                 sent,
                 (answer, failure) -> mailbox.execute(() -> {
                     request = null;
-                    if (!isClosed && failure != null) {
+                    if (phase == Phase.CLOSED) {
+                        if (answer instanceof ManagedLease lateGrant) {
+                            host.discard(lateGrant);
+                        }
+                    } else if (failure != null) {
                         onFailure.accept(failure);
-                    } else if (!isClosed) {
+                    } else {
                         onAnswer.accept(answer);
                         advance();
-                    } else if (answer instanceof ManagedLease unused) {
-                        host.discard(unused);
                     }
                 }));
     }
@@ -202,80 +231,122 @@ final class ManagedKey {
         advance();
     }
 
-    private void write(ManagedLease with, Optional<Calls> caller, @Nullable PendingUpdate update) {
-        Put put = Put.of(host.requests().key(), update == null ? key.state().value() : update.value())
-                .withLease(with.id());
-        if (update != null) {
-            update.onSending();
-        } else if (key.permissions().needsWriteCheck()) {
+    private void sendUpdate(PendingUpdate update, ManagedLease with, Optional<Calls> caller) {
+        Put put = putOf(update.value(), with);
+        update.onSending();
+        send(key.write(put, with, caller, calls), answer -> onUpdateResponse(update, put, answer), failure -> {
+            update.onRequestEnded(WorkFailures.mayBeApplied(failure));
+            if (!recoverAtOnce(put, with, failure)) {
+                retryOrFail(update, failure);
+            }
+        });
+    }
+
+    private void onUpdateResponse(PendingUpdate update, Put put, Answer answer) {
+        boolean hasValue = onWriteResponse(put, answer);
+        if (phase == Phase.CREATING && !rules.begin(key.state(), lease, this::discard)) {
+            endAsBlocked(update, answer);
+        } else if (!hasValue) {
+            update.onRequestEnded(answer.isRepeated());
+        } else if (phase == Phase.CREATING && lease == null) {
+            update.onRequestEnded(true); // The key will end with the lost lease, so write it again with a new lease.
+        } else {
+            phase = Phase.MAINTAINING;
+            update.done().complete(new Written());
+        }
+    }
+
+    private void endAsBlocked(PendingUpdate update, Answer answer) {
+        updates.remove(update);
+        update.onRequestEnded(answer.isWritten() || answer.isRepeated());
+        Blocked blocked = new Blocked(key.state().seen().orElseThrow(), answer.position(), update.outcome());
+        end(waiting -> rules.closedException());
+        update.done().complete(blocked);
+    }
+
+    private void sendRewrite(ManagedLease with) {
+        Put put = putOf(key.state().value(), with);
+        Consumer<Throwable> onFailure = failure -> onRewriteFailed(put, with, failure);
+        if (key.permissions().needsWriteCheck()) {
             send(
                     calls.startInBackground(host.requests().checkWrite(put)),
                     allowed -> key.permissions().onWriteCheckPassed(),
-                    failure -> onWriteFailed(put, with, failure, null));
+                    onFailure);
+        } else {
+            send(key.write(put, with, Optional.empty(), calls), answer -> onWriteResponse(put, answer), onFailure);
+        }
+    }
+
+    private void onRewriteFailed(Put put, ManagedLease with, Throwable failure) {
+        if (recoverAtOnce(put, with, failure)) {
             return;
         }
-        send(
-                key.write(put, with, caller, calls),
-                answer -> onWriteResponse(put, answer, update),
-                failure -> onWriteFailed(put, with, failure, update));
+        if (failure instanceof RefusedException) {
+            host.onRewriteRefused(with, failure);
+        }
+        retryInBackground(failure);
     }
 
-    private void onWriteResponse(Put put, Answer answer, @Nullable PendingUpdate update) {
+    private Put putOf(Bytes value, ManagedLease with) {
+        return Put.of(host.requests().key(), value).withLease(with.id());
+    }
+
+    /** Records the response, and returns whether the key has the value of the put now. */
+    private boolean onWriteResponse(Put put, Answer answer) {
         retries.succeeded();
-        boolean hasValue = key.onWriteResponse(put, answer);
-        if (!wasWritten && !rules.begin(key.state(), lease, answer.position(), this::discard)) {
-            PendingUpdate claim = updates.remove();
-            claim.onRequestEnded(answer.isWritten() || answer.isRepeated());
-            mayHaveWritten = claim.outcome() == Outcome.UNKNOWN;
-            end(waiting -> rules.closedException());
-            claim.done().complete(null);
-        } else if (hasValue && update != null && lease == null && !wasWritten) {
-            update.onRequestEnded(true); // The lost lease will delete the key, so write it again with a new one.
-        } else if (hasValue && update != null) {
-            wasWritten = true;
-            update.done().complete(null);
-        } else if (update != null) {
-            update.onRequestEnded(answer.isRepeated());
-        }
+        return key.onWriteResponse(put, answer);
     }
 
-    private void onWriteFailed(Put put, ManagedLease with, Throwable failure, @Nullable PendingUpdate update) {
-        if (update != null) {
-            update.onRequestEnded(WorkFailures.mayBeApplied(failure));
-        }
+    /**
+     * Records a failed write, and goes on without a pause if the lease has ended or the user may lack the permission to
+     * read. Returns false for any other failure.
+     */
+    private boolean recoverAtOnce(Put put, ManagedLease with, Throwable failure) {
         if (key.onWriteFailed(put, failure)) {
             advance();
-        } else if (Refusals.is(failure, Reason.LEASE_NOT_FOUND)) {
+            return true;
+        }
+        if (Refusals.is(failure, Reason.LEASE_NOT_FOUND)) {
             with.onEndedByEtcd();
             onLeaseLost(with, "etcd has ended its lease");
+            return true;
+        }
+        return false;
+    }
+
+    /** Retries an update during an outage, until its deadline. Passes any other failure to the caller at once. */
+    private void retryOrFail(PendingUpdate update, Throwable failure) {
+        if (failure instanceof IllegalStateException clientClosed) {
+            onClientClosed(clientClosed);
+            return;
+        }
+        Optional<Duration> pause = update.retries().pauseWithinDeadline(failure);
+        if (pause.isPresent()) {
+            advanceAfter(pause.get());
+        } else if (phase == Phase.CREATING) {
+            failToStart(update, update.retries().result(failure));
         } else {
-            if (update == null && failure instanceof RefusedException) {
-                host.onRewriteRefused(with, failure);
-            }
-            fail(failure, update);
+            update.fail(update.retries().result(failure));
+            advanceAfter(Duration.ZERO);
         }
     }
 
-    /** Tries again later. A caller who waits for a change gets a refusal at once, and an outage at the deadline. */
-    private void fail(Throwable failure, @Nullable PendingUpdate update) {
+    private void retryInBackground(Throwable failure) {
         if (failure instanceof IllegalStateException clientClosed) {
-            rules.abort(clientClosed);
-            end(waiting -> clientClosed);
-            return;
+            onClientClosed(clientClosed);
+        } else {
+            advanceAfter(retries.pauseAfter(failure));
         }
-        Optional<Duration> pause = update == null
-                ? Optional.of(retries.pauseAfter(failure))
-                : update.retries().pauseWithinDeadline(failure);
-        if (update != null && pause.isEmpty()) {
-            Throwable result = update.retries().result(failure);
-            if (!wasWritten) {
-                failToStart(update, result);
-                return;
-            }
-            update.fail(result);
-        }
+    }
+
+    private void advanceAfter(Duration pause) {
         next.cancel();
-        next = leases.after(pause.orElse(Duration.ZERO), () -> mailbox.execute(this::advance));
+        next = leases.after(pause, () -> mailbox.execute(this::advance));
+    }
+
+    private void onClientClosed(IllegalStateException failure) {
+        rules.abort(failure);
+        end(waiting -> failure);
     }
 
     private void failToStart(PendingUpdate update, Throwable failure) {
@@ -296,7 +367,7 @@ final class ManagedKey {
     }
 
     private void endWithInternalError(Throwable thrown) {
-        if (!isClosed) {
+        if (phase != Phase.CLOSED) {
             rules.abort(WorkFailures.internalError("the " + this, thrown, Outcome.NOT_APPLIED));
             end(update -> WorkFailures.internalError("the " + this, thrown, update.outcome()));
         }
@@ -312,7 +383,7 @@ final class ManagedKey {
     void discard() {
         giveUp();
         mailbox.execute(() -> {
-            if (!isClosed) {
+            if (phase != Phase.CLOSED) {
                 end(update -> rules.closedException());
             }
         });
@@ -325,7 +396,7 @@ final class ManagedKey {
 
     private void end(Function<PendingUpdate, Throwable> reason) {
         giveUp();
-        isClosed = true;
+        phase = Phase.CLOSED;
         ManagedLease last = lease;
         lease = null;
         boolean isAwaited = host.isShared() && last != null && request != null && key.isAttaching();

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 final class PendingUpdate {
     private final Bytes value;
     private final Retries retries;
-    private final CompletableFuture<Void> done = new CompletableFuture<>();
+    private final CompletableFuture<UpdateResult> done = new CompletableFuture<>();
     private boolean hasBegun;
     private boolean isInDoubt;
     private boolean isSending;
@@ -32,7 +32,7 @@ final class PendingUpdate {
     }
 
     /** Returns the future of the caller, who may cancel it. */
-    CompletableFuture<Void> done() {
+    CompletableFuture<UpdateResult> done() {
         return done;
     }
 

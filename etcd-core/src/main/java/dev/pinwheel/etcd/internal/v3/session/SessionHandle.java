@@ -55,7 +55,7 @@ final class SessionHandle implements Session {
             KeyRules rules =
                     new RegistrationRules(put.keyBytes(), session.calls().events(), session.log()::hasRoom);
             SessionKeyHost key = new SessionKeyHost(session, RegistrationHandle.require(put, "register"), rules);
-            return on.await(new BackgroundWork<Void, Registration>(
+            return on.await(new BackgroundWork<UpdateResult, Registration>(
                     key.managedKey().toString(),
                     () -> start(key, on),
                     started -> new RegistrationHandle(key.managedKey(), this),
@@ -64,7 +64,7 @@ final class SessionHandle implements Session {
         });
     }
 
-    private CompletableFuture<Void> start(SessionKeyHost key, Calls within) {
+    private CompletableFuture<UpdateResult> start(SessionKeyHost key, Calls within) {
         Optional<SessionKeyHost> other = session.add(key);
         if (other.isPresent()) {
             throw new IllegalStateException(
@@ -90,12 +90,12 @@ final class SessionHandle implements Session {
     }
 
     private Optional<ExclusiveKey> claim(Put put, Optional<Duration> atMost) {
-        KeyClaim claim = new KeyClaim(session, put);
+        KeyClaim claim = new KeyClaim(session, put, atMost);
         Throwable here = new Throwable("claimed here");
         return session.calls()
                 .await(new BackgroundWork<Optional<SessionKeyHost>, Optional<ExclusiveKey>>(
                         claim.toString(),
-                        () -> claim.start(atMost),
+                        claim::start,
                         won -> won.map(key -> new ExclusiveKeyHandle(this, key, here)),
                         won -> won.ifPresent(key -> key.managedKey().discard()),
                         Outcome.UNKNOWN));
