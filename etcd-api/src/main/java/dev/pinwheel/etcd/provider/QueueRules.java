@@ -101,7 +101,7 @@ public interface QueueRules {
         }
     }
 
-    /** Waits until a key of the blockers is deleted after a revision, and then looks again. */
+    /** Waits until a key of the blockers is deleted after a revision, and then sends {@code recheck}. */
     record Wait(KeyRange blockers, OwnKey own, long revision, Send recheck) implements Step {}
 
     /** Ends as the holder of a key, which was intact at the revision. */

@@ -8,8 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * A lease of the {@link LeasePool} while one contender has it. Once the use has ended, it can no longer affect the
- * lease, which the next contender may have. Thread-safe.
+ * A lease that one contender has borrowed from the {@link LeasePool}. After the contender has returned the lease, this
+ * object no longer affects it, because the next contender may be using it. Thread-safe.
  */
 final class BorrowedLease {
     private final LeaseManager leases;
@@ -33,7 +33,6 @@ final class BorrowedLease {
         return lease;
     }
 
-    /** Returns the id of the lease. */
     long id() {
         return lease.id();
     }
@@ -43,15 +42,12 @@ final class BorrowedLease {
         return isReused;
     }
 
-    /** Completes with the reason if the lease is lost during this use. */
+    /** Completes with the reason if the lease is lost while it is borrowed. */
     CompletableFuture<String> loss() {
         return loss;
     }
 
-    /**
-     * Notes that the contender has created a key at a revision. On a reused lease, plans the deletion of the keys that
-     * are older than the contender's first one.
-     */
+    /** Schedules the check for {@link LeftoverKeys} when the contender creates its first key on a reused lease. */
     void onKeyCreated(long revision) {
         if (isReused && leftoverCheck.equals(Timer.Task.NEVER)) {
             leftoverCheck = pool.checkLater(lease, revision);
@@ -59,8 +55,8 @@ final class BorrowedLease {
     }
 
     /**
-     * Keeps the lease from returning to the pool. If a write had no response, only a revocation makes etcd refuse a
-     * late copy, whose key would block the lock.
+     * Prevents the reuse of the lease, so that it is revoked when the contender is done. This is needed after a write
+     * without a response: if that write arrived late, it could create a key on the lease and block the lock.
      */
     void retire() {
         if (!hasEnded.get()) {
@@ -68,18 +64,18 @@ final class BorrowedLease {
         }
     }
 
-    /** Ends the use after etcd has deleted its key. Revokes the lease if it is retired, as {@link #revoke} does. */
+    /** Returns the lease to the pool, or revokes it if it is retired. A lease that may have a key must be retired. */
     CompletableFuture<?> giveBack(Calls calls) {
         return !end() || pool.giveBack(lease) ? CompletableFuture.completedFuture(false) : leases.end(lease, calls);
     }
 
-    /** Ends the use and the lease; see {@link LeaseManager#end}. */
+    /** Revokes the lease instead of returning it to the pool; see {@link LeaseManager#end}. */
     CompletableFuture<Boolean> revoke(Calls calls) {
         retire();
         return end() ? leases.end(lease, calls) : CompletableFuture.completedFuture(false);
     }
 
-    /** Ends the use, and the lease in the background. */
+    /** Revokes the lease in the background, instead of returning it to the pool. */
     void discard() {
         retire();
         if (end()) {

@@ -14,12 +14,15 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Tells a holder, a registration or a claim when it has to read its key. Only their steps call it. */
+/**
+ * Watches one key, and tells its owner when to read the key again: after a change, after a failure, and every 30 s. The
+ * owner is a contender, a managed key or a claim, and calls this class only from its mailbox.
+ */
 public final class KeyWatch {
     /**
      * The key is read after this time, even without an event. A compaction can drop any event before 3.4.31 and 3.5.13
      * (etcd issue 17529), and a deletion before 3.4.36 and 3.5.18 (etcd issues 18089 and 19179). Later releases need
-     * the read, too, because a watch can miss a restore.
+     * the read, too, because a watch can miss a restore from a backup.
      */
     private static final Duration MAX_WAIT = Duration.ofSeconds(30);
 
@@ -32,18 +35,18 @@ public final class KeyWatch {
 
     private @Nullable Changes watch;
     private Timer.Task next = Timer.Task.NEVER;
-    private long responseRevision; // The revision of the last response.
-    private long eventRevision; // That of the last event, which can come before the response to the same write.
+    private long responseRevision;
+    private long eventRevision; // A read is due if the last event is newer than the last response.
     private boolean isDue;
-    private boolean isReadDenied; // Until the next read begins, or a response shows the key.
+    private boolean isReadDenied; // Reset when the next read begins, or a response shows the key.
     private int failures;
 
     /**
-     * Watches nothing yet.
+     * Creates a watch that starts with the first call of {@link #onKeySeen}.
      *
-     * @param isAligned whether the regular reads are due at the same time as those of other keys, and so share requests
-     * @param isRelevant gets each event as a step, and says whether it makes a read due
-     * @param whenDue runs as a step when a read may have become due
+     * @param isAligned whether to time the periodic reads like those of other keys, so that they can be batched
+     * @param isRelevant decides in the mailbox whether an event makes a read due
+     * @param whenDue runs in the mailbox when a read may have become due
      */
     public KeyWatch(
             LeaseServices services,
@@ -60,7 +63,9 @@ public final class KeyWatch {
         this.whenDue = whenDue;
     }
 
-    /** Returns whether a read is due. It has to begin now, and so sees all changes that were reported until now. */
+    /**
+     * Returns whether a read is due, and resets that state. If the result is true, the caller must read the key now.
+     */
     public boolean beginRead() {
         boolean wasDue = isDue || eventRevision > responseRevision;
         isReadDenied &= !wasDue;
@@ -69,7 +74,7 @@ public final class KeyWatch {
         return wasDue;
     }
 
-    /** A response has shown the key at this position. */
+    /** Records the position at which a response has shown the key. Starts the watch there, unless it is running. */
     public void onKeySeen(WatchPosition position) {
         responseRevision = position.revision();
         isReadDenied = false;
@@ -79,13 +84,13 @@ public final class KeyWatch {
         }
     }
 
-    /** The read or the watch has failed. */
+    /** Schedules a read after a pause, because the last read or the watch has failed. */
     public void onFailure() {
         readAfter(Retries.pause(++failures, services.environment().random()), false);
     }
 
     /**
-     * Stops the watch after etcd has denied a read, and leaves only the regular read. Further calls of this method do
+     * Stops the watch after etcd has denied a read, and leaves only the periodic read. Further calls of this method do
      * not postpone that read.
      */
     public void onReadDenied() {
@@ -100,8 +105,8 @@ public final class KeyWatch {
     }
 
     /**
-     * Returns whether a write with a condition can test the right to read: a read is due, or none was denied. A read
-     * stays due, unless the caller reports a denial with {@link #refused}.
+     * Returns whether the caller may test the permission to read now, with a conditional write. After
+     * {@link #onReadDenied}, the result is false until the next periodic read is due.
      */
     public boolean beginCheck() {
         isReadDenied &= !isDue;

@@ -15,17 +15,19 @@ import dev.pinwheel.etcd.v3.kv.Txn;
 import java.util.Iterator;
 
 /**
- * Deletes the keys of earlier holds from a reused lease, if a contender has it for long (L3.3). They come from a
- * restore or from another client, and would block their locks until that contender is done. One check is enough: a
- * later restore removes the contender's own key, too, and so ends the lease.
+ * Deletes the keys of earlier holders from a reused lease, once a contender has had the lease for 10 s (L3.3). A
+ * restore or another client can bring such keys back, and they would block their locks until the contender is done.
  *
- * @param entered the revision of the contender's first key. Keys that are written from then on end with the lease
+ * <p>One check is enough. A later restore to the time of an earlier holder also removes the contender's own key, and
+ * the contender then revokes the lease.
+ *
+ * @param entryRevision the revision of the contender's first key. Only older keys are deleted
  */
 record LeftoverKeys(Calls calls, ManagedLease lease, long entryRevision) {
     private static final System.Logger LOG = System.getLogger("dev.pinwheel.etcd");
     private static final KvOperations ALL_KEYS = KvOperations.of("");
 
-    /** Checks the lease when it is retired, so that no later contender can have a key on it. */
+    /** Schedules the check for a time when the pool no longer lends the lease, so no other contender is affected. */
     Timer.Task checkLater() {
         return calls.timer().after(LeasePool.TIME_FOR_REUSE, () -> Futures.guard(this::check, Futures::log));
     }
@@ -38,7 +40,7 @@ record LeftoverKeys(Calls calls, ManagedLease lease, long entryRevision) {
                 .then(found -> found.keys().size() > 1 ? delete(found.keys().iterator()) : Steps.done(true));
         Futures.whenDone(calls.startInBackground(check), (done, failure) -> {
             if (failure != null) {
-                // The renewals report an outage and the end of the lease.
+                // DEBUG is enough, because an outage or an ended lease also makes the renewals fail.
                 LOG.log(
                         System.Logger.Level.DEBUG,
                         "checking the keys of " + LeaseOperations.name(lease.id()) + " fails",
@@ -48,7 +50,9 @@ record LeftoverKeys(Calls calls, ManagedLease lease, long entryRevision) {
         });
     }
 
-    /** Compares the revision, so that not even a late copy can delete a key of the contender. */
+    /**
+     * Deletes those keys that are older than the contender's first key. That condition also makes a late request safe.
+     */
     private Steps<Boolean> delete(Iterator<Bytes> keys) {
         if (!keys.hasNext()) {
             return Steps.done(true);

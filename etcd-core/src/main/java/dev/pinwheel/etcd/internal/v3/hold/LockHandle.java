@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
 public class LockHandle implements Lock, Guard {
     /** How the lock of a job has ended. */
     public enum End {
-        /** It was held until the job ended. */
+        /** The lock was held until the job ended. */
         RELEASED,
-        /** It was held until the application closed it. */
+        /** The application closed the lock before the job ended. */
         CLOSED_EARLY,
         LOST
     }
@@ -48,7 +48,10 @@ public class LockHandle implements Lock, Guard {
         this.release = release;
     }
 
-    /** Reports the lock if the application forgets it. The stack trace shows where the application has acquired it. */
+    /**
+     * Arranges a warning in case the application drops the lock without closing it. The warning shows the stack trace
+     * of {@code openedHere}.
+     */
     public final void reportIfForgotten(BooleanSupplier isOpen, Throwable openedHere) {
         tracking = services.unclosed().report(this, "the " + hold, isOpen, openedHere);
     }
@@ -80,7 +83,7 @@ public class LockHandle implements Lock, Guard {
 
     @Override
     public final void onLost(Runnable action) {
-        tracking.closed(); // A lock with an action is not forgotten.
+        tracking.closed(); // Do not report a leak: the application may rely on the action alone.
         services.notices().after(hold.notice(), () -> isClosedByApplication, action);
     }
 
@@ -101,7 +104,7 @@ public class LockHandle implements Lock, Guard {
         return hold.exception(outcome);
     }
 
-    /** The application has got an exception that tells of the loss, so {@link #close} need not throw. */
+    /** Records that an exception has told the application of the loss, so that {@link #close} does not throw again. */
     protected final void markLossReported() {
         isLossReported = true;
     }
@@ -117,7 +120,10 @@ public class LockHandle implements Lock, Guard {
         }
     }
 
-    /** Closes the lock, and drops the actions that have not begun. Returns false if this call finds it lost. */
+    /**
+     * Closes the lock, and drops the {@code onLost} actions that have not begun. Returns false if this is the first
+     * close, and the lock was lost.
+     */
     protected final boolean closeForApplication() {
         isClosedByApplication = true;
         if (!stop()) {
@@ -127,12 +133,12 @@ public class LockHandle implements Lock, Guard {
         return remove();
     }
 
-    /** Returns whether this thread of the application has closed the lock. */
+    /** Returns whether the application has closed the lock from the given thread. */
     public final boolean wasClosedBy(Thread thread) {
         return thread.equals(closer);
     }
 
-    /** Closes the lock after its job has ended, and waits for the release. Its actions still run. */
+    /** Closes the lock after its job has ended, and waits for the release. Pending {@code onLost} actions still run. */
     public final End closeAfterJob() {
         if (stop()) {
             return remove() ? End.RELEASED : End.LOST;
@@ -159,7 +165,7 @@ public class LockHandle implements Lock, Guard {
         }
     }
 
-    /** Returns what messages call the lock, such as {@code lock "printer"}. */
+    /** Returns the lock's name in messages, such as {@code lock "printer"}. */
     @Override
     public final String toString() {
         return hold.toString();

@@ -33,7 +33,10 @@ public final class OpenLocks {
         Futures.whenDone(acquisition, (place, failure) -> waiting.remove(acquisition));
     }
 
-    /** Returns what the recipes know of the locks of this client, such as the threads that own them. */
+    /**
+     * Returns the client's one instance of a type, and creates it on first use. The recipes keep their state in it,
+     * such as the threads that own reentrant locks.
+     */
     public <T> T ofRecipes(Class<T> type, Supplier<T> first) {
         return type.cast(ofRecipes.computeIfAbsent(type, unused -> first.get()));
     }

@@ -17,7 +17,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Follows the key of a contender until it is deleted or leaves its lease. Thread-safe. */
+/** Watches a contender's own key, and reports when it is deleted or detached from its lease. Thread-safe. */
 final class OwnKeyWatch {
     /**
      * A holder's watch begins after this time. Most holds end sooner, and their release shows whether the key was still
@@ -25,7 +25,7 @@ final class OwnKeyWatch {
      */
     private static final Duration SHORT_HOLD = Duration.ofMillis(50);
 
-    /** A waiter's watch begins after this time. If it waits less, its next read of the queue checks the key. */
+    /** A waiter's watch begins after this time. After a shorter wait, the recheck of the queue verifies the key. */
     private static final Duration SHORT_WAIT = Duration.ofMillis(500);
 
     private final Queues queues;
@@ -33,7 +33,7 @@ final class OwnKeyWatch {
     private final Mailbox mailbox = new Mailbox(this::onInternalError);
     private final CompletableFuture<String> loss = new CompletableFuture<>();
 
-    // Only the steps use the fields below.
+    // Only the mailbox's tasks use the fields below.
     private final KeyWatch watch;
     private Timer.Task start = Timer.Task.NEVER;
     private boolean hasBegun;
@@ -55,17 +55,17 @@ final class OwnKeyWatch {
         return own;
     }
 
-    /** Completes with the reason when the key is lost, and fails if that can no longer be noticed. */
+    /** Completes with the reason when the key is lost. Fails after an internal error of this watch. */
     CompletableFuture<String> loss() {
         return loss;
     }
 
-    /** The key was intact at a revision, and the contender waits. */
+    /** Watches the key from a revision at which it was intact. The watch begins after {@link #SHORT_WAIT}. */
     void watchAsWaiter(long revision) {
         mailbox.execute(() -> watchSoon(SHORT_WAIT, revision));
     }
 
-    /** The key was intact at a revision, and the contender holds it. */
+    /** Watches the key from a revision at which it was intact. The watch begins after {@link #SHORT_HOLD}. */
     void watchAsHolder(long revision) {
         mailbox.execute(() -> watchSoon(SHORT_HOLD, revision));
     }
@@ -91,7 +91,7 @@ final class OwnKeyWatch {
         }
     }
 
-    /** An event shows the whole key, so a loss is known without a read. */
+    /** Checks an event for the loss of the key. Always returns false, because a read would show nothing more. */
     private boolean needsRead(WatchEvent event) {
         check(event instanceof WatchEvent.Put put ? Optional.of(put.entry()) : Optional.empty());
         return false;

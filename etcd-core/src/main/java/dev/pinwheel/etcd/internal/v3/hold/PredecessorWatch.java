@@ -12,8 +12,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Wakes a contender when a key that it waits for is deleted. A watch from the revision of its last look could be 100 ms
- * late. So the watch starts at the present, and a read covers the time between. Thread-safe.
+ * Wakes a contender when a key that it waits for is deleted. Thread-safe.
+ *
+ * <p>etcd can take 100 ms to serve a watch that starts at a past revision. So this watch starts at the current
+ * revision, and a read finds the deletions since the contender last read the queue.
  */
 final class PredecessorWatch implements Source.Listener<WatchEvent> {
     /**
@@ -41,7 +43,10 @@ final class PredecessorWatch implements Source.Listener<WatchEvent> {
         PredecessorWatch listener = new PredecessorWatch(queues, range, revision);
         Source watch = queues.watches()
                 .openSkippingPast(
-                        queues.watched(range), WatchOptions.after(revision).withoutPuts(), listener, listener::checkForEarlierDeletion);
+                        queues.watched(range),
+                        WatchOptions.after(revision).withoutPuts(),
+                        listener,
+                        listener::checkForEarlierDeletion);
         watch.request(1);
         Futures.whenDone(listener.woken, (done, cancelled) -> watch.cancel());
         return listener.woken;

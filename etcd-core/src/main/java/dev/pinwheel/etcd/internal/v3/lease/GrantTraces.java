@@ -14,7 +14,7 @@ final class GrantTraces {
 
     /** Returns the stack trace of the calling thread. */
     Throwable here() {
-        // The frames come from another throwable, because one that was asked for them keeps them, too.
+        // Take the frames from a temporary throwable, because getStackTrace() caches them, which costs memory.
         List<StackTraceElement> frames = List.of(new Throwable().getStackTrace());
         Trace trace = last;
         if (trace == null || !trace.frames().equals(frames)) {

@@ -17,7 +17,7 @@ public final class LeaseHandle implements Lease {
     private final UnclosedResources.Tracking tracking;
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
-    /** Returns the step that grants a lease for the application. */
+    /** Returns the operation that grants a lease for the application. */
     public static Steps<Lease> grant(LeaseServices services, Calls calls, Duration ttl) {
         Throwable here = services.leases().traces().here();
         return services.leases().grantFor(calls, ttl, lease -> new LeaseHandle(services, calls, lease, here));
@@ -50,7 +50,7 @@ public final class LeaseHandle implements Lease {
 
     @Override
     public void onLost(Runnable action) {
-        tracking.closed(); // A lease with an action is not forgotten.
+        tracking.closed(); // Do not report a leak: the application may rely on the action alone.
         services.notices().after(notice, isClosed::get, action);
     }
 
@@ -75,7 +75,6 @@ public final class LeaseHandle implements Lease {
         return true;
     }
 
-    /** Returns how messages call the lease. */
     @Override
     public String toString() {
         return LeaseOperations.name(lease.id());

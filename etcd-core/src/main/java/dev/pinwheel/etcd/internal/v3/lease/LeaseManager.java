@@ -40,11 +40,11 @@ public final class LeaseManager implements KeyLeases {
     private final LostLeases losses = new LostLeases();
     private final GrantTraces traces = new GrantTraces();
 
-    /** A lease leaves this set after the revocations have got it, so that {@link #close} finds it in one of them. */
+    /** A lease is removed only after {@link Revocations} has its id, so that {@link #close} cannot miss the lease. */
     private final LeasesById managed = new LeasesById();
 
     /**
-     * The random part of the usual interval after which each lease is first renewed. It spreads the load after an
+     * When a new lease is first renewed, as a random fraction of the usual interval. This spreads the load after an
      * outage, when all clients get new leases at the same time.
      */
     private final double firstRenewal;
@@ -55,10 +55,13 @@ public final class LeaseManager implements KeyLeases {
     private volatile LongConsumer whenAttaching = id -> {};
     private volatile boolean isClosed;
 
-    /** A {@code keepAlive} that waits for its renewal, whose response can arrive after a revocation. */
+    /**
+     * A call of {@code keepAlive} that waits for its first renewal.
+     *
+     * @param isRevoked whether this client has revoked the lease during that wait
+     */
     private record TakeOver(long id, AtomicBoolean isRevoked) {}
 
-    /** Keeps no lease yet. */
     public LeaseManager(GrpcStreams streams, Calls calls) {
         this.streams = streams;
         this.pauses = new Pauses(calls.timer());
@@ -92,7 +95,7 @@ public final class LeaseManager implements KeyLeases {
         return unlessClosed(() -> grants.start(calls, ttl, this::manage, this::discard));
     }
 
-    /** Returns the step that grants a lease for the application. In an outage, it asks again until the deadline. */
+    /** Returns the operation that grants a lease and keeps it alive. In an outage, it retries until the deadline. */
     public <T> Steps<T> grantFor(Calls calls, Duration ttl, Function<ManagedLease, T> handle) {
         return BackgroundWork.acquiring(
                 GRANT,
@@ -101,7 +104,7 @@ public final class LeaseManager implements KeyLeases {
                 this::discard);
     }
 
-    /** Returns such a step for a lease that is not kept alive. Its result is the id. */
+    /** Like {@link #grantFor}, but does not keep the lease alive. The operation's result is the lease's id. */
     public Steps<Long> grantOnce(Calls calls, Duration ttl) {
         Function<Calls, CompletableFuture<Long>> grant =
                 within -> unlessClosed(() -> grants.start(within, ttl, (id, timing) -> id, revocations::later));
@@ -109,9 +112,9 @@ public final class LeaseManager implements KeyLeases {
                 GRANT, () -> new Retries(GRANT, calls).run(pauses, grant, revocations::later), Outcome.NOT_APPLIED);
     }
 
-    /** Runs the next step of repeated work after a pause. If the client is closed, at once: the step then fails. */
-    public Timer.Task after(Duration pause, Runnable step) {
-        return pauses.after(pause, step);
+    /** Runs a task after a pause. Closing the client ends the pause at once, so that no caller keeps waiting. */
+    public Timer.Task after(Duration pause, Runnable task) {
+        return pauses.after(pause, task);
     }
 
     /** Renews a lease once. In an outage, tries again until the deadline of the calls. */
@@ -127,7 +130,10 @@ public final class LeaseManager implements KeyLeases {
         return isClosed ? CompletableFuture.failedFuture(ClientClosed.exception()) : work.get();
     }
 
-    /** Keeps a lease alive that the application has named. A closing client leaves it alone, for a successor. */
+    /**
+     * Renews an existing lease, and keeps it alive from then on. If the client closes during that first renewal, this
+     * method throws and does not revoke the lease, so that another process can still take it over.
+     */
     public ManagedLease takeOver(long id, Supplier<LeaseTiming> renewal) {
         TakeOver takeOver = new TakeOver(id, new AtomicBoolean());
         takeOvers.add(takeOver);
@@ -207,7 +213,7 @@ public final class LeaseManager implements KeyLeases {
         managed.withId(id).forEach(lease -> lease.lose(REVOKED));
     }
 
-    /** Counts all leases as lost, because the client follows another cluster now. Revokes none of them there. */
+    /** Marks all leases as lost, because the client has switched to another cluster. Sends no revocations. */
     public void loseAll(String reason) {
         List<ManagedLease> old = managed.all();
         old.forEach(managed::remove);
@@ -215,7 +221,7 @@ public final class LeaseManager implements KeyLeases {
         old.forEach(lease -> lease.lose(reason));
     }
 
-    /** Lets {@link #loseAll} cancel a request that names a lease or a revision of the present cluster. */
+    /** Registers a request to be cancelled if the client switches to another cluster; see {@link #loseAll}. */
     public <T> CompletableFuture<T> inThisCluster(CompletableFuture<T> request) {
         return revocations.untilForgotten(request);
     }
@@ -225,7 +231,7 @@ public final class LeaseManager implements KeyLeases {
         return isClosed;
     }
 
-    /** Completes during {@link #close}, once no contender can get a lease. What depends on it must not block. */
+    /** Completes during {@link #close}, once no contender can get a lease. Dependent stages must not block. */
     public CompletableFuture<Void> closing() {
         return closing;
     }
@@ -236,7 +242,8 @@ public final class LeaseManager implements KeyLeases {
     }
 
     /**
-     * Ends a lease. If it is lost, its holders count as stopped.
+     * Stops renewing a lease, and revokes it. A lost lease is revoked in the background, without waiting any longer for
+     * its holders.
      *
      * @param calls limits how long the result takes
      * @return whether etcd has confirmed that the lease is gone
@@ -244,7 +251,7 @@ public final class LeaseManager implements KeyLeases {
     public CompletableFuture<Boolean> end(ManagedLease lease, Calls calls) {
         if (!managed.contains(lease) || !lease.end()) {
             lease.allowRevocation();
-            return CompletableFuture.completedFuture(false); // It was lost, or has ended before.
+            return CompletableFuture.completedFuture(false); // The lease was lost, or has already ended.
         }
         return revoke(lease, calls);
     }
@@ -267,11 +274,11 @@ public final class LeaseManager implements KeyLeases {
         markTakeOversRevoked(id);
         for (ManagedLease handle : managed.withId(id)) {
             managed.remove(handle);
-            handle.lose(REVOKED); // Another thread may have added it just before the revocation began.
+            handle.lose(REVOKED); // Another thread may have added this handle just before the revocation began.
         }
     }
 
-    /** Ends a lease in the background. */
+    /** Like {@link #end}, but revokes the lease in the background. */
     public void discard(ManagedLease lease) {
         if (managed.contains(lease) && lease.end()) {
             revokeLater(lease.id());
@@ -281,12 +288,13 @@ public final class LeaseManager implements KeyLeases {
     }
 
     /**
-     * Stops the renewals of a lease that may have keys which must not be deleted early. Returns false if it had ended.
+     * Stops renewing a lease without revoking it, so that its keys stay until it expires. Returns false if the lease
+     * had already ended or was lost.
      */
     public boolean letExpire(ManagedLease lease) {
         boolean isFirst = lease.detach();
         if (isFirst) {
-            managed.remove(lease); // Otherwise its loss has to find it there, to revoke it.
+            managed.remove(lease); // A lost lease has to stay, so that revokeLost() finds it.
         }
         return isFirst;
     }
@@ -324,8 +332,8 @@ public final class LeaseManager implements KeyLeases {
     }
 
     /**
-     * Ends all leases, also those that were given up and are not revoked yet. Waits for the jobs, and then for the
-     * revocations as any close does. Call {@link #stopJobs} first.
+     * Revokes all leases, including those whose revocation is still pending. Waits for the jobs to stop, and then for
+     * the revocations, as long as {@link Calls#awaitClose} allows. Call {@link #stopJobs} first.
      */
     public void close(Calls calls) {
         isClosed = true;
@@ -335,18 +343,21 @@ public final class LeaseManager implements KeyLeases {
         closing.complete(null);
         Calls together = calls.withSharedDeadline();
         CompletableFuture<Void> revoked = revokeAll(last, together);
-        jobs.awaitEnds(); // Even a healthy cluster serves nothing meanwhile, which must not count as an outage.
+        // Wait for the jobs first. Otherwise awaitClose could mistake the time without requests for an outage.
+        jobs.awaitEnds();
         together.awaitClose(revoked.thenCompose(done -> revokeLateGrants(together)));
     }
 
-    /** The application may have attached keys to a lease that it got while {@link #close} waited. */
+    /**
+     * Revokes the leases that were granted during {@link #close}, because the application may have put keys on them.
+     */
     private CompletableFuture<Void> revokeLateGrants(Calls within) {
         return CompletableFuture.allOf(List.copyOf(grantedWhileClosing).stream()
                 .map(id -> revocations.now(id, within))
                 .toArray(CompletableFuture[]::new));
     }
 
-    /** Revokes the leases of jobs when these have stopped, and all others now. */
+    /** Revokes each lease as soon as its jobs have stopped, or at once if it has no jobs. */
     private CompletableFuture<Void> revokeAll(List<ManagedLease> last, Calls within) {
         Map<Long, CompletableFuture<Void>> endsOfJobs = jobs.ends();
         List<ManagedLease> withoutJobs = new ArrayList<>();

@@ -21,12 +21,12 @@ import java.util.Optional;
 
 /** Builds the calls of etcd's service {@code Lease}. It starts none of them. */
 public final class LeaseOperations {
-    /** What messages call a grant. */
+    /** The name of a grant in messages. */
     static final String GRANT = "the grant of a lease";
 
     private LeaseOperations() {}
 
-    /** Returns an id that no other client chooses. With an id, a grant can be repeated. */
+    /** Returns a random lease id. The client chooses the ids itself, so that it can safely repeat a grant. */
     static long newId(ClientRuntime runtime) {
         return runtime.randomId() & Long.MAX_VALUE;
     }
@@ -41,7 +41,7 @@ public final class LeaseOperations {
                 LeaseMessages::granted);
     }
 
-    /** Grants a lease whose id is part of a write already. Returns the time to live that etcd has chosen. */
+    /** Grants a lease with the id that a prepared write refers to. Returns the time to live that etcd has chosen. */
     static Steps<Duration> grantForWrite(long id, Duration ttl) {
         ApiCall<Renewal> grant = grant(id, ttl, GRANT);
         ApiCall<Optional<Duration>> granted = new ApiCall<>(grant.request(), (request, response) -> {
@@ -57,7 +57,9 @@ public final class LeaseOperations {
         return granted.then(time -> time.map(Steps::done).orElseGet(() -> readOrGrant(id, ttl)));
     }
 
-    /** Reads the time to live of a lease that an earlier attempt has granted. On a busy system, it may have ended. */
+    /**
+     * Reads the time to live of a lease that an earlier attempt has granted. Grants the lease again if it has ended.
+     */
     private static Steps<Duration> readOrGrant(long id, Duration ttl) {
         return times(id).then(found -> Steps.done(found.granted()), failure -> {
             if (Refusals.is(failure, Reason.LEASE_NOT_FOUND)) {
@@ -68,8 +70,9 @@ public final class LeaseOperations {
     }
 
     /**
-     * Revokes a lease. Returns whether it existed, as far as that is known. A refusal does not name its cluster, so
-     * "not found" can come from another one (C10). A read, whose response names the cluster, has to confirm it.
+     * Revokes a lease, and returns false if it certainly did not exist. etcd's errors carry no cluster id, so "not
+     * found" can come from the wrong cluster (C10). Therefore a read, whose response has the cluster id, confirms that
+     * error.
      */
     public static Steps<Boolean> revoke(long id) {
         return requestEnd(id)
@@ -82,7 +85,7 @@ public final class LeaseOperations {
     private enum End {
         REVOKED,
         MISSING,
-        /** An earlier attempt may have revoked the lease. */
+        /** The lease was not found, but an earlier attempt without a response may have revoked it. */
         MISSING_AFTER_DOUBT
     }
 

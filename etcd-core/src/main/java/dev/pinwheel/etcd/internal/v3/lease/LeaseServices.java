@@ -5,7 +5,7 @@ import dev.pinwheel.etcd.internal.observe.UnclosedResources;
 import dev.pinwheel.etcd.internal.v3.kv.GuardKeys;
 import dev.pinwheel.etcd.internal.v3.watch.Watches;
 
-/** What the leases of all views of a client share. */
+/** The services that all leases of a client share. */
 public record LeaseServices(
         LeaseManager leases,
         Watches watches,

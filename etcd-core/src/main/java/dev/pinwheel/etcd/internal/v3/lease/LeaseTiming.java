@@ -8,16 +8,18 @@ import java.time.Duration;
  * Decides when to renew a lease, and when it counts as lost (L1, L2). Immutable. All times are in nanoseconds of a
  * monotonic clock.
  *
- * <p>etcd cannot end the lease before {@code renewedAt} plus its time to live, because it received that renewal later
- * than it was sent. The lease counts as lost some time before that, so that its holders can stop.
+ * <p>etcd cannot end the lease before {@code renewedAt} plus its time to live, because the client counts from sending a
+ * renewal, and etcd from receiving it. The lease counts as lost some time before that, so that its holders can stop.
  *
  * <p>{@code etcd grpc-proxy} can answer a renewal with the response to an earlier one (seen on 3.6.17). So an answer
- * proves only that one of the renewals since the last answer has reached etcd, and counts from the first of them.
+ * proves only that one of the renewals since the last answer has reached etcd, and the time to live counts from the
+ * first of these renewals.
  *
  * @param granted the time to live that etcd has granted
  * @param renewedAt the moment from which the time to live counts
  * @param answeredAt when the last answer arrived
- * @param firstSentAt when the first renewal after that was sent; not later than {@code answeredAt} if there was none
+ * @param firstSentAt when the first renewal since the last answer was sent; at most {@code answeredAt} if there was
+ *     none
  * @param sentAt when the last renewal was sent
  * @param failures how many attempts have failed since the last answer
  * @param isLost whether the lease is lost, for good
@@ -37,7 +39,7 @@ public record LeaseTiming(
     private static final int MARGINS_PER_TTL = 10;
     private static final long MIN_MARGIN = Duration.ofMillis(500).toNanos();
 
-    /** A lease that was just granted or renewed by a request that was sent at this time. */
+    /** Returns the timing of a lease that was granted or renewed by a request sent at {@code sentAt}. */
     static LeaseTiming startingAt(long sentAt, Duration granted) {
         return answered(sentAt, sentAt, granted);
     }
@@ -47,7 +49,7 @@ public record LeaseTiming(
         return new LeaseTiming(granted, renewedAt, now, now, now, nextAt, 0, false);
     }
 
-    /** Returns the state with an earlier time for the first renewal. */
+    /** Returns a copy whose first renewal is due after this fraction of the usual interval. */
     LeaseTiming renewedFirstAfter(double part) {
         long next = renewedAt + (long) ((nextAt - renewedAt) * part);
         return new LeaseTiming(granted, renewedAt, answeredAt, firstSentAt, sentAt, next, failures, isLost);
@@ -57,7 +59,7 @@ public record LeaseTiming(
         return Timer.nanos(granted);
     }
 
-    /** From this moment on, the lease counts as lost. */
+    /** Returns the time from which the lease counts as lost. */
     long lostAt() {
         return renewedAt + ttl() - margin();
     }
@@ -87,12 +89,12 @@ public record LeaseTiming(
         return !isLost && now - nextAt >= 0;
     }
 
-    /** Returns when the state has to be looked at again. */
+    /** Returns the time of the next renewal or of the loss, whichever comes first. */
     long wakesAt() {
         return nextAt - lostAt() < 0 ? nextAt : lostAt();
     }
 
-    /** A renewal is sent. If it is not answered in time, another one follows. */
+    /** Returns the state after sending a renewal. The next renewal is due if this one gets no response in time. */
     LeaseTiming sending(long now) {
         long first = firstSentAt - answeredAt > 0 ? firstSentAt : now;
         return new LeaseTiming(granted, renewedAt, answeredAt, first, now, now + maxWait(), failures, isLost);
@@ -103,16 +105,16 @@ public record LeaseTiming(
     }
 
     /**
-     * Returns the state after the response to the renewal that was sent at {@code whenSent}. That response does not
-     * count if another one has arrived since then.
+     * Returns the state after the response to the renewal that was sent at {@code whenSent}. Ignores the response if
+     * another response has arrived after {@code whenSent}.
      */
     LeaseTiming renewed(long whenSent, Duration ttl, long now) {
         return isLost || whenSent - answeredAt <= 0 ? this : answered(firstSentAt, now, ttl);
     }
 
     /**
-     * Returns the state after the failure of the renewal that was sent at {@code whenSent}. Unless a later one was sent
-     * already, the next one is due soon.
+     * Returns the state after the failure of the renewal that was sent at {@code whenSent}. A retry is due after a
+     * short pause, unless a later renewal was sent already.
      */
     LeaseTiming failed(long whenSent, long now) {
         if (whenSent != sentAt) {
@@ -123,7 +125,7 @@ public record LeaseTiming(
         return new LeaseTiming(granted, renewedAt, answeredAt, firstSentAt, sentAt, next, failures + 1, isLost);
     }
 
-    /** Returns for how long no renewal was answered when the lease counts as lost. */
+    /** Returns how long the lease can go without a successful renewal before it counts as lost. */
     Duration silence() {
         return Duration.ofNanos(lostAt() - renewedAt);
     }

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The leases that a client keeps, by their ids. One lease can have several handles, because each {@code keepAlive} adds
- * one. Returns only copies. Thread-safe.
+ * The managed leases of a client, by their ids. An id has one {@link ManagedLease} for each of its handles, and each
+ * {@code keepAlive} adds a handle. The returned lists are copies. Thread-safe.
  */
 final class LeasesById {
     @GuardedBy("this")

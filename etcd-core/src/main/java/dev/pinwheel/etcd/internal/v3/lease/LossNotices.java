@@ -8,18 +8,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 /**
- * Runs what the application wants to do when a lease or a lock is lost. This must not wait for other callbacks, so it
- * has threads of its own, which end when they are idle (E13). Thread-safe.
+ * Runs the application's actions for a lost lease or lock. They get their own threads, so that other callbacks cannot
+ * delay them (E13). Idle threads end. Thread-safe.
  */
 public final class LossNotices implements AutoCloseable {
-    /** Each key of a session can have an action, and each action can block. A later one waits for a thread. */
+    /** The limit is high, because each key of a session can have an action that blocks. Further actions queue. */
     private static final int MAX_THREADS = 1_024;
 
     private final ClientEvents events;
     private final ThreadPool threads;
     private volatile boolean isClosed;
 
-    /** Has no thread until there is a notice. */
+    /** Starts no thread until the first notice. */
     public LossNotices(ClientEvents events, ClientRuntime runtime) {
         this.events = events;
         this.threads = new ThreadPool(MAX_THREADS, runtime.threads("etcd-loss-notice"), runtime);

@@ -59,7 +59,7 @@ public final class ManagedLease {
     private final Set<Consumer<String>> lossListeners = new LinkedHashSet<>(2);
 
     @GuardedBy("this")
-    private final List<URI> tried = new ArrayList<>(0); // Since the last answer.
+    private final List<URI> tried = new ArrayList<>(0); // The endpoints tried since the last successful renewal.
 
     @GuardedBy("this")
     private LeaseTiming timing;
@@ -90,7 +90,6 @@ public final class ManagedLease {
         this.whenLost = whenLost;
     }
 
-    /** Returns the id. */
     public long id() {
         return id;
     }
@@ -104,7 +103,7 @@ public final class ManagedLease {
         return Duration.ofNanos(timing.margin());
     }
 
-    /** Returns the time until the lease counts as lost, unless it is renewed. It runs on after the lease's end. */
+    /** Returns how long the lease can still go without a renewal before it counts as lost. Works in every state. */
     public synchronized Duration timeUntilLoss() {
         return Duration.ofNanos(Math.max(0, timing.lostAt() - timer.runtime().nanoTime()));
     }
@@ -112,8 +111,8 @@ public final class ManagedLease {
     /**
      * Adds a holder: code of the application that relies on the lease.
      *
-     * @param notice completes with the reason of a loss, before {@link #onLoss}. What depends on it must neither block
-     *     nor log
+     * @param notice completes with the reason of a loss, before the loss listeners run. Dependent stages must neither
+     *     block nor log
      */
     @SuppressWarnings("CollectionUndefinedEquality") // A future equals only itself.
     public void addHolder(CompletableFuture<String> notice) {
@@ -123,7 +122,7 @@ public final class ManagedLease {
         lossReason().ifPresent(notice::complete);
     }
 
-    /** A holder no longer relies on the lease. */
+    /** Removes a holder that has stopped. After the last holder, a lost lease may be revoked. */
     @SuppressWarnings("CollectionUndefinedEquality") // A future equals only itself.
     public void removeHolder(CompletableFuture<String> notice) {
         synchronized (this) {
@@ -139,7 +138,7 @@ public final class ManagedLease {
         return revocable;
     }
 
-    /** Ends the wait for the holders, if the lease is lost. */
+    /** Allows the revocation of a lost lease, without waiting any longer for its holders. */
     void allowRevocation() {
         if (lossReason().isPresent()) {
             revocable.complete(null);
@@ -161,7 +160,7 @@ public final class ManagedLease {
         return false;
     }
 
-    /** Returns whether the lease is alive, and has nearly as much time left as one whose renewals are answered. */
+    /** Returns whether the lease is alive, and has more than half of its time to live left. */
     public boolean isRenewedInTime() {
         synchronized (this) {
             if (timing.isHalfOver(timer.runtime().nanoTime())) {
@@ -176,7 +175,7 @@ public final class ManagedLease {
         return state instanceof Alive || state instanceof Lost;
     }
 
-    /** Returns whether the lease waits in the pool. Then the application has no interest in it. */
+    /** Returns whether the lease waits unused in the pool. The loss of such a lease is not reported. */
     boolean isIdle() {
         return isIdle;
     }
@@ -191,10 +190,10 @@ public final class ManagedLease {
     }
 
     /**
-     * Gives an action the reason when the lease is lost, never after its end. The action must not block: it runs on the
-     * thread that notices the loss.
+     * Adds a listener that gets the reason if the lease is lost, or was lost already. The listener must not block,
+     * because it runs on the thread that notices the loss.
      *
-     * @return removes the action, which the lease may outlive by far
+     * @return an action that removes the listener
      */
     public Runnable addLossListener(Consumer<String> listener) {
         addListenerUnlessLost(listener).ifPresent(listener);
@@ -212,12 +211,15 @@ public final class ManagedLease {
         lossListeners.remove(listener);
     }
 
-    /** Returns the reason of a loss as soon as {@link #isAlive} is false, which can be before {@link #onLoss} tells. */
+    /** Returns why the lease was lost; empty if it was not. The reason is set before the loss listeners run. */
     public synchronized Optional<String> lossReason() {
         return state instanceof Lost lost ? Optional.of(lost.reason()) : Optional.empty();
     }
 
-    /** Renews the lease when it is time. After a long pause of the process, looks first whether it is too late (L1). */
+    /**
+     * Sends a renewal if one is due, and schedules the next check. Reports the loss instead if the lease has run out,
+     * as after a long pause of the process (L1).
+     */
     void renewIfDue() {
         long now = timer.runtime().nanoTime();
         boolean isDue;
@@ -237,7 +239,7 @@ public final class ManagedLease {
         if (isDue) {
             renewals.add(this, now);
         } else {
-            isAlive(); // Reports the loss.
+            isAlive(); // Reports the loss if the lease has run out.
         }
     }
 
@@ -300,7 +302,7 @@ public final class ManagedLease {
         }
     }
 
-    /** A renewal has failed for a reason that explains a later loss. */
+    /** Schedules another renewal, and remembers the reason for the message of a later loss. */
     void onRenewalRefused(long sentAt, String reason) {
         synchronized (this) {
             refusal = Optional.of(reason);
@@ -315,7 +317,8 @@ public final class ManagedLease {
     private void loseUnanswered() {
         String reason;
         synchronized (this) {
-            reason = refusal.orElse("no renewal has succeeded for " + timing.silence().toMillis() + " ms");
+            reason = refusal.orElse(
+                    "no renewal has succeeded for " + timing.silence().toMillis() + " ms");
         }
         lose(reason);
     }
@@ -326,7 +329,7 @@ public final class ManagedLease {
             if (!leaveAlive(new Lost(message))) {
                 return;
             }
-            losses.add(id, message, timer.runtime().now()); // Before any thread can see the loss.
+            losses.add(id, message, timer.runtime().now()); // Record the loss before other threads can see it.
         }
         if (notifyHolders(message)) {
             Futures.guard(() -> timer.after(margin(), this::allowRevocation).cancelWhenDone(revocable), Futures::log);
@@ -337,7 +340,7 @@ public final class ManagedLease {
         Futures.guard(() -> whenLost.accept(this, reason), Futures::log);
     }
 
-    /** Returns false if there is no holder. */
+    /** Tells all holders of the loss. Returns false if there is no holder. */
     private boolean notifyHolders(String message) {
         List<CompletableFuture<String>> notices = holders();
         notices.forEach(notice -> notice.complete(message));

@@ -28,10 +28,11 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the renewals that are due at about the same time together, on a short stream (L2). Thread-safe.
+ * Sends the renewals that are due at about the same time together, on a short-lived stream (L2). Thread-safe.
  *
- * <p>A stream that stays open would be worse: a member answers its messages one after the other, and ends it when one
- * of them is refused. An open stream also has to be probed, which costs more than the renewals of a few leases.
+ * <p>A stream that stays open would be worse: a member answers its messages one after the other, and ends the stream
+ * when it refuses one renewal. An open stream also has to be probed, which costs more than the renewals of a few
+ * leases.
  */
 final class Renewals {
     private static final Duration COLLECTED_FOR = Duration.ofMillis(10);
@@ -45,12 +46,12 @@ final class Renewals {
     /**
      * A renewal to send.
      *
-     * @param sentAt when it counts as sent; a little earlier than it is
+     * @param sentAt when the renewal was queued, which the lease counts as the time of sending
      */
     private record Due(ManagedLease lease, long sentAt) {}
 
     /**
-     * Where renewals can be sent together.
+     * The key for grouping renewals: those with the same target can share a stream.
      *
      * @param alone the id of a lease that needs a stream of its own, or 0
      */
@@ -60,7 +61,7 @@ final class Renewals {
         this.streams = streams;
     }
 
-    /** Renews a lease, which then hears of the answer or of the failure. */
+    /** Queues a renewal. The lease is later told of the response or the failure. */
     void add(ManagedLease lease, long sentAt) {
         waiting.add(new Due(lease, sentAt));
         if (isCollecting.compareAndSet(false, true)) {
@@ -92,11 +93,11 @@ final class Renewals {
     }
 
     /**
-     * One stream, and the leases that it renews. A member answers in the same order, a proxy in any. The request stays
-     * open until then, because the end of a request also ends the work of a proxy.
+     * One stream, and the leases that it renews. A member answers the renewals in order, but a proxy may reorder them.
+     * The request stays open until all responses have arrived, because a proxy stops answering when the request ends.
      */
     private final class RenewalStream implements GrpcStream.Listener {
-        /** The handles that wait for each lease. They share one message and its response. */
+        /** The unanswered renewals, by lease id. All handles of one lease share one message and its response. */
         private final Map<Long, List<Due>> unanswered;
 
         private @Nullable GrpcStream stream;

@@ -7,10 +7,10 @@
  * id adds another one. {@link LeaseManager} has all leases of a client, and uses {@link Grants}, {@link Renewals} and
  * {@link Revocations} for the requests.
  *
- * <p><b>States.</b> A lease is <i>alive</i> until it is <i>ended</i> on purpose, or <i>lost</i>. It is lost, for
- * example, when no renewal is answered in time, when etcd says that it is gone, or when the client follows another
- * cluster. Both ends are final, even if etcd still has the lease. Code that goes on, such as a session, asks for a new
- * one.
+ * <p><b>States.</b> A lease is <i>alive</i> until it is <i>ended</i> on purpose, <i>detached</i> to let it expire, or
+ * <i>lost</i>. It is lost, for example, when no renewal is answered in time, when etcd says that it is gone, or when
+ * the client follows another cluster. All three states are final, even if etcd still has the lease. Code that goes on,
+ * such as a session, asks for a new one.
  *
  * <p><b>Invariants.</b>
  *
@@ -24,14 +24,14 @@
  *       relies on the lease. {@link ManagedLease#lose} tells the holders, then the client's own keys and contenders,
  *       and only then the log. The revocation lets successors begin, so it waits until the holders have stopped or the
  *       margin has passed.
- *   <li><i>A late grant cannot bring back a kept lease.</i> It could create the lease again after a revocation, and
+ *   <li><i>A late grant cannot bring back a managed lease.</i> It could create the lease again after a revocation, and
  *       renewals would then succeed although the keys are gone. So the client chooses the ids, and takes a new one
  *       after each attempt in doubt. The lease of such an attempt has no keys, and is revoked after the next grant.
  * </ul>
  *
  * <p><b>Threads.</b> The client's timer starts the renewals, and the transport's threads deliver the responses. A loss
- * is reported by the thread that finds it, which can be any caller of {@code isAlive}. So what depends on a loss must
- * not block. The application's {@code onLost} actions run on the threads of {@link LossNotices}, where other callbacks
+ * is reported by the thread that finds it, which can be any caller of {@code isAlive}. So loss listeners must not
+ * block. The application's {@code onLost} actions run on the threads of {@link LossNotices}, where other callbacks
  * cannot delay them.
  *
  * <p><b>Example: the members stop answering, and a lease has 15 s to live.</b> Times count from the last renewal that

@@ -13,18 +13,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A page of the search for the candidates of an election, among any amount of data. Immutable, without I/O.
+ * One page of the search for an election's candidates. Any number of other keys may share their prefix. Immutable,
+ * without I/O.
  *
  * <p>The search reads in key order, because etcd loads all keys of a range to sort or filter them. It reads values,
- * too, because etcd leaves out the leases otherwise from 3.7.0 on (etcd commit 7624a8a2e). It skips keys that do not
- * end in a hexadecimal lease id.
+ * too, because a keys-only read omits the lease ids from etcd 3.7.0 on (etcd commit 7624a8a2e). It skips keys that do
+ * not end in a hexadecimal lease id.
  *
  * @param nameLength how many bytes of each key come before that id
  * @param rest the keys that are still to be searched
  * @param size how many entries to read
  */
 record CandidatePage(int nameLength, KeyRange rest, long size) {
-    private static final int FIRST_SIZE = 32; // Values of the largest size then fit into the default body limit.
+    private static final int FIRST_SIZE = 32; // A page of 32 maximum-size values fits into the default body limit.
     private static final int MAX_SIZE = 10_000;
     private static final int GROWTH = 8;
     private static final int TARGET_BYTES = 1024 * 1024;
@@ -71,7 +72,7 @@ record CandidatePage(int nameLength, KeyRange rest, long size) {
                 : Optional.empty();
     }
 
-    /** Returns a key after the given one. No candidate's key is between them. */
+    /** Returns where the search continues after {@code key}. Skips only keys that cannot belong to a candidate. */
     private Bytes nextPossible(byte[] key) {
         int end = Math.min(nameLength, key.length);
         while (end < key.length && end < nameLength + MAX_ID_LENGTH && isDigit(key[end])) {

@@ -9,14 +9,14 @@ import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Searches the keys below the name of an election for its leader. Each search is a value. */
+/** Builds the operation that finds the leader among the keys below an election's name. */
 record Candidates(LockQueue queue, KvOperations operations) {
     /** Returns the leader among some entries. */
     static Optional<KeyValue> leaderOf(LockQueue queue, Stream<KeyValue> entries) {
         return entries.filter(queue::isContender).min(Comparator.comparingLong(KeyValue::createRevision));
     }
 
-    /** Finds the leader, at one revision. */
+    /** Finds the leader. Reads all pages at the same revision, and starts again if that revision is compacted. */
     Steps<Optional<KeyValue>> leader() {
         return oldest(CandidatePage.first(queue), 0, Optional.empty()).then(Steps::done, failure -> {
             if (Refusals.is(failure, RefusedException.Reason.COMPACTED)) {

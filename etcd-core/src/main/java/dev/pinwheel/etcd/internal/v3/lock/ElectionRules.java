@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/** The rules of an election for one candidate. Data below its name does not disturb it; see {@link CandidatePage}. */
+/**
+ * The rules of an election for one candidate. They ignore keys below the election's name that belong to no candidate;
+ * see {@link CandidatePage}.
+ */
 record ElectionRules(LockQueue queue, Bytes value) implements QueueRules {
     static ElectionRules of(String election, String candidate) {
         return new ElectionRules(LockQueue.election(election), Bytes.utf8(candidate));
@@ -54,7 +57,10 @@ record ElectionRules(LockQueue queue, Bytes value) implements QueueRules {
         });
     }
 
-    /** Searches for an older candidate. The pages need no common revision, because none can enter before this one. */
+    /**
+     * Searches for an older candidate. The pages may be read at different revisions, because any candidate that enters
+     * meanwhile is younger.
+     */
     private Send recheck(OwnKey own, CandidatePage page) {
         return new Send(
                 own.ifIntact().then(page.read()),

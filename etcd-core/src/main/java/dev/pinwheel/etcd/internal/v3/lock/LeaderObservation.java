@@ -16,8 +16,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells who leads an election, from a mirror of its queue. If the mirror ends, as when the user may not read for a
- * while, opens another one. Thread-safe.
+ * Tells a listener who leads an election, using a mirror of the candidates' keys. Opens a new mirror if the current one
+ * fails, for example because etcd denies the read. Thread-safe.
  */
 final class LeaderObservation implements Elections.Observation {
     private final Queues queues;
@@ -26,7 +26,7 @@ final class LeaderObservation implements Elections.Observation {
     private volatile @Nullable Mirror mirror;
     private volatile boolean isClosed;
 
-    // A mirror makes one call at a time, and the next mirror is opened after its last one.
+    // The fields below need no lock: only one mirror is open at a time, and its callbacks never overlap.
     private final Retries retries;
     private Optional<String> last = Optional.empty();
     private boolean isTold;
@@ -38,7 +38,9 @@ final class LeaderObservation implements Elections.Observation {
         this.retries = new Retries("observing the " + queue, queues.calls());
     }
 
-    /** Makes the first call of the listener on this thread. If that throws, there is no other. */
+    /**
+     * Starts the observation, and first calls the listener on this thread. If that call throws, the observation ends.
+     */
     static LeaderObservation start(Queues queues, LockQueue queue, Consumer<Optional<String>> listener) {
         LeaderObservation observation = new LeaderObservation(queues, queue, listener);
         observation.follow(queues.watches().mirror(observation.range(), queues.calls()));
@@ -68,13 +70,13 @@ final class LeaderObservation implements Elections.Observation {
         }
     }
 
-    /** Looks at the latest entries, so that a slow listener skips the leaders that it has missed. */
+    /** Tells the listener if the leader has changed. Uses the latest entries, so a slow listener skips past leaders. */
     private void onCandidatesChanged(Mirror candidates) {
         List<KeyValue> entries;
         try {
             entries = candidates.entries();
         } catch (EtcdException | IllegalStateException ended) {
-            return; // The future of the listener brings the reason.
+            return; // The mirror has ended, and follow() handles its failure.
         }
         Optional<String> leader = Candidates.leaderOf(queue, entries.stream()).map(KeyValue::value);
         if (!isTold) {

@@ -19,8 +19,8 @@ import dev.pinwheel.etcd.v3.lock.Elections;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A leadership as the application has it: a lock with a value. Each write of the value needs the key to be unchanged,
- * so no copy of it that arrives late can overwrite a later one. Thread-safe.
+ * The application's handle of a leadership: a lock with a value. Each write of the value compares the key's revision,
+ * so a delayed write cannot overwrite a newer value. Thread-safe.
  */
 final class LeadershipHandle extends LockHandle implements Elections.Leadership {
     private record Answer(Txn.Result result, boolean isRepeated) {}

@@ -8,7 +8,7 @@ import dev.pinwheel.etcd.v3.kv.KeyValue;
  * The keys of a lock or an election. The format is that of Go's {@code concurrency} package: each contender has a key
  * {@code name/lease-id}, and the oldest one is first (L3).
  *
- * @param kind what messages call the queue
+ * @param kind "lock" or "election", for messages
  */
 record LockQueue(String kind, String name) {
     LockQueue {
@@ -34,17 +34,17 @@ record LockQueue(String kind, String name) {
         return prefix() + Long.toHexString(leaseId);
     }
 
-    /** Returns a range with the keys of all contenders: their ids begin with a digit other than 0. */
+    /** Returns a range with the keys of all contenders. A hexadecimal lease id begins with 1 to 9, or a to f. */
     KeyRange contenders() {
         return KeyRange.between(prefix() + "1", prefix() + "g");
     }
 
-    /** Whether a key below the name belongs to a contender, and so disappears one day. */
+    /** Returns whether a key belongs to a contender: it is attached to a lease, and named after that lease. */
     boolean isContender(KeyValue entry) {
         return entry.leaseId() != 0 && entry.keyBytes().equals(Bytes.utf8(keyOf(entry.leaseId())));
     }
 
-    /** Returns how messages call the queue, such as {@code lock "printer"}. */
+    /** Returns the queue's name in messages, such as {@code lock "printer"}. */
     @Override
     public String toString() {
         return kind + " " + Bytes.utf8(name);

@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * The rules of a lock. Data below its name is a mistake, which is reported: contenders of other programs would wait for
- * it for ever.
+ * The rules of a lock. They fail the acquisition if they find a key below the lock's name that belongs to no contender,
+ * because other etcd clients would wait for that key for ever.
  */
 record LockRules(LockQueue queue) implements QueueRules {
     static LockRules of(String name) {
@@ -57,7 +57,7 @@ record LockRules(LockQueue queue) implements QueueRules {
                         : onKeyExists(key, lease, result));
     }
 
-    /** An earlier attempt has written the key. */
+    /** Chooses the next step if the contender's key exists already, because an earlier attempt has created it. */
     private Step onKeyExists(String key, long lease, Txn.Result result) {
         KeyValue entry = result.get(0).first().orElseThrow();
         OwnKey own = new OwnKey(key, lease, entry.createRevision());
@@ -74,7 +74,10 @@ record LockRules(LockQueue queue) implements QueueRules {
         return new Send(recheck, result -> result.succeeded() ? decide(own, result) : new Gone());
     }
 
-    /** Reads a response that begins with the key directly before the contender, and the oldest one. */
+    /**
+     * Decides whether the contender holds the lock or has to wait. The first result in the response is the contender's
+     * predecessor, and the second is the oldest key of the queue.
+     */
     private Step decide(OwnKey own, Txn.Result result) {
         long revision = result.header().revision();
         Optional<KeyValue> before = result.get(0).first();

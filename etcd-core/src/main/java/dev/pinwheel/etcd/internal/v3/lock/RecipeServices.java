@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
-/** What one view of a client does for {@code etcd-recipes}. Thread-safe. */
+/** Gives {@code etcd-recipes} access to a client's clock, threads, leases and queues. Thread-safe. */
 record RecipeServices(Queues queues) implements RecipeSupport {
 
     @Override

@@ -74,7 +74,7 @@ public record BlockingLeases(LeaseServices services, Calls calls, String namespa
                 return on.await(
                         BackgroundWork.bounded(what, () -> services.leases().renewOnce(on, id)));
             } catch (EtcdException failure) {
-                // A stream does not tell whether a member has received the renewal.
+                // The outcome is unknown, because a failed stream does not tell whether the renewal has arrived.
                 throw failure instanceof RefusedException ? failure : WorkFailures.unknown(failure);
             }
         });

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 final class ExclusiveKeyHandle extends LockHandle implements ExclusiveKey {
     private final ManagedKey key;
 
-    @SuppressWarnings("UnusedVariable") // A session is not forgotten while the application has one of its keys.
+    @SuppressWarnings("UnusedVariable") // Keeps the session reachable, so that it is not reported as a leak.
     private final SessionHandle session;
 
     /** The stack trace of {@code openedHere} shows where the application has claimed the key. */

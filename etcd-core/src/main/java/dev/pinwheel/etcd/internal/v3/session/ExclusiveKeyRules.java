@@ -69,7 +69,10 @@ final class ExclusiveKeyRules implements KeyRules {
         hold().ifPresent(now -> now.lose(String.valueOf(reason.getMessage())));
     }
 
-    /** The holder of a lost key may still be working, so only the application closes such a hold. */
+    /**
+     * Closes the hold, unless it is lost. A lost hold stays open until the application closes it, because the holder
+     * may still be working.
+     */
     @Override
     public void close() {
         hold().ifPresent(now -> now.lossReason().ifPresentOrElse(now::lose, now::close));

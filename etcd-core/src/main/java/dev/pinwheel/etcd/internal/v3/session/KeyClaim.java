@@ -54,7 +54,7 @@ final class KeyClaim {
     /** Only the mailbox's tasks change the state, but a thread that cancels the claim reads it. */
     private volatile State state = new Idle();
 
-    // Only the steps use the fields below.
+    // Only the mailbox's tasks use the fields below.
     private final KeyWatch watch;
     private final Retries retries;
     private final WaitLimit limit;
@@ -83,7 +83,7 @@ final class KeyClaim {
     CompletableFuture<Optional<SessionKeyHost>> start() {
         session.claims().add(this);
         Futures.whenDone(result, (won, failure) -> {
-            giveUpTry(); // At once, because the caller may claim the key again.
+            giveUpTry(); // Do not wait for the mailbox, because the caller may claim the key again at once.
             mailbox.execute(this::stop);
         });
         mailbox.execute(this::begin);
@@ -177,7 +177,7 @@ final class KeyClaim {
         }
     }
 
-    /** A key of the session is removed. */
+    /** Tries again if the session has removed the key that blocked this claim. */
     void onKeyRemoved(SessionKeyHost key) {
         if (key.name().equals(put.keyBytes())) {
             mailbox.execute(() -> {
@@ -189,8 +189,8 @@ final class KeyClaim {
     }
 
     /**
-     * Fails a waiting claim, through a try that the closed session refuses. A try that is under way ends with the
-     * session, and reports its own outcome.
+     * Fails a waiting claim, by starting a try that the closed session refuses. A try that is already under way fails
+     * by itself, because the session closes its key.
      */
     void onSessionClosed() {
         mailbox.execute(this::tryNow);
@@ -226,7 +226,6 @@ final class KeyClaim {
         }
     }
 
-    /** Returns how messages call the claim. */
     @Override
     public String toString() {
         return "the claim of " + put.keyBytes();

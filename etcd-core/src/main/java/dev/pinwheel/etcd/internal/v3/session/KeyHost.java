@@ -18,30 +18,31 @@ interface KeyHost {
     KeyRequests requests();
 
     /**
-     * Whether other keys have the same lease. Such a key needs the right to read, and is checked together with them.
+     * Returns whether the key shares a session's lease. Such a key needs the permission to read, and its periodic reads
+     * are batched with those of the session's other keys.
      */
     boolean isShared();
 
     /**
      * Returns a lease that the client keeps alive.
      *
-     * @param caller has the deadline, if a caller waits
+     * @param caller the calls with the deadline of a waiting caller; empty in the background
      */
     CompletableFuture<ManagedLease> lease(Optional<Calls> caller);
 
-    /** Sends {@link KeyState#write}. */
+    /** Sends the conditional write that {@link KeyState#write} builds. */
     CompletableFuture<Answer> write(KeyState state, Put put, ManagedLease lease, Optional<Calls> caller);
 
     /** Reads the key. */
     CompletableFuture<Answer> read();
 
     /**
-     * Tells the host that the client need not write the key with this lease: the key is current, or another process has
-     * taken it. A lost session waits for this from each of its keys.
+     * Tells the host that the key needs no write on this lease: it is current, or another process has taken it. A lost
+     * session is alive again when all its keys have settled.
      */
     default void onSettled(ManagedLease lease) {}
 
-    /** Tells the host that etcd has refused a write for which no caller waits. The key tries again by itself. */
+    /** Tells the host that etcd has refused a write in the background. The key tries again by itself. */
     default void onRewriteRefused(ManagedLease lease, Throwable refusal) {}
 
     /** Gives back a lease that has arrived only after the key was closed. */
@@ -54,7 +55,7 @@ interface KeyHost {
      * Removes the key, so that no write under way can bring it back. The result completes when a member has answered,
      * or the deadline for calls has passed. It is false if etcd has shown that the key was lost before.
      *
-     * @param mayArriveLate whether a write may still be applied that does not need the key to be on the lease
+     * @param mayArriveLate whether a delayed write could still create the key, or attach it to the lease
      */
     CompletableFuture<Boolean> release(@Nullable ManagedLease lease, KeyState state, boolean mayArriveLate);
 }

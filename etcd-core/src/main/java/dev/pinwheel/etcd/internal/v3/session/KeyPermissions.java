@@ -1,12 +1,12 @@
 package dev.pinwheel.etcd.internal.v3.session;
 
 /**
- * Decides whether a registration writes with a condition, or with a plain put. Only the steps of the registration call
- * it.
+ * Decides whether a registration writes with a condition, or with a plain put. Only the mailbox of the
+ * {@link ManagedKey} calls it.
  *
  * <p>A condition needs the right to read, so a user who may only write needs a plain put. But a denied condition can
- * also mean that the user's role was away for a moment, and a plain put could then take the key of another process. So
- * a registration that writes by itself takes three steps (L8.2):
+ * also mean that the user's role was revoked for a moment, and a plain put could then take the key of another process.
+ * So a rewrite in the background takes three steps (L8.2):
  *
  * <ol>
  *   <li>It checks that etcd allows a write without effect.
@@ -17,7 +17,7 @@ package dev.pinwheel.etcd.internal.v3.session;
 final class KeyPermissions {
     private boolean mayRead = true;
 
-    /** Whether the first step has succeeded. That counts only for the write that follows it. */
+    /** Whether etcd has allowed the write without effect (step 1). Each such check is valid for only one write. */
     private boolean isWriteChecked;
 
     /** Returns whether the next write has a condition. */
@@ -25,18 +25,18 @@ final class KeyPermissions {
         return mayRead;
     }
 
-    /** Returns whether a write for which no caller waits has to begin with the first step. */
+    /** Returns whether a rewrite in the background has to check the permission to write first (step 1). */
     boolean needsWriteCheck() {
         return !mayRead && !isWriteChecked;
     }
 
-    /** etcd has allowed the write without effect, so the condition gets another try. */
+    /** Records that etcd has allowed the write without effect, and lets the next write try the condition again. */
     void onWriteCheckPassed() {
         isWriteChecked = true;
         mayRead = true;
     }
 
-    /** The write has ended, or has got another lease. The next one needs a check of its own. */
+    /** Discards the result of the write check, after a write has ended or the key has got a new lease. */
     void forgetWriteCheck() {
         isWriteChecked = false;
     }
@@ -50,13 +50,16 @@ final class KeyPermissions {
         mayRead = false;
     }
 
-    /** etcd has denied a write or its check. Returns whether to go on at once, because only reading may be denied. */
+    /**
+     * Records that etcd has denied a write or a write check. Returns true if the write had a condition: the user may
+     * then lack only the permission to read, so the caller tries again at once.
+     */
     boolean onWriteDenied() {
         boolean hadCondition = mayRead;
         if (hadCondition) {
             onReadDenied();
         } else {
-            // The user has no right at all. The role may come back with both rights, so begin again.
+            // The user may neither read nor write. Both permissions may be granted again, so start from the beginning.
             assumeReadAllowed();
             forgetWriteCheck();
         }

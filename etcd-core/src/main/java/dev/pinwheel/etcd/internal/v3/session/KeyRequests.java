@@ -13,19 +13,19 @@ import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.kv.Txn;
 import java.util.Optional;
 
-/** Builds the calls that read and write one kept key. It starts none of them. */
+/** Builds the calls that read and write one managed key. It starts none of them. */
 record KeyRequests(KvOperations operations, Bytes key) {
 
     /**
      * What a response says about the key.
      *
      * @param isWritten whether this attempt has written it
-     * @param entry the key, unless this attempt has written it
+     * @param entry the key as etcd has it; empty if it is absent, or if this attempt has written it
      * @param isRepeated whether an earlier attempt may have written it
      */
     record Answer(boolean isWritten, Optional<KeyValue> entry, WatchPosition position, boolean isRepeated) {
 
-        /** Reads the result of a transaction whose other branch begins with a read of the key. */
+        /** Reads the result of a transaction whose {@code otherwise} branch begins with a read of the key. */
         static Answer of(Txn.Result result, WatchPosition position, boolean isRepeated) {
             Optional<KeyValue> entry =
                     result.succeeded() ? Optional.empty() : result.get(0).first();
@@ -43,7 +43,7 @@ record KeyRequests(KvOperations operations, Bytes key) {
                 .map(found -> new Answer(false, found.first(), found.position(), false));
     }
 
-    /** Commits {@link KeyState#write}. */
+    /** Returns the call that commits a conditional write, such as {@link KeyState#write}. */
     ApiCall<Answer> commit(Txn write) {
         return operations
                 .commitRepeatably(write)
@@ -58,7 +58,7 @@ record KeyRequests(KvOperations operations, Bytes key) {
         return operations.commitRepeatably(Txn.when().otherwise(put));
     }
 
-    /** Writes without a condition, which would need the right to read. */
+    /** Returns a plain put. Unlike a conditional write, it needs no permission to read. */
     ApiCall<Answer> put(Put put) {
         return operations.put(put).map(result -> new Answer(true, Optional.empty(), result.position(), false));
     }

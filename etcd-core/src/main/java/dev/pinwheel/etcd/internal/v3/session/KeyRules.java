@@ -4,13 +4,14 @@ import dev.pinwheel.etcd.internal.v3.lease.ManagedLease;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what a {@link ManagedKey} does when others change its key. With {@link RegistrationRules} it goes on, and
- * with {@link ExclusiveKeyRules} it ends. Messages call the key by {@code toString}.
+ * Decides what a {@link ManagedKey} does when its key is lost. A registration ({@link RegistrationRules}) stays open
+ * and is written again, but an exclusive key ({@link ExclusiveKeyRules}) ends. {@code toString} names the key in
+ * messages.
  */
 interface KeyRules {
     /**
-     * Decides whether to go on after etcd has answered the first write. Returns false if the key that etcd has is not
-     * that of this claim, or if the lease is lost.
+     * Begins the ownership of the key, after etcd has answered the first write. Returns false if an exclusive key
+     * cannot be held, because someone else has written it or the lease is lost.
      *
      * @param whenLost runs if the key is later lost for good
      */
@@ -18,25 +19,25 @@ interface KeyRules {
         return true;
     }
 
-    /** Returns whether the key is lost for good. Calls nothing that can block. */
+    /** Returns whether the key is permanently lost. Never blocks. */
     default boolean isLost() {
         return false;
     }
 
-    /** A response has shown the key. */
+    /** Checks the state of the key after a response, and reports a loss or a recovery. */
     void onKeySeen(KeyState state);
 
     void onLeaseLost(String reason);
 
-    /** The user may not read the key. */
+    /** Warns that the user lacks the permission to read the key. */
     default void cannotRead() {}
 
-    /** Notes that the client no longer keeps the key. */
+    /** Records that the client no longer maintains the key. */
     default void close() {}
 
-    /** The client can no longer keep the key, although it was not closed. */
+    /** Reports the key as lost, because the client is closed or has had an internal error. */
     void abort(Throwable reason);
 
-    /** Returns the exception for a write after the end of the key. */
+    /** Returns the exception for an update of a key that is closed or permanently lost. */
     RuntimeException closedException();
 }

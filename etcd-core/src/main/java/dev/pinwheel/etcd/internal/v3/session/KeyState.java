@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * @param value the latest value that is known to have been written; at first, the one to write
  * @param inDoubt values of later updates that have failed, but may still be applied
  * @param leases the latest leases of the registration
- * @param lease the one that is alive, or 0
+ * @param lease the id of the current lease, or 0 if there is none
  * @param seen the key as the last response has shown it
  * @param writtenAt the revision at which {@code value} was written, or 0
  */
@@ -38,13 +38,13 @@ record KeyState(
 
     /** How the key differs from what the registration wants. */
     enum Finding {
-        /** It has the latest value, on the lease that is alive. */
+        /** The key has the latest value, and is on the current lease. */
         CURRENT,
-        /** It is absent. */
+        /** The key does not exist. */
         MISSING,
-        /** It has an older value of this registration, or a lease that was given up. */
+        /** The key has an earlier value or an earlier lease of this registration. */
         OUTDATED,
-        /** Another process has written it. */
+        /** Another process has written the key. */
         TAKEN
     }
 
@@ -63,8 +63,8 @@ record KeyState(
         if (entry.valueBytes().equals(value)) {
             return Finding.CURRENT;
         }
-        // An earlier revision comes from a restored backup. Version 1 can come from a late write of this
-        // registration, which etcd applies only if it creates the key.
+        // The unexpected value counts as this registration's own in two cases. A revision before the last write means
+        // that a backup was restored. Version 1 means that a delayed write may have created the key again.
         return entry.modRevision() < writtenAt || entry.version() == 1 ? Finding.OUTDATED : Finding.TAKEN;
     }
 
@@ -76,14 +76,15 @@ record KeyState(
         return finding() == Finding.MISSING || finding() == Finding.OUTDATED;
     }
 
-    /** Whether the key is known to have been written with this value, on the lease that is alive. */
+    /** Returns whether the key is known to have this value, and to be on the current lease. */
     boolean has(Bytes wanted) {
         return writtenAt != 0 && value.equals(wanted) && finding() == Finding.CURRENT;
     }
 
     /**
-     * Returns a write that is applied only to the key as it was seen, and reads the key otherwise. So no copy of it can
-     * overwrite a later write. Revisions repeat after a restore, so it also compares the lease.
+     * Returns a transaction that puts the key if it is unchanged since the last response, and otherwise reads it. So a
+     * delayed request cannot overwrite a newer value. The transaction also compares the lease, because revisions repeat
+     * after a restore.
      */
     Txn write(Put put, Condition... more) {
         KeyRange range = KeyRange.key(key);
@@ -103,21 +104,24 @@ record KeyState(
         return new KeyState(key, value, inDoubt, leases, 0, seen, writtenAt);
     }
 
-    /** etcd has applied a write. */
+    /** Returns the state after etcd has applied a put. */
     KeyState written(Put put, long revision) {
         long created = seen.map(KeyValue::createRevision).orElse(revision);
         long version = seen.map(KeyValue::version).orElse(0L) + 1;
         return own(new KeyValue(key, put.valueBytes(), created, revision, version, put.leaseId()));
     }
 
-    /** A write of this value may have been applied, or may still be. */
+    /** Returns the state after a write of this value whose outcome is unknown. */
     KeyState perhapsWritten(Bytes other) {
         return inDoubt.contains(other)
                 ? this
                 : new KeyState(key, value, append(inDoubt, other), leases, lease, seen, writtenAt);
     }
 
-    /** A response has shown the key. If an update in doubt was applied, its value counts from now on. */
+    /**
+     * Returns the state after a response has shown the key. If the key has the value of an update with an unknown
+     * outcome, that value becomes the registration's value.
+     */
     KeyState found(Optional<KeyValue> now) {
         return now.filter(entry ->
                         !now.equals(seen) && leases.contains(entry.leaseId()) && inDoubt.contains(entry.valueBytes()))

@@ -64,7 +64,7 @@ final class ManagedKey {
     /** Stops new requests at once. Any thread can set it, before the mailbox makes the key {@code CLOSED}. */
     private volatile boolean isGivenUp;
 
-    // Only the steps use the fields below.
+    // Only the mailbox's tasks use the fields below.
     private final Queue<PendingUpdate> updates = new ArrayDeque<>();
     private final Retries retries;
     private final KeyWatch watch;
@@ -75,7 +75,6 @@ final class ManagedKey {
     private Timer.Task next = Timer.Task.NEVER;
     private Phase phase = Phase.CREATING;
 
-    /** Writes nothing yet. */
     ManagedKey(LeaseServices services, Calls calls, KeyHost host, Put put, KeyRules rules) {
         this.leases = services.leases();
         this.calls = calls;
@@ -91,7 +90,7 @@ final class ManagedKey {
         }
     }
 
-    /** Writes the key for the first time. If that fails or is cancelled, the registration ends. */
+    /** Writes the key for the first time. The key closes if that write fails, is blocked or is cancelled. */
     CompletableFuture<UpdateResult> start(Calls within) {
         CompletableFuture<UpdateResult> written = update(first.valueBytes(), within);
         Futures.whenDone(written, (done, failure) -> {
@@ -102,7 +101,10 @@ final class ManagedKey {
         return written;
     }
 
-    /** Writes a value, also if another process has the key. In an outage, tries again until the deadline for calls. */
+    /**
+     * Queues a caller's update, which is retried in an outage until its deadline. For a registration, the update also
+     * overwrites the value of another process.
+     */
     CompletableFuture<UpdateResult> update(Bytes value, Calls within) {
         PendingUpdate update = new PendingUpdate(value, new Retries("writing the " + this, within));
         mailbox.execute(() -> {
@@ -120,8 +122,8 @@ final class ManagedKey {
     }
 
     /**
-     * Fails a change that has not begun at its deadline. The request before it has no deadline in an outage, because it
-     * waits for the session's lease or for a batch.
+     * Fails an update that is still queued at its deadline. In an outage, the background request ahead of the update
+     * can wait without a limit, for the session's lease or for a batch.
      */
     private void limitWait(PendingUpdate update, Deadline until) {
         Runnable giveUp = () -> {
@@ -143,7 +145,7 @@ final class ManagedKey {
         return key.position();
     }
 
-    /** Whether the key is neither given up nor lost for good. Calls nothing that can block. */
+    /** Returns whether the key is neither closed nor permanently lost. Never blocks. */
     boolean isOpen() {
         return !isGivenUp && !rules.isLost();
     }
@@ -220,8 +222,8 @@ final class ManagedKey {
     }
 
     /**
-     * Forgets a lost lease. Advances even if the loss was known before, because a write that was under way then has
-     * kept the key from asking for a new lease.
+     * Forgets a lost lease, and asks for a new one. Calls {@link #advance} even if the loss was already known, because
+     * a write in flight may have prevented the request for a new lease until now.
      */
     private void onLeaseLost(ManagedLease which, String reason) {
         if (lease == which) {
@@ -409,7 +411,8 @@ final class ManagedKey {
             }
         } finally {
             if (isAwaited) {
-                // A cancelled write could still create the key, which a session can only prevent at a cost.
+                // Wait for the write. If it were cancelled, it could still create the key, so the removal would need a
+                // fence.
                 key.afterWrite(mailbox, () -> release(last));
             } else {
                 release(last);
@@ -425,7 +428,6 @@ final class ManagedKey {
                 (wasThere, failure) -> ended.complete(failure != null || wasThere));
     }
 
-    /** Returns how messages call the registration. */
     @Override
     public String toString() {
         return rules.toString();

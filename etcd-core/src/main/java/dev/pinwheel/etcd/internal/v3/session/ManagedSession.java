@@ -24,11 +24,17 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
-/** What the keys of a session share, and the state that follows from its lease and its keys. Thread-safe. */
+/**
+ * A session: several keys on one shared lease, which is replaced after a loss. Tracks whether the session is alive,
+ * lost or closed. Thread-safe.
+ */
 final class ManagedSession {
     private static final System.Logger LOG = System.getLogger("dev.pinwheel.etcd");
 
-    /** etcd checks a user's right to each key of a lease at each put, unless the user is root. */
+    /**
+     * A session with a login warns above this number of keys. At each put, etcd checks the user's permission for every
+     * key of the lease, unless the user is root.
+     */
     private static final int MAX_KEYS_WITH_LOGIN = 1_000;
 
     private final LeaseServices services;
@@ -48,15 +54,15 @@ final class ManagedSession {
     private volatile State state = State.ALIVE;
     private volatile boolean isClosed;
 
-    /** The latest key of each name; no earlier one is open. */
+    /** The latest key of each name. Earlier keys with the same name are closed or lost. */
     @GuardedBy("this")
     private final Map<Bytes, SessionKeyHost> keys = new HashMap<>();
 
-    // Only the steps use the fields below.
+    // Only the mailbox's tasks use the fields below.
     private final Set<SessionKeyHost> missing = new OrderedSet<>();
     private final List<Consumer<State>> listeners = new ArrayList<>();
 
-    /** Takes over the first lease. */
+    /** Opens a session on a lease that was just granted. */
     ManagedSession(LeaseServices services, Calls calls, String namespace, Duration ttl, ManagedLease first) {
         this.services = services;
         this.calls = calls;
@@ -85,7 +91,7 @@ final class ManagedSession {
     }
 
     /**
-     * Adds a key, unless another one of its name is open. Returns that other key.
+     * Adds a key, and returns empty. If the session has an open key with the same name, returns that key instead.
      *
      * @throws IllegalStateException if the session is closed
      */
@@ -126,7 +132,7 @@ final class ManagedSession {
         return List.copyOf(keys.values());
     }
 
-    /** Returns the claims that wait, which end with the session. */
+    /** Returns the pending claims. They fail when the session closes. */
     Set<KeyClaim> claims() {
         return claims;
     }
@@ -178,14 +184,14 @@ final class ManagedSession {
         });
     }
 
-    /** The lease is lost. Runs as a step. */
+    /** Marks the session as lost, and all its open keys as missing. Runs in the mailbox. */
     void onLeaseLost() {
         missing.clear();
         keys().stream().filter(key -> key.managedKey().isOpen()).forEach(missing::add);
         become(State.LOST);
     }
 
-    /** Stops waiting for a key after a loss: with the new lease, it needs no write, or etcd denies the write. */
+    /** Stops counting a key as missing, because it needs no write on the new lease, or etcd denies that write. */
     void onSettled(SessionKeyHost key, ManagedLease on) {
         if (state == State.LOST) {
             mailbox.execute(() -> {
@@ -196,7 +202,7 @@ final class ManagedSession {
         }
     }
 
-    /** Stops waiting for a key that has ended. */
+    /** Stops counting a key as missing, because it is closed. */
     void onKeyClosed(SessionKeyHost key) {
         mailbox.execute(() -> {
             missing.remove(key);
@@ -204,7 +210,7 @@ final class ManagedSession {
         });
     }
 
-    /** Makes a lost session alive if it has a lease and waits for no key. Runs as a step. */
+    /** Makes a lost session alive again if it has a lease and no key is missing. Runs in the mailbox. */
     void checkRestored() {
         if (state == State.LOST && missing.isEmpty() && lease.isAlive() && !isClosed()) {
             LOG.log(Level.INFO, "a session is alive again, with a new lease");

@@ -20,8 +20,8 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The key of a registration as the client knows it. Passes each response on to its {@link KeyState}, its watch and its
- * rules. Only the steps of the registration call it, except for {@link #position}.
+ * The observed state of a {@link ManagedKey}. Passes each response on to the key's {@link KeyState}, watch and rules.
+ * Only the key's mailbox calls it, except for {@link #position}.
  */
 final class ObservedKey {
     private record Write(Put put, CompletableFuture<Answer> answer) {}
@@ -68,8 +68,8 @@ final class ObservedKey {
     }
 
     /**
-     * Lets an update that begins test the right to read, by having a condition. Frequent updates could otherwise leave
-     * no time for the regular read that tests it.
+     * Lets a new update use a condition again, if it is time to retest a denied permission to read. The periodic read
+     * usually tests that permission, but frequent updates can keep the read from running.
      */
     void onUpdateBegins() {
         if (!permissions.mayRead() && watch.beginCheck()) {
@@ -78,9 +78,9 @@ final class ObservedKey {
     }
 
     /**
-     * Writes the key.
+     * Writes the key: with a condition if the user may read it, and otherwise with a plain put.
      *
-     * @param calls for a plain put for which no caller waits
+     * @param calls sends the plain put if there is no {@code caller}
      */
     CompletableFuture<Answer> write(Put put, ManagedLease lease, Optional<Calls> caller, Calls calls) {
         isAttaching =
@@ -97,7 +97,10 @@ final class ObservedKey {
         return isAttaching;
     }
 
-    /** Notes how the write that is under way ends, without a watch or a report. Then runs an action, as a step. */
+    /**
+     * Records the result of the write in flight when it arrives, and then runs an action in the mailbox. Tells neither
+     * the watch nor the rules, because the key is closed.
+     */
     void afterWrite(Executor mailbox, Runnable action) {
         Write write = requireNonNull(lastWrite, "set when the write began");
         Futures.whenDone(
@@ -115,7 +118,7 @@ final class ObservedKey {
                 }));
     }
 
-    /** Whether a write may still be applied that does not need the key to be on the present lease. */
+    /** Returns whether a delayed write could still create the key, or attach it to the current lease. */
     boolean mayArriveLate() {
         return isAttaching || isAttachingInDoubt;
     }
@@ -132,12 +135,12 @@ final class ObservedKey {
         isAttaching = false;
     }
 
-    /** Whether a write may have replaced a value, if it was applied. */
+    /** Returns whether the key may have existed before the write, so that the write may have replaced a value. */
     boolean mayHaveReplaced() {
         return state.seen().isPresent() || !permissions.mayRead();
     }
 
-    /** etcd has answered a write. Returns whether it has the value now. */
+    /** Records the response to a write. Returns whether the key has the value of the put now. */
     boolean onWriteResponse(Put put, Answer answer) {
         onWriteEnded(answer.isRepeated());
         permissions.forgetWriteCheck();
@@ -152,7 +155,10 @@ final class ObservedKey {
         return state.has(put.valueBytes());
     }
 
-    /** A write has failed. Returns whether to go on at once, to find out whether only reading is denied. */
+    /**
+     * Records a failed write. Returns true if the user may lack only the permission to read, so that the caller should
+     * try again at once.
+     */
     boolean onWriteFailed(Put put, Throwable failure) {
         noteFailure(put, failure);
         if (host.isShared() || !Refusals.is(failure, Reason.PERMISSION_DENIED)) {

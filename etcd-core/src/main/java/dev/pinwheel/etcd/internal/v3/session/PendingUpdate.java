@@ -7,9 +7,7 @@ import dev.pinwheel.etcd.internal.v3.Retries;
 import dev.pinwheel.etcd.internal.v3.WorkFailures;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * A value that a caller wants to write to the key of a registration, and waits for until the deadline. Not thread-safe.
- */
+/** A value to write to a {@link ManagedKey}, with the future on which its caller waits. Not thread-safe. */
 final class PendingUpdate {
     private final Bytes value;
     private final Retries retries;
@@ -36,7 +34,7 @@ final class PendingUpdate {
         return done;
     }
 
-    /** It is the turn of this change. Returns the calls for its requests, which have its deadline. */
+    /** Marks the update as begun. Returns the calls for its requests, which share the update's deadline. */
     Calls begin() {
         hasBegun = true;
         return retries.calls();
@@ -50,7 +48,7 @@ final class PendingUpdate {
         isSending = true;
     }
 
-    /** The request has ended. */
+    /** Records the end of a request, and whether etcd may have applied it. */
     void onRequestEnded(boolean mayBeApplied) {
         isSending = false;
         isInDoubt |= mayBeApplied;

@@ -21,10 +21,10 @@ final class RegistrationHandle implements Registration {
     private final ManagedKey key;
     private final Runnable whenClosed;
 
-    @SuppressWarnings("UnusedVariable") // A session is not forgotten while the application has one of its keys.
+    @SuppressWarnings("UnusedVariable") // Keeps the session reachable, so that it is not reported as a leak.
     private final @Nullable SessionHandle session;
 
-    /** Returns the step that registers a key for the application. */
+    /** Returns the operation that registers a key for the application. */
     static Steps<Registration> register(LeaseServices services, Calls calls, String namespace, Put put, Duration ttl) {
         KeyRequests requests = new KeyRequests(
                 KvOperations.of(namespace), require(put, "register").keyBytes());
@@ -75,7 +75,7 @@ final class RegistrationHandle implements Registration {
         update(key, value);
     }
 
-    /** Writes another value for the application, and waits for that. */
+    /** Updates the key's value, and blocks until the write has ended. */
     static void update(ManagedKey key, Bytes value) {
         String what = "the update of the " + key;
         key.calls()
@@ -98,7 +98,6 @@ final class RegistrationHandle implements Registration {
         ended.complete(true); // A second close must not wait again.
     }
 
-    /** Returns how messages call the registration. */
     @Override
     public String toString() {
         return key.toString();

@@ -8,7 +8,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules of a registration: it goes on after a loss, and reports once what happens to its key (O4). Not thread-safe.
+ * The rules of a registration, which stays open after a loss. Reports each loss and each recovery of the key once (O4).
+ * Not thread-safe.
  */
 final class RegistrationRules implements KeyRules {
     private static final System.Logger LOG = System.getLogger("dev.pinwheel.etcd");
@@ -20,7 +21,9 @@ final class RegistrationRules implements KeyRules {
     private @Nullable Finding reported; // Null until the key was written for the first time.
     private boolean hasWarned;
 
-    /** {@code isLogged} tells whether the next report goes to the log, too. */
+    /**
+     * Creates the rules for a key. Listeners get every report, but the log gets one only if {@code isLogged} allows it.
+     */
     RegistrationRules(Bytes key, ClientEvents events, BooleanSupplier isLogged) {
         this.key = key;
         this.events = events;
@@ -34,7 +37,8 @@ final class RegistrationRules implements KeyRules {
             case CURRENT -> onCurrent();
             case MISSING -> reportLoss(finding, "the key was deleted" + AGAIN);
             case OUTDATED -> reportLoss(finding, "the key has an older value, as after a restore" + AGAIN);
-            case TAKEN -> reportLoss(finding, "another process has written the key; it is written again once it is absent");
+            case TAKEN ->
+                reportLoss(finding, "another process has written the key; it is written again once it is absent");
         }
     }
 

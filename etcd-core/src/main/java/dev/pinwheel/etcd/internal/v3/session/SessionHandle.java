@@ -26,7 +26,7 @@ final class SessionHandle implements Session {
     private final UnclosedResources.Tracking tracking;
 
     /**
-     * Returns the step that opens a session for the application.
+     * Returns the operation that opens a session for the application.
      *
      * @param calls for the later work of the session
      * @param opening for the first grant
@@ -118,7 +118,7 @@ final class SessionHandle implements Session {
                 session.services().notices()::run,
                 session.calls().runtime(),
                 session.calls().events()::callbackFailed);
-        tracking.closed(); // A session with a listener is not forgotten.
+        tracking.closed(); // Do not report a leak: the application may rely on the listener alone.
         session.listen(state -> inOrder.execute(() -> listener.accept(state)));
     }
 

@@ -31,14 +31,13 @@ final class SessionKeyHost implements KeyHost {
     private final KeyRules rules;
     private final int size;
     private final ManagedKey managedKey;
-    /** Completes when neither this key nor an earlier one of its name will change etcd again. */
+    /** Completes when this key and all earlier keys with the same name are removed, and can no longer change etcd. */
     private final CompletableFuture<Void> gone = new CompletableFuture<>();
 
     private volatile CompletableFuture<Void> earlier = CompletableFuture.completedFuture(null);
     private volatile boolean isFenced = true;
     private volatile boolean hasWarned;
 
-    /** Writes nothing yet. */
     SessionKeyHost(ManagedSession session, Put put, KeyRules rules) {
         this.session = session;
         this.name = put.keyBytes();
@@ -62,13 +61,14 @@ final class SessionKeyHost implements KeyHost {
         return (ExclusiveKeyRules) rules;
     }
 
-    /** Returns whether this is the try of a claim, which has not got the key so far. */
+    /** Returns whether a claim is trying to create this key, and does not hold it yet. */
     boolean isBeingClaimed() {
         return rules instanceof ExclusiveKeyRules exclusive && exclusive.hold().isEmpty();
     }
 
     /**
-     * Lets the first write wait until an earlier key of this name is removed: the removal would delete this one, too.
+     * Delays the first write until an earlier key with the same name is removed. Otherwise that removal could delete
+     * the new key.
      */
     void comeAfter(SessionKeyHost other) {
         earlier = other.gone;
@@ -145,7 +145,7 @@ final class SessionKeyHost implements KeyHost {
                             + refusal.getMessage());
         }
         if (Refusals.is(refusal, Reason.PERMISSION_DENIED)) {
-            session.onSettled(this, lease); // The other keys need not wait for an administrator.
+            session.onSettled(this, lease); // One denied key must not keep the whole session lost.
         }
     }
 

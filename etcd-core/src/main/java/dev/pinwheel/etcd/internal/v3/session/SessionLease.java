@@ -18,8 +18,8 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The lease of a session. After a loss, asks for a new one until it has it. Only the steps of the session call it,
- * except for {@link #give}, {@link #idForHolder} and {@link #isAlive}.
+ * The current lease of a session. After a loss, requests a new lease until etcd grants one. Only the session's mailbox
+ * calls this class, except for {@link #give}, {@link #idForHolder} and {@link #isAlive}.
  */
 final class SessionLease {
     private final ManagedSession session;
@@ -32,8 +32,8 @@ final class SessionLease {
     private final List<CompletableFuture<ManagedLease>> others = new ArrayList<>();
 
     /**
-     * Makes the application a holder of the lease, so that a revocation waits for the margin. Nothing depends on this
-     * future, because the session's state tells the application of a loss.
+     * Represents the application as a holder of the lease, so that it gets time to stop before a lost lease is revoked.
+     * No code waits for this future, because the application learns of a loss from the session's state.
      */
     private final CompletableFuture<String> application = new CompletableFuture<>();
 
@@ -56,15 +56,15 @@ final class SessionLease {
     }
 
     /**
-     * Returns the id of the lease, if that is certain to exist. The application may attach keys to it that the session
-     * does not know, so it counts as a holder from now on, and gets its time to stop after a loss (L1.2).
+     * Returns the id of the lease, if the lease is alive. The application may attach its own keys to that id. So the
+     * application becomes a holder, and gets time to stop before a lost lease is revoked (L1.2).
      */
     OptionalLong idForHolder() {
         ManagedLease now = lease;
         if (now == null) {
             return OptionalLong.empty();
         }
-        now.addHolder(application); // Before the check, so that each later loss finds the holder.
+        now.addHolder(application); // Add the holder first, so that a loss right after isAlive() finds it.
         return now.isAlive() ? OptionalLong.of(now.id()) : OptionalLong.empty();
     }
 
@@ -72,16 +72,18 @@ final class SessionLease {
         return lease == other;
     }
 
-    /** Takes over a lease. */
+    /** Makes a granted lease the session's current one, and listens for its loss. */
     void adopt(ManagedLease granted) {
         lease = granted;
         granted.addLossListener(reason -> mailbox.execute(this::noticeLoss));
     }
 
     /**
-     * Completes a future with the lease, now or when there is one. A closed session ends its keys instead.
+     * Completes {@code wanted} with the lease, as soon as there is one. If the session closes first, it closes the
+     * waiting key instead.
      *
-     * @param isForCaller whether to end the pause between two grants, and to pass the failure of the next one on
+     * @param isForCaller whether a caller waits. If so, a missing lease is requested at once, and a failed grant fails
+     *     {@code wanted}
      */
     void give(CompletableFuture<ManagedLease> wanted, boolean isForCaller) {
         mailbox.execute(() -> {

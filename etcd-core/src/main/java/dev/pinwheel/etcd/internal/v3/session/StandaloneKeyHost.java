@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The host of a registration that has its leases to itself. Thread-safe. */
+/** The host of a registration that belongs to no session, and so has its own lease. Thread-safe. */
 record StandaloneKeyHost(LeaseManager leases, Calls calls, KeyRequests requests, Duration ttl) implements KeyHost {
 
     @Override
@@ -46,7 +46,7 @@ record StandaloneKeyHost(LeaseManager leases, Calls calls, KeyRequests requests,
         leases.letExpire(lease);
     }
 
-    /** A write that is under way needs the lease, so it cannot outlast the revocation. */
+    /** Deletes the key by revoking its lease. etcd then refuses any delayed write, because that names the lease. */
     @Override
     public CompletableFuture<Boolean> release(@Nullable ManagedLease lease, KeyState state, boolean mayArriveLate) {
         return lease == null

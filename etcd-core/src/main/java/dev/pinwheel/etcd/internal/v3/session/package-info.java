@@ -38,8 +38,8 @@
  * see {@link KeyPermissions}.
  *
  * <p><b>Threads.</b> The package has no thread. Each {@code ManagedKey}, {@code ManagedSession}, {@code KeyClaim} and
- * {@link KeyBatches} has a {@code Mailbox}, which runs its steps in order on the thread that delivers them: the
- * application's, a timer's or the transport's. So a step must not block. The listeners of a session's state run on the
+ * {@link KeyBatches} has a {@code Mailbox}, which runs its tasks in order on the thread that delivers them: the
+ * application's, a timer's or the transport's. So a task must not block. The listeners of a session's state run on the
  * threads of {@code LossNotices}.
  *
  * <p><b>Example: a session is cut off from etcd for longer than its time to live.</b>

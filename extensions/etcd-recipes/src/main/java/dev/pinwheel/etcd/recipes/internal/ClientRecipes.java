@@ -17,7 +17,7 @@ import java.time.Duration;
 public final class ClientRecipes implements Recipes {
     private static final Duration DEFAULT_TTL = Duration.ofSeconds(15);
 
-    /** Each look of a contender reads all permits, and each worker copies all shards. */
+    /** Each recheck of a contender reads all permits, and each worker copies all shards. */
     private static final int MAX_COUNT = 1024;
 
     private final Context context;
