@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * The rules of a lock. Data below its name is a mistake, which is reported: contenders of other programs would wait for
- * it for ever.
+ * The rules of a lock. They fail the acquisition if they find a key below the lock's name that belongs to no contender,
+ * because other etcd clients would wait for that key for ever.
  */
 record LockRules(LockQueue queue) implements QueueRules {
     static LockRules of(String name) {
@@ -54,11 +54,11 @@ record LockRules(LockQueue queue) implements QueueRules {
                 enter,
                 result -> result.succeeded()
                         ? decide(new OwnKey(key, lease, result.header().revision()), result)
-                        : enteredBefore(key, lease, result));
+                        : onKeyExists(key, lease, result));
     }
 
-    /** An earlier attempt has written the key. */
-    private Step enteredBefore(String key, long lease, Txn.Result result) {
+    /** Chooses the next step if the contender's key exists already, because an earlier attempt has created it. */
+    private Step onKeyExists(String key, long lease, Txn.Result result) {
         KeyValue entry = result.get(0).first().orElseThrow();
         OwnKey own = new OwnKey(key, lease, entry.createRevision());
         if (!own.isIntact(entry)) {
@@ -66,15 +66,18 @@ record LockRules(LockQueue queue) implements QueueRules {
         }
         return result.get(1).first().equals(Optional.of(entry))
                 ? new Held(own, result.header().revision())
-                : look(own);
+                : recheck(own);
     }
 
-    private Send look(OwnKey own) {
-        Txn look = own.ifIntact().then(newest().createdBetween(0, own.created() - 1), oldest());
-        return new Send(look, result -> result.succeeded() ? decide(own, result) : new Gone());
+    private Send recheck(OwnKey own) {
+        Txn recheck = own.ifIntact().then(newest().createdBetween(0, own.created() - 1), oldest());
+        return new Send(recheck, result -> result.succeeded() ? decide(own, result) : new Gone());
     }
 
-    /** Reads a response that begins with the key directly before the contender, and the oldest one. */
+    /**
+     * Decides whether the contender holds the lock or has to wait. The first result in the response is the contender's
+     * predecessor, and the second is the oldest key of the queue.
+     */
     private Step decide(OwnKey own, Txn.Result result) {
         long revision = result.header().revision();
         Optional<KeyValue> before = result.get(0).first();
@@ -83,7 +86,7 @@ record LockRules(LockQueue queue) implements QueueRules {
         }
         result.get(1).first().ifPresent(this::requireContender);
         requireContender(before.get());
-        return new Wait(KeyRange.key(before.get().keyBytes()), own, revision, look(own));
+        return new Wait(KeyRange.key(before.get().keyBytes()), own, revision, recheck(own));
     }
 
     private void requireContender(KeyValue entry) {

@@ -2,10 +2,9 @@ package dev.pinwheel.etcd.internal.v3.session;
 
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.Outcome;
-import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.v3.hold.Hold;
-import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
+import dev.pinwheel.etcd.internal.v3.lease.ManagedLease;
 import dev.pinwheel.etcd.internal.v3.session.KeyState.Finding;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import java.util.Optional;
@@ -16,22 +15,17 @@ import org.jspecify.annotations.Nullable;
  * changed it. Thread-safe.
  */
 final class ExclusiveKeyRules implements KeyRules {
-    /** The key that was in the way, as a response has shown it. */
-    record Obstacle(KeyValue entry, WatchPosition position) {}
-
     private final Bytes name;
     private volatile @Nullable Hold hold;
-    private volatile @Nullable Obstacle obstacle;
 
     ExclusiveKeyRules(Bytes name) {
         this.name = name;
     }
 
     @Override
-    public boolean begin(KeyState state, @Nullable KeptLease lease, WatchPosition position, Runnable whenLost) {
+    public boolean begin(KeyState state, @Nullable ManagedLease lease, Runnable whenLost) {
         KeyValue entry = state.seen().orElseThrow();
         if (lease == null || !state.has(state.value())) {
-            obstacle = new Obstacle(entry, position);
             return false;
         }
         Hold begun = new Hold(toString(), state.key(), entry.createRevision(), lease);
@@ -40,18 +34,13 @@ final class ExclusiveKeyRules implements KeyRules {
         return true;
     }
 
-    /** Returns why the ownership has not begun. */
-    Optional<Obstacle> obstacle() {
-        return Optional.ofNullable(obstacle);
-    }
-
     /** Returns the hold, once the ownership has begun. */
     Optional<Hold> hold() {
         return Optional.ofNullable(hold);
     }
 
     @Override
-    public void found(KeyState state) {
+    public void onKeySeen(KeyState state) {
         Hold now = hold;
         if (now == null) {
             return;
@@ -66,7 +55,7 @@ final class ExclusiveKeyRules implements KeyRules {
     }
 
     @Override
-    public void leaseLost(String reason) {
+    public void onLeaseLost(String reason) {
         hold().ifPresent(now -> now.lose(reason));
     }
 
@@ -80,16 +69,19 @@ final class ExclusiveKeyRules implements KeyRules {
         hold().ifPresent(now -> now.lose(String.valueOf(reason.getMessage())));
     }
 
-    /** The holder of a lost key may still be working, so only the application closes such a hold. */
+    /**
+     * Closes the hold, unless it is lost. A lost hold stays open until the application closes it, because the holder
+     * may still be working.
+     */
     @Override
     public void close() {
         hold().ifPresent(now -> now.lossReason().ifPresentOrElse(now::lose, now::close));
     }
 
     @Override
-    public RuntimeException closed() {
+    public RuntimeException closedException() {
         return hold().<RuntimeException>map(now -> now.exception(Outcome.NOT_APPLIED))
-                .orElseGet(KeptSession::closed);
+                .orElseGet(ManagedSession::closedException);
     }
 
     @Override

@@ -1,60 +1,61 @@
 package dev.pinwheel.etcd.internal.v3.session;
 
 import dev.pinwheel.etcd.internal.engine.Calls;
-import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
-import dev.pinwheel.etcd.internal.v3.session.KeyWrites.Answer;
+import dev.pinwheel.etcd.internal.v3.lease.ManagedLease;
+import dev.pinwheel.etcd.internal.v3.session.KeyRequests.Answer;
 import dev.pinwheel.etcd.v3.kv.Put;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives a {@link KeptKey} its leases, and sends its requests: {@link StandaloneKeyHost} with leases of its own, and
+ * Gives a {@link ManagedKey} its leases, and sends its requests: {@link StandaloneKeyHost} with leases of its own, and
  * {@link SessionKeyHost} with those of a session.
  */
 interface KeyHost {
 
     /** Returns the requests for the key. */
-    KeyWrites writes();
+    KeyRequests requests();
 
     /**
-     * Whether other keys have the same lease. Such a key needs the right to read, and is checked together with them.
+     * Returns whether the key shares a session's lease. Such a key needs the permission to read, and its periodic reads
+     * are batched with those of the session's other keys.
      */
     boolean isShared();
 
     /**
      * Returns a lease that the client keeps alive.
      *
-     * @param caller has the deadline, if a caller waits
+     * @param caller the calls with the deadline of a waiting caller; empty in the background
      */
-    CompletableFuture<KeptLease> lease(Optional<Calls> caller);
+    CompletableFuture<ManagedLease> lease(Optional<Calls> caller);
 
-    /** Sends {@link KeyState#write}. */
-    CompletableFuture<Answer> write(KeyState state, Put put, KeptLease lease, Optional<Calls> caller);
+    /** Sends the conditional write that {@link KeyState#write} builds. */
+    CompletableFuture<Answer> write(KeyState state, Put put, ManagedLease lease, Optional<Calls> caller);
 
     /** Reads the key. */
     CompletableFuture<Answer> read();
 
     /**
-     * Tells the host that the client need not write the key with this lease: the key is current, or another process has
-     * taken it. A lost session waits for this from each of its keys.
+     * Tells the host that the key needs no write on this lease: it is current, or another process has taken it. A lost
+     * session is alive again when all its keys have settled.
      */
-    default void settled(KeptLease lease) {}
+    default void onSettled(ManagedLease lease) {}
 
-    /** Tells the host that etcd has refused a write for which no caller waits. The key tries again by itself. */
-    default void refused(KeptLease lease, Throwable refusal) {}
+    /** Tells the host that etcd has refused a write in the background. The key tries again by itself. */
+    default void onRewriteRefused(ManagedLease lease, Throwable refusal) {}
 
     /** Gives back a lease that has arrived only after the key was closed. */
-    default void discard(KeptLease lease) {}
+    default void discard(ManagedLease lease) {}
 
     /** Asks the host not to revoke the lease, because the first write has failed but may have replaced a value. */
-    default void letExpire(KeptLease lease) {}
+    default void letExpire(ManagedLease lease) {}
 
     /**
      * Removes the key, so that no write under way can bring it back. The result completes when a member has answered,
      * or the deadline for calls has passed. It is false if etcd has shown that the key was lost before.
      *
-     * @param mayArriveLate whether a write may still be applied that does not need the key to be on the lease
+     * @param mayArriveLate whether a delayed write could still create the key, or attach it to the lease
      */
-    CompletableFuture<Boolean> release(@Nullable KeptLease lease, KeyState state, boolean mayArriveLate);
+    CompletableFuture<Boolean> release(@Nullable ManagedLease lease, KeyState state, boolean mayArriveLate);
 }

@@ -8,7 +8,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules of a registration: it goes on after a loss, and reports once what happens to its key (O4). Not thread-safe.
+ * The rules of a registration, which stays open after a loss. Reports each loss and each recovery of the key once (O4).
+ * Not thread-safe.
  */
 final class RegistrationRules implements KeyRules {
     private static final System.Logger LOG = System.getLogger("dev.pinwheel.etcd");
@@ -20,7 +21,9 @@ final class RegistrationRules implements KeyRules {
     private @Nullable Finding reported; // Null until the key was written for the first time.
     private boolean hasWarned;
 
-    /** {@code isLogged} tells whether the next report goes to the log, too. */
+    /**
+     * Creates the rules for a key. Listeners get every report, but the log gets one only if {@code isLogged} allows it.
+     */
     RegistrationRules(Bytes key, ClientEvents events, BooleanSupplier isLogged) {
         this.key = key;
         this.events = events;
@@ -28,19 +31,20 @@ final class RegistrationRules implements KeyRules {
     }
 
     @Override
-    public void found(KeyState state) {
+    public void onKeySeen(KeyState state) {
         Finding finding = state.finding();
         switch (finding) {
-            case CURRENT -> restored();
-            case MISSING -> lost(finding, "the key was deleted" + AGAIN);
-            case OUTDATED -> lost(finding, "the key has an older value, as after a restore" + AGAIN);
-            case TAKEN -> lost(finding, "another process has written the key; it is written again once it is absent");
+            case CURRENT -> onCurrent();
+            case MISSING -> reportLoss(finding, "the key was deleted" + AGAIN);
+            case OUTDATED -> reportLoss(finding, "the key has an older value, as after a restore" + AGAIN);
+            case TAKEN ->
+                reportLoss(finding, "another process has written the key; it is written again once it is absent");
         }
     }
 
     @Override
-    public void leaseLost(String reason) {
-        lost(Finding.MISSING, reason + AGAIN);
+    public void onLeaseLost(String reason) {
+        reportLoss(Finding.MISSING, reason + AGAIN);
     }
 
     @Override
@@ -61,7 +65,7 @@ final class RegistrationRules implements KeyRules {
         }
     }
 
-    private void lost(Finding finding, String reason) {
+    private void reportLoss(Finding finding, String reason) {
         boolean isNews = reported == Finding.CURRENT || (finding == Finding.TAKEN && reported != Finding.TAKEN);
         if (reported != null && isNews) {
             reported = finding;
@@ -69,7 +73,7 @@ final class RegistrationRules implements KeyRules {
         }
     }
 
-    private void restored() {
+    private void onCurrent() {
         boolean wasLost = reported != null && reported != Finding.CURRENT;
         reported = Finding.CURRENT;
         if (wasLost) {
@@ -78,7 +82,7 @@ final class RegistrationRules implements KeyRules {
     }
 
     @Override
-    public RuntimeException closed() {
+    public RuntimeException closedException() {
         return new IllegalStateException(this + " is closed; register the key again");
     }
 

@@ -8,8 +8,8 @@ import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.v3.Refusals;
 import dev.pinwheel.etcd.internal.v3.WorkFailures;
-import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
-import dev.pinwheel.etcd.internal.v3.session.KeyWrites.Answer;
+import dev.pinwheel.etcd.internal.v3.lease.ManagedLease;
+import dev.pinwheel.etcd.internal.v3.session.KeyRequests.Answer;
 import dev.pinwheel.etcd.v3.kv.Condition;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.kv.Txn;
@@ -24,37 +24,36 @@ import org.jspecify.annotations.Nullable;
  * therefore requires that another key, the <i>fence</i>, is absent. {@link KeyRemoval} creates the fence if needed.
  */
 final class SessionKeyHost implements KeyHost {
-    private final KeptSession session;
+    private final ManagedSession session;
     private final Bytes name;
-    private final KeyWrites writes;
+    private final KeyRequests requests;
     private final String fence;
     private final KeyRules rules;
     private final int size;
-    private final KeptKey kept;
-    /** Completes when neither this key nor an earlier one of its name will change etcd again. */
+    private final ManagedKey managedKey;
+    /** Completes when this key and all earlier keys with the same name are removed, and can no longer change etcd. */
     private final CompletableFuture<Void> gone = new CompletableFuture<>();
 
     private volatile CompletableFuture<Void> earlier = CompletableFuture.completedFuture(null);
     private volatile boolean isFenced = true;
     private volatile boolean hasWarned;
 
-    /** Writes nothing yet. */
-    SessionKeyHost(KeptSession session, Put put, KeyRules rules) {
+    SessionKeyHost(ManagedSession session, Put put, KeyRules rules) {
         this.session = session;
         this.name = put.keyBytes();
-        this.writes = session.writesOf(name);
+        this.requests = session.requestsFor(name);
         this.fence = session.newFence();
         this.rules = rules;
         this.size = put.valueBytes().length();
-        this.kept = new KeptKey(session.services(), session.calls(), this, put, rules);
+        this.managedKey = new ManagedKey(session.services(), session.calls(), this, put, rules);
     }
 
     Bytes name() {
         return name;
     }
 
-    KeptKey kept() {
-        return kept;
+    ManagedKey managedKey() {
+        return managedKey;
     }
 
     /** Returns the rules of an exclusive key. */
@@ -62,21 +61,22 @@ final class SessionKeyHost implements KeyHost {
         return (ExclusiveKeyRules) rules;
     }
 
-    /** Returns whether this is the try of a claim, which has not got the key so far. */
+    /** Returns whether a claim is trying to create this key, and does not hold it yet. */
     boolean isBeingClaimed() {
         return rules instanceof ExclusiveKeyRules exclusive && exclusive.hold().isEmpty();
     }
 
     /**
-     * Lets the first write wait until an earlier key of this name is removed: the removal would delete this one, too.
+     * Delays the first write until an earlier key with the same name is removed. Otherwise that removal could delete
+     * the new key.
      */
     void comeAfter(SessionKeyHost other) {
         earlier = other.gone;
     }
 
     @Override
-    public KeyWrites writes() {
-        return writes;
+    public KeyRequests requests() {
+        return requests;
     }
 
     @Override
@@ -85,8 +85,8 @@ final class SessionKeyHost implements KeyHost {
     }
 
     @Override
-    public CompletableFuture<KeptLease> lease(Optional<Calls> caller) {
-        CompletableFuture<KeptLease> lease = new CompletableFuture<>();
+    public CompletableFuture<ManagedLease> lease(Optional<Calls> caller) {
+        CompletableFuture<ManagedLease> lease = new CompletableFuture<>();
         Futures.onSuccess(earlier, done -> session.lease().give(lease, caller.isPresent()));
         if (caller.isEmpty() || lease.isDone()) {
             return lease;
@@ -96,13 +96,13 @@ final class SessionKeyHost implements KeyHost {
     }
 
     @Override
-    public CompletableFuture<Answer> write(KeyState state, Put put, KeptLease lease, Optional<Calls> caller) {
+    public CompletableFuture<Answer> write(KeyState state, Put put, ManagedLease lease, Optional<Calls> caller) {
         boolean mayFence = session.mayFence();
         Txn txn = mayFence ? state.write(put, Condition.missing(fence)) : state.write(put);
         if (!mayFence) {
             isFenced = false;
         }
-        Steps<Answer> alone = writes.commit(txn).then(Steps::done, failure -> {
+        Steps<Answer> alone = requests.commit(txn).then(Steps::done, failure -> {
             if (mayFence && Refusals.is(failure, Reason.PERMISSION_DENIED) && !WorkFailures.mayBeApplied(failure)) {
                 return withoutFence(state.write(put));
             }
@@ -119,25 +119,25 @@ final class SessionKeyHost implements KeyHost {
      */
     private Steps<Answer> withoutFence(Txn write) {
         isFenced = false;
-        return writes.commit(write).map(answer -> {
-            session.cannotFence();
+        return requests.commit(write).map(answer -> {
+            session.onFenceDenied();
             return answer;
         });
     }
 
     @Override
     public CompletableFuture<Answer> read() {
-        return session.batches().read(writes, size);
+        return session.batches().read(requests, size);
     }
 
     @Override
-    public void settled(KeptLease lease) {
+    public void onSettled(ManagedLease lease) {
         hasWarned = false;
-        session.settled(this, lease);
+        session.onSettled(this, lease);
     }
 
     @Override
-    public void refused(KeptLease lease, Throwable refusal) {
+    public void onRewriteRefused(ManagedLease lease, Throwable refusal) {
         if (!hasWarned) {
             hasWarned = true;
             session.log()
@@ -145,29 +145,29 @@ final class SessionKeyHost implements KeyHost {
                             + refusal.getMessage());
         }
         if (Refusals.is(refusal, Reason.PERMISSION_DENIED)) {
-            session.settled(this, lease); // The other keys need not wait for an administrator.
+            session.onSettled(this, lease); // One denied key must not keep the whole session lost.
         }
     }
 
     @Override
-    public CompletableFuture<Boolean> release(@Nullable KeptLease lease, KeyState state, boolean mayArriveLate) {
-        session.left(this);
+    public CompletableFuture<Boolean> release(@Nullable ManagedLease lease, KeyState state, boolean mayArriveLate) {
+        session.onKeyClosed(this);
         if (lease == null || session.isClosed()) {
-            removed();
+            onRemoved();
             return CompletableFuture.completedFuture(true);
         }
         if (mayArriveLate && !isFenced) {
             lease.lose(KeyRemoval.withoutFence(name));
         }
         Optional<String> needed = mayArriveLate ? Optional.of(fence) : Optional.empty();
-        return new KeyRemoval(session, writes, lease, needed, this::removed).start(state);
+        return new KeyRemoval(session, requests, lease, needed, this::onRemoved).start(state);
     }
 
-    private void removed() {
+    private void onRemoved() {
         Futures.onSuccess(earlier, done -> {
             session.remove(this);
             gone.complete(null);
-            session.claims().forEach(claim -> claim.keyLeft(this));
+            session.claims().forEach(claim -> claim.onKeyRemoved(this));
         });
     }
 }

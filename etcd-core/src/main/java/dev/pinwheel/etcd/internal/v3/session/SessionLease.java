@@ -7,8 +7,8 @@ import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.internal.v3.RestatedFailures;
 import dev.pinwheel.etcd.internal.v3.Retries;
-import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
-import dev.pinwheel.etcd.internal.v3.lease.KeptLeases;
+import dev.pinwheel.etcd.internal.v3.lease.LeaseManager;
+import dev.pinwheel.etcd.internal.v3.lease.ManagedLease;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,32 +18,32 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The lease of a session. After a loss, asks for a new one until it has it. Only the steps of the session call it,
- * except for {@link #give}, {@link #idForHolder} and {@link #isAlive}.
+ * The current lease of a session. After a loss, requests a new lease until etcd grants one. Only the session's mailbox
+ * calls this class, except for {@link #give}, {@link #idForHolder} and {@link #isAlive}.
  */
 final class SessionLease {
-    private final KeptSession session;
-    private final Executor steps;
-    private final KeptLeases leases;
+    private final ManagedSession session;
+    private final Executor mailbox;
+    private final LeaseManager leases;
     private final Calls calls;
     private final Duration ttl;
     private final Retries retries;
-    private final List<CompletableFuture<KeptLease>> callers = new ArrayList<>();
-    private final List<CompletableFuture<KeptLease>> others = new ArrayList<>();
+    private final List<CompletableFuture<ManagedLease>> callers = new ArrayList<>();
+    private final List<CompletableFuture<ManagedLease>> others = new ArrayList<>();
 
     /**
-     * Makes the application a holder of the lease, so that a revocation waits for the margin. Nothing depends on this
-     * future, because the session's state tells the application of a loss.
+     * Represents the application as a holder of the lease, so that it gets time to stop before a lost lease is revoked.
+     * No code waits for this future, because the application learns of a loss from the session's state.
      */
     private final CompletableFuture<String> application = new CompletableFuture<>();
 
-    private volatile @Nullable KeptLease lease;
-    private @Nullable CompletableFuture<KeptLease> grant;
+    private volatile @Nullable ManagedLease lease;
+    private @Nullable CompletableFuture<ManagedLease> grant;
     private Timer.Task next = Timer.Task.NEVER;
 
-    SessionLease(KeptSession session, Executor steps, Duration ttl) {
+    SessionLease(ManagedSession session, Executor mailbox, Duration ttl) {
         this.session = session;
-        this.steps = steps;
+        this.mailbox = mailbox;
         this.leases = session.services().leases();
         this.calls = session.calls();
         this.ttl = ttl;
@@ -51,40 +51,42 @@ final class SessionLease {
     }
 
     boolean isAlive() {
-        KeptLease now = lease;
+        ManagedLease now = lease;
         return now != null && now.isAlive();
     }
 
     /**
-     * Returns the id of the lease, if that is certain to exist. The application may attach keys to it that the session
-     * does not know, so it counts as a holder from now on, and gets its time to stop after a loss (L1.2).
+     * Returns the id of the lease, if the lease is alive. The application may attach its own keys to that id. So the
+     * application becomes a holder, and gets time to stop before a lost lease is revoked (L1.2).
      */
     OptionalLong idForHolder() {
-        KeptLease now = lease;
+        ManagedLease now = lease;
         if (now == null) {
             return OptionalLong.empty();
         }
-        now.addHolder(application); // Before the check, so that each later loss finds the holder.
+        now.addHolder(application); // Add the holder first, so that a loss right after isAlive() finds it.
         return now.isAlive() ? OptionalLong.of(now.id()) : OptionalLong.empty();
     }
 
-    boolean is(KeptLease other) {
+    boolean is(ManagedLease other) {
         return lease == other;
     }
 
-    /** Takes over a lease. */
-    void keep(KeptLease granted) {
+    /** Makes a granted lease the session's current one, and listens for its loss. */
+    void adopt(ManagedLease granted) {
         lease = granted;
-        granted.onLoss(reason -> steps.execute(this::noticeLoss));
+        granted.addLossListener(reason -> mailbox.execute(this::noticeLoss));
     }
 
     /**
-     * Completes a future with the lease, now or when there is one. A closed session ends its keys instead.
+     * Completes {@code wanted} with the lease, as soon as there is one. If the session closes first, it closes the
+     * waiting key instead.
      *
-     * @param isForCaller whether to end the pause between two grants, and to pass the failure of the next one on
+     * @param isForCaller whether a caller waits. If so, a missing lease is requested at once, and a failed grant fails
+     *     {@code wanted}
      */
-    void give(CompletableFuture<KeptLease> wanted, boolean isForCaller) {
-        steps.execute(() -> {
+    void give(CompletableFuture<ManagedLease> wanted, boolean isForCaller) {
+        mailbox.execute(() -> {
             noticeLoss();
             if (lease != null) {
                 wanted.complete(lease);
@@ -98,10 +100,10 @@ final class SessionLease {
     }
 
     private void noticeLoss() {
-        KeptLease last = lease;
+        ManagedLease last = lease;
         if (last != null && !last.isAlive()) {
             lease = null;
-            session.lost();
+            session.onLeaseLost();
             ask();
         }
     }
@@ -110,11 +112,11 @@ final class SessionLease {
         if (grant == null && lease == null && !session.isClosed()) {
             next.cancel();
             grant = leases.grant(calls, ttl);
-            Futures.whenDone(grant, (granted, failure) -> steps.execute(() -> answered(granted, failure)));
+            Futures.whenDone(grant, (granted, failure) -> mailbox.execute(() -> onGrantEnded(granted, failure)));
         }
     }
 
-    private void answered(KeptLease granted, @Nullable Throwable failure) {
+    private void onGrantEnded(ManagedLease granted, @Nullable Throwable failure) {
         grant = null;
         if (session.isClosed()) {
             if (failure == null) {
@@ -122,12 +124,12 @@ final class SessionLease {
             }
         } else if (failure == null) {
             retries.succeeded();
-            keep(granted);
+            adopt(granted);
             session.checkRestored();
             take(callers).forEach(wanted -> wanted.complete(granted));
             take(others).forEach(wanted -> wanted.complete(granted));
         } else if (failure instanceof EtcdException known) {
-            next = leases.after(retries.pauseAfter(failure), () -> steps.execute(this::ask));
+            next = leases.after(retries.pauseAfter(failure), () -> mailbox.execute(this::ask));
             String reason = "the session has no lease: " + RestatedFailures.headline(known);
             take(callers)
                     .forEach(wanted ->
@@ -147,7 +149,7 @@ final class SessionLease {
 
     /** Revokes the lease. The result completes when a member has answered, or the deadline for calls has passed. */
     CompletableFuture<Boolean> close() {
-        KeptLease last = lease;
+        ManagedLease last = lease;
         lease = null;
         next.cancel();
         if (grant != null) {

@@ -19,10 +19,11 @@ class BrokenStepsTest {
         try (Timer timer = new Timer(new SystemRuntime())) {
             for (long id = 1; id <= 2; id++) {
                 LeaseTiming timing = LeaseTiming.startingAt(System.nanoTime(), Duration.ofHours(1));
-                KeptLease lease = new KeptLease(id, timing, broken, timer, new LostLeases(), (which, reason) -> {});
+                ManagedLease lease =
+                        new ManagedLease(id, timing, broken, timer, new LostLeases(), (which, reason) -> {});
                 CompletableFuture<String> loss = new CompletableFuture<>();
-                lease.onLoss(loss::complete);
-                lease.failed(timing.sentAt()); // Sets the timer for the next renewal.
+                lease.addLossListener(loss::complete);
+                lease.onRenewalFailed(timing.sentAt()); // Sets the timer for the next renewal.
                 assertThat(loss.get(10, TimeUnit.SECONDS)).contains("the client has failed");
                 assertThat(lease.isAlive()).isFalse();
             }

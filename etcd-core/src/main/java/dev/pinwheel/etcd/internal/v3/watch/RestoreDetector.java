@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.watch;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.watch.WatchEvent;
@@ -16,17 +17,23 @@ import org.jspecify.annotations.Nullable;
  * client remembers the newest entry that a watch has received. Each new stream puts that entry in doubt, until a read
  * at the entry's revision has been answered. If the read finds something else, the history is lost.
  */
-final class KnownHistory {
+final class RestoreDetector {
     private final Runnable whenLost;
+
+    @GuardedBy("this")
     private @Nullable Sample newest;
 
     /**
      * The newest entry from before the last stream. If an earlier entry is still in doubt, this one is checked after
      * it.
      */
+    @GuardedBy("this")
     private @Nullable Sample beforeLastStream;
 
+    @GuardedBy("this")
     private @Nullable Sample doubted;
+
+    @GuardedBy("this")
     private int losses;
 
     /**
@@ -45,7 +52,7 @@ final class KnownHistory {
      *
      * @param whenLost runs after {@link #losses()} has grown, without the lock
      */
-    KnownHistory(Runnable whenLost) {
+    RestoreDetector(Runnable whenLost) {
         this.whenLost = whenLost;
     }
 

@@ -1,13 +1,14 @@
 package dev.pinwheel.etcd.internal.v3.session;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Mailbox;
 import dev.pinwheel.etcd.internal.runtime.OrderedSet;
 import dev.pinwheel.etcd.internal.v3.kv.KvOperations;
-import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
 import dev.pinwheel.etcd.internal.v3.lease.LeaseServices;
+import dev.pinwheel.etcd.internal.v3.lease.ManagedLease;
 import dev.pinwheel.etcd.internal.v3.wire.Namespace;
 import dev.pinwheel.etcd.v3.lease.Session.State;
 import java.lang.System.Logger.Level;
@@ -23,18 +24,24 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
-/** What the keys of a session share, and the state that follows from its lease and its keys. Thread-safe. */
-final class KeptSession {
+/**
+ * A session: several keys on one shared lease, which is replaced after a loss. Tracks whether the session is alive,
+ * lost or closed. Thread-safe.
+ */
+final class ManagedSession {
     private static final System.Logger LOG = System.getLogger("dev.pinwheel.etcd");
 
-    /** etcd checks a user's right to each key of a lease at each put, unless the user is root. */
+    /**
+     * A session with a login warns above this number of keys. At each put, etcd checks the user's permission for every
+     * key of the lease, unless the user is root.
+     */
     private static final int MAX_KEYS_WITH_LOGIN = 1_000;
 
     private final LeaseServices services;
     private final Calls calls;
     private final Namespace namespace;
     private final KvOperations operations = KvOperations.of(""); // Fences belong to no namespace.
-    private final Mailbox steps = new Mailbox(this::onInternalError);
+    private final Mailbox mailbox = new Mailbox(this::onInternalError);
     private final Set<KeyClaim> claims = new OrderedSet<>();
     private final SessionLease lease;
     private final KeyBatches batches;
@@ -47,23 +54,24 @@ final class KeptSession {
     private volatile State state = State.ALIVE;
     private volatile boolean isClosed;
 
-    /** The latest key of each name; no earlier one is open. Guarded by this object's monitor. */
+    /** The latest key of each name. Earlier keys with the same name are closed or lost. */
+    @GuardedBy("this")
     private final Map<Bytes, SessionKeyHost> keys = new HashMap<>();
 
-    // Only the steps use the fields below.
+    // Only the mailbox's tasks use the fields below.
     private final Set<SessionKeyHost> missing = new OrderedSet<>();
     private final List<Consumer<State>> listeners = new ArrayList<>();
 
-    /** Takes over the first lease. */
-    KeptSession(LeaseServices services, Calls calls, String namespace, Duration ttl, KeptLease first) {
+    /** Opens a session on a lease that was just granted. */
+    ManagedSession(LeaseServices services, Calls calls, String namespace, Duration ttl, ManagedLease first) {
         this.services = services;
         this.calls = calls;
         this.namespace = Namespace.of(namespace);
         this.batches = new KeyBatches(calls, this::onInternalError);
         this.log = new SessionLog(calls.runtime());
         this.fences = services.guards().prefix().utf8() + Long.toHexString(first.id()) + "/";
-        this.lease = new SessionLease(this, steps, ttl);
-        steps.execute(() -> lease.keep(first));
+        this.lease = new SessionLease(this, mailbox, ttl);
+        mailbox.execute(() -> lease.adopt(first));
     }
 
     LeaseServices services() {
@@ -78,12 +86,12 @@ final class KeptSession {
         return lease;
     }
 
-    static IllegalStateException closed() {
+    static IllegalStateException closedException() {
         return new IllegalStateException("the session or its client is closed; open another session");
     }
 
     /**
-     * Adds a key, unless another one of its name is open. Returns that other key.
+     * Adds a key, and returns empty. If the session has an open key with the same name, returns that key instead.
      *
      * @throws IllegalStateException if the session is closed
      */
@@ -91,10 +99,10 @@ final class KeptSession {
         int count;
         synchronized (this) {
             if (isClosed) {
-                throw closed();
+                throw closedException();
             }
             SessionKeyHost earlier = keys.get(key.name());
-            if (earlier != null && earlier.kept().isOpen()) {
+            if (earlier != null && earlier.managedKey().isOpen()) {
                 return Optional.of(earlier);
             } else if (earlier != null) {
                 key.comeAfter(earlier);
@@ -124,7 +132,7 @@ final class KeptSession {
         return List.copyOf(keys.values());
     }
 
-    /** Returns the claims that wait, which end with the session. */
+    /** Returns the pending claims. They fail when the session closes. */
     Set<KeyClaim> claims() {
         return claims;
     }
@@ -137,8 +145,8 @@ final class KeptSession {
         return log;
     }
 
-    KeyWrites writesOf(Bytes key) {
-        return new KeyWrites(operations, namespace.outside(key));
+    KeyRequests requestsFor(Bytes key) {
+        return new KeyRequests(operations, namespace.outside(key));
     }
 
     String newFence() {
@@ -149,7 +157,7 @@ final class KeptSession {
         return mayFence.get();
     }
 
-    void cannotFence() {
+    void onFenceDenied() {
         if (mayFence.getAndSet(false)) {
             LOG.log(
                     Level.WARNING,
@@ -170,23 +178,23 @@ final class KeptSession {
 
     /** Tells a listener of the present state, and of each later one. */
     void listen(Consumer<State> listener) {
-        steps.execute(() -> {
+        mailbox.execute(() -> {
             listeners.add(listener);
             listener.accept(state);
         });
     }
 
-    /** The lease is lost. Runs as a step. */
-    void lost() {
+    /** Marks the session as lost, and all its open keys as missing. Runs in the mailbox. */
+    void onLeaseLost() {
         missing.clear();
-        keys().stream().filter(key -> key.kept().isOpen()).forEach(missing::add);
+        keys().stream().filter(key -> key.managedKey().isOpen()).forEach(missing::add);
         become(State.LOST);
     }
 
-    /** Stops waiting for a key after a loss: with the new lease, it needs no write, or etcd denies the write. */
-    void settled(SessionKeyHost key, KeptLease on) {
+    /** Stops counting a key as missing, because it needs no write on the new lease, or etcd denies that write. */
+    void onSettled(SessionKeyHost key, ManagedLease on) {
         if (state == State.LOST) {
-            steps.execute(() -> {
+            mailbox.execute(() -> {
                 if (lease.is(on) && missing.remove(key)) {
                     checkRestored();
                 }
@@ -194,15 +202,15 @@ final class KeptSession {
         }
     }
 
-    /** Stops waiting for a key that has ended. */
-    void left(SessionKeyHost key) {
-        steps.execute(() -> {
+    /** Stops counting a key as missing, because it is closed. */
+    void onKeyClosed(SessionKeyHost key) {
+        mailbox.execute(() -> {
             missing.remove(key);
             checkRestored();
         });
     }
 
-    /** Makes a lost session alive if it has a lease and waits for no key. Runs as a step. */
+    /** Makes a lost session alive again if it has a lease and no key is missing. Runs in the mailbox. */
     void checkRestored() {
         if (state == State.LOST && missing.isEmpty() && lease.isAlive() && !isClosed()) {
             LOG.log(Level.INFO, "a session is alive again, with a new lease");
@@ -219,7 +227,7 @@ final class KeptSession {
 
     private void onInternalError(Throwable thrown) {
         Futures.log(thrown);
-        keys().forEach(key -> key.kept().abort(thrown));
+        keys().forEach(key -> key.managedKey().abort(thrown));
         discard();
     }
 
@@ -232,7 +240,7 @@ final class KeptSession {
     /** Ends the session in the background. */
     void discard() {
         isClosed = true;
-        steps.execute(() -> {
+        mailbox.execute(() -> {
             if (state != State.CLOSED) {
                 end();
             }
@@ -242,8 +250,8 @@ final class KeptSession {
     private void end() {
         try {
             become(State.CLOSED);
-            keys().forEach(key -> key.kept().discard());
-            claims.forEach(KeyClaim::sessionClosed);
+            keys().forEach(key -> key.managedKey().discard());
+            claims.forEach(KeyClaim::onSessionClosed);
         } finally {
             Futures.whenDone(lease.close(), (isGone, failure) -> ended.complete(null));
         }

@@ -27,7 +27,7 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /** Grants leases, keeps them alive, and revokes them when they are no longer needed. Thread-safe. */
-public final class KeptLeases implements KeyLeases {
+public final class LeaseManager implements KeyLeases {
     private static final String REVOKED = "this client has revoked it";
 
     private final GrpcStreams streams;
@@ -40,11 +40,11 @@ public final class KeptLeases implements KeyLeases {
     private final LostLeases losses = new LostLeases();
     private final GrantTraces traces = new GrantTraces();
 
-    /** A lease leaves this set after the revocations have got it, so that {@link #close} finds it in one of them. */
-    private final LeaseHandles kept = new LeaseHandles();
+    /** A lease is removed only after {@link Revocations} has its id, so that {@link #close} cannot miss the lease. */
+    private final LeasesById managed = new LeasesById();
 
     /**
-     * The random part of the usual interval after which each lease is first renewed. It spreads the load after an
+     * When a new lease is first renewed, as a random fraction of the usual interval. This spreads the load after an
      * outage, when all clients get new leases at the same time.
      */
     private final double firstRenewal;
@@ -55,11 +55,14 @@ public final class KeptLeases implements KeyLeases {
     private volatile LongConsumer whenAttaching = id -> {};
     private volatile boolean isClosed;
 
-    /** A {@code keepAlive} that waits for its renewal, whose response can arrive after a revocation. */
+    /**
+     * A call of {@code keepAlive} that waits for its first renewal.
+     *
+     * @param isRevoked whether this client has revoked the lease during that wait
+     */
     private record TakeOver(long id, AtomicBoolean isRevoked) {}
 
-    /** Keeps no lease yet. */
-    public KeptLeases(GrpcStreams streams, Calls calls) {
+    public LeaseManager(GrpcStreams streams, Calls calls) {
         this.streams = streams;
         this.pauses = new Pauses(calls.timer());
         this.firstRenewal = 0.2 + 0.8 * calls.random().nextDouble();
@@ -88,12 +91,12 @@ public final class KeptLeases implements KeyLeases {
      *
      * @param calls limits the time of the grant
      */
-    public CompletableFuture<KeptLease> grant(Calls calls, Duration ttl) {
-        return unlessClosed(() -> grants.start(calls, ttl, this::keep, this::discard));
+    public CompletableFuture<ManagedLease> grant(Calls calls, Duration ttl) {
+        return unlessClosed(() -> grants.start(calls, ttl, this::manage, this::discard));
     }
 
-    /** Returns the step that grants a lease for the application. In an outage, it asks again until the deadline. */
-    public <T> Steps<T> grantFor(Calls calls, Duration ttl, Function<KeptLease, T> handle) {
+    /** Returns the operation that grants a lease and keeps it alive. In an outage, it retries until the deadline. */
+    public <T> Steps<T> grantFor(Calls calls, Duration ttl, Function<ManagedLease, T> handle) {
         return BackgroundWork.acquiring(
                 GRANT,
                 () -> new Retries(GRANT, calls).run(pauses, within -> grant(within, ttl), this::discard),
@@ -101,7 +104,7 @@ public final class KeptLeases implements KeyLeases {
                 this::discard);
     }
 
-    /** Returns such a step for a lease that is not kept alive. Its result is the id. */
+    /** Like {@link #grantFor}, but does not keep the lease alive. The operation's result is the lease's id. */
     public Steps<Long> grantOnce(Calls calls, Duration ttl) {
         Function<Calls, CompletableFuture<Long>> grant =
                 within -> unlessClosed(() -> grants.start(within, ttl, (id, timing) -> id, revocations::later));
@@ -109,9 +112,9 @@ public final class KeptLeases implements KeyLeases {
                 GRANT, () -> new Retries(GRANT, calls).run(pauses, grant, revocations::later), Outcome.NOT_APPLIED);
     }
 
-    /** Runs the next step of repeated work after a pause. If the client is closed, at once: the step then fails. */
-    public Timer.Task after(Duration pause, Runnable step) {
-        return pauses.after(pause, step);
+    /** Runs a task after a pause. Closing the client ends the pause at once, so that no caller keeps waiting. */
+    public Timer.Task after(Duration pause, Runnable task) {
+        return pauses.after(pause, task);
     }
 
     /** Renews a lease once. In an outage, tries again until the deadline of the calls. */
@@ -127,17 +130,20 @@ public final class KeptLeases implements KeyLeases {
         return isClosed ? CompletableFuture.failedFuture(ClientClosed.exception()) : work.get();
     }
 
-    /** Keeps a lease alive that the application has named. A closing client leaves it alone, for a successor. */
-    public KeptLease takeOver(long id, Supplier<LeaseTiming> renewal) {
+    /**
+     * Renews an existing lease, and keeps it alive from then on. If the client closes during that first renewal, this
+     * method throws and does not revoke the lease, so that another process can still take it over.
+     */
+    public ManagedLease takeOver(long id, Supplier<LeaseTiming> renewal) {
         TakeOver takeOver = new TakeOver(id, new AtomicBoolean());
         takeOvers.add(takeOver);
         try {
-            boolean wasRevoking = revocations.isOpen(id);
+            boolean wasRevoking = revocations.isPending(id);
             LeaseTiming timing = renewal.get();
             if (isClosed) {
                 throw ClientClosed.exception();
             }
-            KeptLease lease = keep(id, timing);
+            ManagedLease lease = manage(id, timing);
             if (wasRevoking || takeOver.isRevoked().get()) {
                 lease.lose(REVOKED);
             } else if (!lostHandles(id).isEmpty()) {
@@ -155,67 +161,67 @@ public final class KeptLeases implements KeyLeases {
                 .forEach(takeOver -> takeOver.isRevoked().set(true));
     }
 
-    private List<KeptLease> lostHandles(long id) {
-        return kept.withId(id).stream()
+    private List<ManagedLease> lostHandles(long id) {
+        return managed.withId(id).stream()
                 .filter(handle -> handle.lossReason().isPresent())
                 .toList();
     }
 
-    private KeptLease keep(long id, LeaseTiming timing) {
-        KeptLease lease = new KeptLease(
+    private ManagedLease manage(long id, LeaseTiming timing) {
+        ManagedLease lease = new ManagedLease(
                 id,
                 timing.renewedFirstAfter(firstRenewal),
                 renewals,
                 streams.options().timer(),
                 losses,
-                this::onLoss);
-        kept.add(lease);
+                this::onLeaseLost);
+        managed.add(lease);
         if (isClosed) {
-            lease.clientClosed(); // A contender may still get this lease, and must not hold a lock with it.
+            lease.onClientClosed(); // A contender may still get this lease, and must not hold a lock with it.
             grantedWhileClosing.add(id);
             revocations.later(id);
-            kept.remove(lease);
+            managed.remove(lease);
         } else {
-            lease.follow();
+            lease.renewIfDue();
         }
         return lease;
     }
 
     /** Revokes a lost lease, because etcd may still have it, and its keys would block others. */
-    private void revokeLost(KeptLease lease) {
+    private void revokeLost(ManagedLease lease) {
         boolean haveAllStopped = lostHandles(lease.id()).stream()
-                .allMatch(handle -> handle.vacated().isDone());
-        if (!isClosed && haveAllStopped && kept.contains(lease)) {
+                .allMatch(handle -> handle.revocable().isDone());
+        if (!isClosed && haveAllStopped && managed.contains(lease)) {
             revokeLater(lease.id());
         }
     }
 
-    private void onLoss(KeptLease lease, String reason) {
+    private void onLeaseLost(ManagedLease lease, String reason) {
         // Only the first lost handle tells the others, so that the stack does not grow with their number.
         if (lostHandles(lease.id()).indexOf(lease) == 0) {
-            kept.withId(lease.id()).forEach(handle -> handle.lose(reason));
+            managed.withId(lease.id()).forEach(handle -> handle.lose(reason));
         }
-        Futures.onSuccess(lease.vacated(), done -> revokeLost(lease));
+        Futures.onSuccess(lease.revocable(), done -> revokeLost(lease));
         if (!lease.isIdle()) {
             streams.options().events().leaseLost(lease.id(), lease.ttl(), reason);
         }
     }
 
     /** Counts all open handles of a lease as lost, because this client revokes it, or may have done so (L1.14). */
-    public void revoked(long id) {
+    public void onRevoked(long id) {
         markTakeOversRevoked(id);
-        kept.withId(id).forEach(lease -> lease.lose(REVOKED));
+        managed.withId(id).forEach(lease -> lease.lose(REVOKED));
     }
 
-    /** Counts all leases as lost, because the client follows another cluster now. Revokes none of them there. */
+    /** Marks all leases as lost, because the client has switched to another cluster. Sends no revocations. */
     public void loseAll(String reason) {
-        List<KeptLease> old = kept.all();
-        old.forEach(kept::remove);
+        List<ManagedLease> old = managed.all();
+        old.forEach(managed::remove);
         revocations.forgetAll();
         old.forEach(lease -> lease.lose(reason));
     }
 
-    /** Lets {@link #loseAll} cancel a request that names a lease or a revision of the present cluster. */
+    /** Registers a request to be cancelled if the client switches to another cluster; see {@link #loseAll}. */
     public <T> CompletableFuture<T> inThisCluster(CompletableFuture<T> request) {
         return revocations.untilForgotten(request);
     }
@@ -225,39 +231,40 @@ public final class KeptLeases implements KeyLeases {
         return isClosed;
     }
 
-    /** Completes during {@link #close}, once no contender can get a lease. What depends on it must not block. */
+    /** Completes during {@link #close}, once no contender can get a lease. Dependent stages must not block. */
     public CompletableFuture<Void> closing() {
         return closing;
     }
 
     /** Returns how many leases the client keeps alive, apart from idle ones. */
     public int count() {
-        return (int) kept.all().stream().filter(KeptLease::isInUse).count();
+        return (int) managed.all().stream().filter(ManagedLease::isInUse).count();
     }
 
     /**
-     * Ends a lease. If it is lost, its holders count as stopped.
+     * Stops renewing a lease, and revokes it. A lost lease is revoked in the background, without waiting any longer for
+     * its holders.
      *
      * @param calls limits how long the result takes
      * @return whether etcd has confirmed that the lease is gone
      */
-    public CompletableFuture<Boolean> end(KeptLease lease, Calls calls) {
-        if (!kept.contains(lease) || !lease.end()) {
-            lease.vacate();
-            return CompletableFuture.completedFuture(false); // It was lost, or has ended before.
+    public CompletableFuture<Boolean> end(ManagedLease lease, Calls calls) {
+        if (!managed.contains(lease) || !lease.end()) {
+            lease.allowRevocation();
+            return CompletableFuture.completedFuture(false); // The lease was lost, or has already ended.
         }
         return revoke(lease, calls);
     }
 
-    private CompletableFuture<Boolean> revoke(KeptLease lease, Calls calls) {
-        revoked(lease.id());
+    private CompletableFuture<Boolean> revoke(ManagedLease lease, Calls calls) {
+        onRevoked(lease.id());
         CompletableFuture<Boolean> isGone = revocations.now(lease.id(), calls);
         forget(lease.id());
         return isGone;
     }
 
     private void revokeLater(long id) {
-        revoked(id);
+        onRevoked(id);
         revocations.later(id);
         forget(id);
     }
@@ -265,28 +272,29 @@ public final class KeptLeases implements KeyLeases {
     /** Removes all handles of a lease whose revocation has begun, so that none of them revokes it again. */
     private void forget(long id) {
         markTakeOversRevoked(id);
-        for (KeptLease handle : kept.withId(id)) {
-            kept.remove(handle);
-            handle.lose(REVOKED); // Another thread may have added it just before the revocation began.
+        for (ManagedLease handle : managed.withId(id)) {
+            managed.remove(handle);
+            handle.lose(REVOKED); // Another thread may have added this handle just before the revocation began.
         }
     }
 
-    /** Ends a lease in the background. */
-    public void discard(KeptLease lease) {
-        if (kept.contains(lease) && lease.end()) {
+    /** Like {@link #end}, but revokes the lease in the background. */
+    public void discard(ManagedLease lease) {
+        if (managed.contains(lease) && lease.end()) {
             revokeLater(lease.id());
         } else {
-            lease.vacate();
+            lease.allowRevocation();
         }
     }
 
     /**
-     * Stops the renewals of a lease that may have keys which must not be deleted early. Returns false if it had ended.
+     * Stops renewing a lease without revoking it, so that its keys stay until it expires. Returns false if the lease
+     * had already ended or was lost.
      */
-    public boolean letExpire(KeptLease lease) {
-        boolean isFirst = lease.letExpire();
+    public boolean letExpire(ManagedLease lease) {
+        boolean isFirst = lease.detach();
         if (isFirst) {
-            kept.remove(lease); // Otherwise its loss has to find it there, to revoke it.
+            managed.remove(lease); // A lost lease has to stay, so that revokeLost() finds it.
         }
         return isFirst;
     }
@@ -324,34 +332,37 @@ public final class KeptLeases implements KeyLeases {
     }
 
     /**
-     * Ends all leases, also those that were given up and are not revoked yet. Waits for the jobs, and then for the
-     * revocations as any close does. Call {@link #stopJobs} first.
+     * Revokes all leases, including those whose revocation is still pending. Waits for the jobs to stop, and then for
+     * the revocations, as long as {@link Calls#awaitClose} allows. Call {@link #stopJobs} first.
      */
     public void close(Calls calls) {
         isClosed = true;
-        List<KeptLease> last = kept.all();
-        last.forEach(KeptLease::clientClosed);
+        List<ManagedLease> last = managed.all();
+        last.forEach(ManagedLease::onClientClosed);
         pauses.close();
         closing.complete(null);
         Calls together = calls.withSharedDeadline();
         CompletableFuture<Void> revoked = revokeAll(last, together);
-        jobs.awaitEnds(); // Even a healthy cluster serves nothing meanwhile, which must not count as an outage.
+        // Wait for the jobs first. Otherwise awaitClose could mistake the time without requests for an outage.
+        jobs.awaitEnds();
         together.awaitClose(revoked.thenCompose(done -> revokeLateGrants(together)));
     }
 
-    /** The application may have attached keys to a lease that it got while {@link #close} waited. */
+    /**
+     * Revokes the leases that were granted during {@link #close}, because the application may have put keys on them.
+     */
     private CompletableFuture<Void> revokeLateGrants(Calls within) {
         return CompletableFuture.allOf(List.copyOf(grantedWhileClosing).stream()
                 .map(id -> revocations.now(id, within))
                 .toArray(CompletableFuture[]::new));
     }
 
-    /** Revokes the leases of jobs when these have stopped, and all others now. */
-    private CompletableFuture<Void> revokeAll(List<KeptLease> last, Calls within) {
+    /** Revokes each lease as soon as its jobs have stopped, or at once if it has no jobs. */
+    private CompletableFuture<Void> revokeAll(List<ManagedLease> last, Calls within) {
         Map<Long, CompletableFuture<Void>> endsOfJobs = jobs.ends();
-        List<KeptLease> withoutJobs = new ArrayList<>();
+        List<ManagedLease> withoutJobs = new ArrayList<>();
         List<CompletableFuture<?>> revoked = new ArrayList<>();
-        for (KeptLease lease : last) {
+        for (ManagedLease lease : last) {
             CompletableFuture<Void> stopped = endsOfJobs.get(lease.id());
             if (stopped == null) {
                 withoutJobs.add(lease);
@@ -360,11 +371,11 @@ public final class KeptLeases implements KeyLeases {
             }
         }
         List<Long> ids = withoutJobs.stream()
-                .filter(lease -> !lease.isLeftToExpire()) // Another thread may have detached it meanwhile.
-                .map(KeptLease::id)
+                .filter(lease -> !lease.isDetached()) // Another thread may have detached it meanwhile.
+                .map(ManagedLease::id)
                 .toList();
         revoked.add(revocations.finish(ids, within));
-        withoutJobs.forEach(kept::remove);
+        withoutJobs.forEach(managed::remove);
         return CompletableFuture.allOf(revoked.toArray(CompletableFuture[]::new));
     }
 }

@@ -17,25 +17,25 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** The application's handle of a registration. Thread-safe. */
-final class HeldRegistration implements Registration {
-    private final KeptKey key;
+final class RegistrationHandle implements Registration {
+    private final ManagedKey key;
     private final Runnable whenClosed;
 
-    @SuppressWarnings("UnusedVariable") // A session is not forgotten while the application has one of its keys.
-    private final @Nullable HeldSession session;
+    @SuppressWarnings("UnusedVariable") // Keeps the session reachable, so that it is not reported as a leak.
+    private final @Nullable SessionHandle session;
 
-    /** Returns the step that registers a key for the application. */
+    /** Returns the operation that registers a key for the application. */
     static Steps<Registration> register(LeaseServices services, Calls calls, String namespace, Put put, Duration ttl) {
-        KeyWrites writes = new KeyWrites(
+        KeyRequests requests = new KeyRequests(
                 KvOperations.of(namespace), require(put, "register").keyBytes());
-        KeyHost host = new StandaloneKeyHost(services.leases(), calls, writes, Ttl.require(ttl));
-        KeptKey key = new KeptKey(
+        KeyHost host = new StandaloneKeyHost(services.leases(), calls, requests, Ttl.require(ttl));
+        ManagedKey key = new ManagedKey(
                 services, calls, host, put, new RegistrationRules(put.keyBytes(), calls.events(), () -> true));
         Throwable here = new Throwable("registered here");
         return new BackgroundWork<>(
                 key.toString(),
                 () -> key.start(calls),
-                started -> new HeldRegistration(services, key, here),
+                started -> new RegistrationHandle(services, key, here),
                 started -> key.discard(),
                 Outcome.UNKNOWN);
     }
@@ -53,13 +53,13 @@ final class HeldRegistration implements Registration {
         return put;
     }
 
-    private HeldRegistration(LeaseServices services, KeptKey key, Throwable openedHere) {
+    private RegistrationHandle(LeaseServices services, ManagedKey key, Throwable openedHere) {
         this.key = key;
         this.whenClosed = services.unclosed().report(this, "the " + key, key::isOpen, openedHere)::closed;
         this.session = null;
     }
 
-    HeldRegistration(KeptKey key, HeldSession session) {
+    RegistrationHandle(ManagedKey key, SessionHandle session) {
         this.key = key;
         this.whenClosed = () -> {};
         this.session = session;
@@ -75,8 +75,8 @@ final class HeldRegistration implements Registration {
         update(key, value);
     }
 
-    /** Writes another value for the application, and waits for that. */
-    static void update(KeptKey key, Bytes value) {
+    /** Updates the key's value, and blocks until the write has ended. */
+    static void update(ManagedKey key, Bytes value) {
         String what = "the update of the " + key;
         key.calls()
                 .observe(
@@ -98,7 +98,6 @@ final class HeldRegistration implements Registration {
         ended.complete(true); // A second close must not wait again.
     }
 
-    /** Returns how messages call the registration. */
     @Override
     public String toString() {
         return key.toString();

@@ -11,8 +11,8 @@ import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.v3.Refusals;
 import dev.pinwheel.etcd.internal.v3.WorkFailures;
 import dev.pinwheel.etcd.internal.v3.hold.KeyWatch;
-import dev.pinwheel.etcd.internal.v3.lease.KeptLease;
-import dev.pinwheel.etcd.internal.v3.session.KeyWrites.Answer;
+import dev.pinwheel.etcd.internal.v3.lease.ManagedLease;
+import dev.pinwheel.etcd.internal.v3.session.KeyRequests.Answer;
 import dev.pinwheel.etcd.v3.kv.Put;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -20,27 +20,27 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The key of a registration as the client knows it. Passes each response on to its {@link KeyState}, its watch and its
- * rules. Only the steps of the registration call it, except for {@link #position}.
+ * The observed state of a {@link ManagedKey}. Passes each response on to the key's {@link KeyState}, watch and rules.
+ * Only the key's mailbox calls it, except for {@link #position}.
  */
-final class FollowedKey {
+final class ObservedKey {
     private record Write(Put put, CompletableFuture<Answer> answer) {}
 
     private final KeyHost host;
     private final KeyWatch watch;
     private final KeyRules rules;
-    private final KeyRights rights = new KeyRights();
+    private final KeyPermissions permissions = new KeyPermissions();
     private volatile @Nullable WatchPosition position;
     private KeyState state;
     private boolean isAttaching; // A write is under way that would attach the key to the lease.
     private boolean isAttachingInDoubt;
     private @Nullable Write lastWrite;
 
-    FollowedKey(KeyHost host, Bytes value, KeyWatch watch, KeyRules rules) {
+    ObservedKey(KeyHost host, Bytes value, KeyWatch watch, KeyRules rules) {
         this.host = host;
         this.watch = watch;
         this.rules = rules;
-        this.state = KeyState.of(host.writes().key(), value);
+        this.state = KeyState.of(host.requests().key(), value);
     }
 
     KeyState state() {
@@ -52,42 +52,42 @@ final class FollowedKey {
         return requireNonNull(position, "set by the first write");
     }
 
-    void granted(long leaseId) {
+    void onLeaseGranted(long leaseId) {
         state = state.granted(leaseId);
         isAttachingInDoubt = false;
-        rights.forgetWriteCheck();
+        permissions.forgetWriteCheck();
     }
 
-    void leaseLost(String reason) {
+    void onLeaseLost(String reason) {
         state = state.leaseLost();
-        rules.leaseLost(reason);
+        rules.onLeaseLost(reason);
     }
 
-    KeyRights rights() {
-        return rights;
+    KeyPermissions permissions() {
+        return permissions;
     }
 
     /**
-     * Lets an update that begins test the right to read, by having a condition. Frequent updates could otherwise leave
-     * no time for the regular read that tests it.
+     * Lets a new update use a condition again, if it is time to retest a denied permission to read. The periodic read
+     * usually tests that permission, but frequent updates can keep the read from running.
      */
-    void updateBegins() {
-        if (!rights.mayRead() && watch.beginCheck()) {
-            rights.assumeReadAllowed();
+    void onUpdateBegins() {
+        if (!permissions.mayRead() && watch.beginCheck()) {
+            permissions.assumeReadAllowed();
         }
     }
 
     /**
-     * Writes the key.
+     * Writes the key: with a condition if the user may read it, and otherwise with a plain put.
      *
-     * @param calls for a plain put for which no caller waits
+     * @param calls sends the plain put if there is no {@code caller}
      */
-    CompletableFuture<Answer> write(Put put, KeptLease lease, Optional<Calls> caller, Calls calls) {
+    CompletableFuture<Answer> write(Put put, ManagedLease lease, Optional<Calls> caller, Calls calls) {
         isAttaching =
                 state.seen().filter(entry -> entry.leaseId() == lease.id()).isEmpty();
-        CompletableFuture<Answer> answer = rights.mayRead()
+        CompletableFuture<Answer> answer = permissions.mayRead()
                 ? host.write(state, put, lease, caller)
-                : caller.orElse(calls).startInBackground(host.writes().put(put));
+                : caller.orElse(calls).startInBackground(host.requests().put(put));
         lastWrite = new Write(put, answer);
         return answer;
     }
@@ -97,14 +97,17 @@ final class FollowedKey {
         return isAttaching;
     }
 
-    /** Notes how the write that is under way ends, without a watch or a report. Then runs an action, as a step. */
-    void afterWrite(Executor steps, Runnable action) {
+    /**
+     * Records the result of the write in flight when it arrives, and then runs an action in the mailbox. Tells neither
+     * the watch nor the rules, because the key is closed.
+     */
+    void afterWrite(Executor mailbox, Runnable action) {
         Write write = requireNonNull(lastWrite, "set when the write began");
         Futures.whenDone(
                 write.answer(),
-                (answer, failure) -> steps.execute(() -> {
+                (answer, failure) -> mailbox.execute(() -> {
                     if (failure == null) {
-                        writeEnded(answer.isRepeated());
+                        onWriteEnded(answer.isRepeated());
                         state = answer.isWritten()
                                 ? state.written(write.put(), answer.position().revision())
                                 : state.found(answer.entry());
@@ -115,32 +118,32 @@ final class FollowedKey {
                 }));
     }
 
-    /** Whether a write may still be applied that does not need the key to be on the present lease. */
+    /** Returns whether a delayed write could still create the key, or attach it to the current lease. */
     boolean mayArriveLate() {
         return isAttaching || isAttachingInDoubt;
     }
 
     private void noteFailure(Put put, Throwable failure) {
-        writeEnded(WorkFailures.mayArriveLate(failure));
+        onWriteEnded(WorkFailures.mayArriveLate(failure));
         if (WorkFailures.mayBeApplied(failure)) {
             state = state.perhapsWritten(put.valueBytes());
         }
     }
 
-    private void writeEnded(boolean hasLateCopy) {
+    private void onWriteEnded(boolean hasLateCopy) {
         isAttachingInDoubt |= isAttaching && hasLateCopy;
         isAttaching = false;
     }
 
-    /** Whether a write may have replaced a value, if it was applied. */
+    /** Returns whether the key may have existed before the write, so that the write may have replaced a value. */
     boolean mayHaveReplaced() {
-        return state.seen().isPresent() || !rights.mayRead();
+        return state.seen().isPresent() || !permissions.mayRead();
     }
 
-    /** etcd has answered a write. Returns whether it has the value now. */
-    boolean answered(Put put, Answer answer) {
-        writeEnded(answer.isRepeated());
-        rights.forgetWriteCheck();
+    /** Records the response to a write. Returns whether the key has the value of the put now. */
+    boolean onWriteResponse(Put put, Answer answer) {
+        onWriteEnded(answer.isRepeated());
+        permissions.forgetWriteCheck();
         if (answer.isWritten()) {
             see(state.written(put, answer.position().revision()), answer);
             return true;
@@ -152,26 +155,29 @@ final class FollowedKey {
         return state.has(put.valueBytes());
     }
 
-    /** A write has failed. Returns whether to go on at once, to find out whether only reading is denied. */
-    boolean writeFailed(Put put, Throwable failure) {
+    /**
+     * Records a failed write. Returns true if the user may lack only the permission to read, so that the caller should
+     * try again at once.
+     */
+    boolean onWriteFailed(Put put, Throwable failure) {
         noteFailure(put, failure);
         if (host.isShared() || !Refusals.is(failure, Reason.PERMISSION_DENIED)) {
-            rights.forgetWriteCheck();
+            permissions.forgetWriteCheck();
             return false;
         }
-        return rights.writeDenied();
+        return permissions.onWriteDenied();
     }
 
-    void read(Answer answer) {
-        rights.assumeReadAllowed();
+    void onReadResponse(Answer answer) {
+        permissions.assumeReadAllowed();
         see(state.found(answer.entry()), answer);
     }
 
-    void readFailed(Throwable failure) {
+    void onReadFailed(Throwable failure) {
         if (!host.isShared() && Refusals.is(failure, Reason.PERMISSION_DENIED)) {
-            cannotRead();
+            onReadDenied();
         } else {
-            watch.failed();
+            watch.onFailure();
         }
     }
 
@@ -180,17 +186,17 @@ final class FollowedKey {
             position = new WatchPosition(ApiVersion.V3, answer.position().clusterId(), now.writtenAt());
         }
         state = now;
-        rules.found(now);
-        if (rights.mayRead()) {
-            watch.seenAt(answer.position());
+        rules.onKeySeen(now);
+        if (permissions.mayRead()) {
+            watch.onKeySeen(answer.position());
         } else {
-            cannotRead();
+            onReadDenied();
         }
     }
 
-    private void cannotRead() {
-        rights.readDenied();
+    private void onReadDenied() {
+        permissions.onReadDenied();
         rules.cannotRead();
-        watch.refused();
+        watch.onReadDenied();
     }
 }

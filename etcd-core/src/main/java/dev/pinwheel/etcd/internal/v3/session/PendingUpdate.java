@@ -7,18 +7,16 @@ import dev.pinwheel.etcd.internal.v3.Retries;
 import dev.pinwheel.etcd.internal.v3.WorkFailures;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * A value that a caller wants to write to the key of a registration, and waits for until the deadline. Not thread-safe.
- */
-final class KeyChange {
+/** A value to write to a {@link ManagedKey}, with the future on which its caller waits. Not thread-safe. */
+final class PendingUpdate {
     private final Bytes value;
     private final Retries retries;
-    private final CompletableFuture<Void> done = new CompletableFuture<>();
+    private final CompletableFuture<UpdateResult> done = new CompletableFuture<>();
     private boolean hasBegun;
     private boolean isInDoubt;
     private boolean isSending;
 
-    KeyChange(Bytes value, Retries retries) {
+    PendingUpdate(Bytes value, Retries retries) {
         this.value = value;
         this.retries = retries;
     }
@@ -32,11 +30,11 @@ final class KeyChange {
     }
 
     /** Returns the future of the caller, who may cancel it. */
-    CompletableFuture<Void> done() {
+    CompletableFuture<UpdateResult> done() {
         return done;
     }
 
-    /** It is the turn of this change. Returns the calls for its requests, which have its deadline. */
+    /** Marks the update as begun. Returns the calls for its requests, which share the update's deadline. */
     Calls begin() {
         hasBegun = true;
         return retries.calls();
@@ -46,12 +44,12 @@ final class KeyChange {
         return hasBegun;
     }
 
-    void sending() {
+    void onSending() {
         isSending = true;
     }
 
-    /** The request has ended. */
-    void sent(boolean mayBeApplied) {
+    /** Records the end of a request, and whether etcd may have applied it. */
+    void onRequestEnded(boolean mayBeApplied) {
         isSending = false;
         isInDoubt |= mayBeApplied;
     }

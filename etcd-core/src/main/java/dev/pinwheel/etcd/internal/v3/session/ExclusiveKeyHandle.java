@@ -4,27 +4,27 @@ import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.LockLostException;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.runtime.Futures;
-import dev.pinwheel.etcd.internal.v3.hold.HeldLock;
 import dev.pinwheel.etcd.internal.v3.hold.Hold;
+import dev.pinwheel.etcd.internal.v3.hold.LockHandle;
 import dev.pinwheel.etcd.v3.lease.ExclusiveKey;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 
 /** The application's handle of an exclusive key. Thread-safe. */
-final class HeldExclusiveKey extends HeldLock implements ExclusiveKey {
-    private final KeptKey key;
+final class ExclusiveKeyHandle extends LockHandle implements ExclusiveKey {
+    private final ManagedKey key;
 
-    @SuppressWarnings("UnusedVariable") // A session is not forgotten while the application has one of its keys.
-    private final HeldSession session;
+    @SuppressWarnings("UnusedVariable") // Keeps the session reachable, so that it is not reported as a leak.
+    private final SessionHandle session;
 
     /** The stack trace of {@code openedHere} shows where the application has claimed the key. */
-    HeldExclusiveKey(HeldSession session, SessionKeyHost won, Throwable openedHere) {
-        super(session.kept().services(), holdOf(won), () -> remove(won));
-        this.key = won.kept();
+    ExclusiveKeyHandle(SessionHandle session, SessionKeyHost won, Throwable openedHere) {
+        super(session.managedSession().services(), holdOf(won), () -> remove(won));
+        this.key = won.managedKey();
         this.session = session;
-        KeptSession kept = session.kept();
+        ManagedSession managedSession = session.managedSession();
         reportIfForgotten(key::isOpen, openedHere);
-        Futures.onSuccess(hold().loss(), reason -> report(kept, won, reason));
+        Futures.onSuccess(hold().loss(), reason -> report(managedSession, won, reason));
     }
 
     private static Hold holdOf(SessionKeyHost won) {
@@ -32,17 +32,17 @@ final class HeldExclusiveKey extends HeldLock implements ExclusiveKey {
     }
 
     private static boolean remove(SessionKeyHost won) {
-        Calls calls = won.kept().calls();
-        CompletableFuture<Boolean> wasThere = won.kept().close();
+        Calls calls = won.managedKey().calls();
+        CompletableFuture<Boolean> wasThere = won.managedKey().close();
         calls.runtime().awaitEnd(holdOf(won).startCloseWait(calls, wasThere));
         return wasThere.getNow(true);
     }
 
-    private static void report(KeptSession session, SessionKeyHost key, String reason) {
+    private static void report(ManagedSession session, SessionKeyHost key, String reason) {
         String name = new String(key.name().toByteArray(), StandardCharsets.UTF_8);
         session.calls()
                 .events()
-                .lockLost(name, "the " + key.kept(), reason, session.log().hasRoom());
+                .lockLost(name, "the " + key.managedKey(), reason, session.log().hasRoom());
     }
 
     @Override
@@ -53,9 +53,9 @@ final class HeldExclusiveKey extends HeldLock implements ExclusiveKey {
     @Override
     public void update(Bytes value) {
         try {
-            HeldRegistration.update(key, value);
+            RegistrationHandle.update(key, value);
         } catch (LockLostException reported) {
-            lossReported();
+            markLossReported();
             throw reported;
         }
     }

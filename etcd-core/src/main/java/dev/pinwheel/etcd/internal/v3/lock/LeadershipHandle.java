@@ -6,8 +6,8 @@ import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.v3.V3Names;
 import dev.pinwheel.etcd.internal.v3.WorkFailures;
-import dev.pinwheel.etcd.internal.v3.hold.HeldLock;
 import dev.pinwheel.etcd.internal.v3.hold.HeldPlace;
+import dev.pinwheel.etcd.internal.v3.hold.LockHandle;
 import dev.pinwheel.etcd.internal.v3.hold.Queues;
 import dev.pinwheel.etcd.provider.QueueRules.OwnKey;
 import dev.pinwheel.etcd.v3.kv.Condition;
@@ -19,10 +19,10 @@ import dev.pinwheel.etcd.v3.lock.Elections;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A leadership as the application has it: a lock with a value. Each write of the value needs the key to be unchanged,
- * so no copy of it that arrives late can overwrite a later one. Thread-safe.
+ * The application's handle of a leadership: a lock with a value. Each write of the value compares the key's revision,
+ * so a delayed write cannot overwrite a newer value. Thread-safe.
  */
-final class HeldLeadership extends HeldLock implements Elections.Leadership {
+final class LeadershipHandle extends LockHandle implements Elections.Leadership {
     private record Answer(Txn.Result result, boolean isRepeated) {}
 
     private final Queues queues;
@@ -31,7 +31,7 @@ final class HeldLeadership extends HeldLock implements Elections.Leadership {
     /** The latest revision of the key that a response has shown. */
     private final AtomicLong modified;
 
-    HeldLeadership(HeldPlace place) {
+    LeadershipHandle(HeldPlace place) {
         super(place.queues().services().lease(), place.hold(), place::release);
         this.queues = place.queues();
         this.own = place.own();
@@ -59,7 +59,7 @@ final class HeldLeadership extends HeldLock implements Elections.Leadership {
         return write.then(
                 answer -> {
                     if (answer.result().succeeded()) {
-                        return written(answer.result().header().revision());
+                        return onWritten(answer.result().header().revision());
                     }
                     boolean isInDoubt = wasInDoubt || answer.isRepeated();
                     KeyValue now = answer.result()
@@ -68,7 +68,7 @@ final class HeldLeadership extends HeldLock implements Elections.Leadership {
                             .filter(own::isIntact)
                             .orElseThrow(() -> lost(isInDoubt ? Outcome.UNKNOWN : Outcome.NOT_APPLIED));
                     return answer.isRepeated() && now.valueBytes().equals(value)
-                            ? written(now.modRevision())
+                            ? onWritten(now.modRevision())
                             : write(value, now.modRevision(), isInDoubt);
                 },
                 failure -> {
@@ -76,7 +76,7 @@ final class HeldLeadership extends HeldLock implements Elections.Leadership {
                 });
     }
 
-    private Steps<Boolean> written(long revision) {
+    private Steps<Boolean> onWritten(long revision) {
         modified.accumulateAndGet(revision, Math::max);
         return Steps.done(true);
     }

@@ -21,12 +21,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** The application's handle of a session. Thread-safe. */
-final class HeldSession implements Session {
-    private final KeptSession session;
+final class SessionHandle implements Session {
+    private final ManagedSession session;
     private final UnclosedResources.Tracking tracking;
 
     /**
-     * Returns the step that opens a session for the application.
+     * Returns the operation that opens a session for the application.
      *
      * @param calls for the later work of the session
      * @param opening for the first grant
@@ -37,15 +37,15 @@ final class HeldSession implements Session {
                 .grantFor(
                         opening,
                         ttl,
-                        lease -> new HeldSession(new KeptSession(services, calls, namespace, ttl, lease), here));
+                        lease -> new SessionHandle(new ManagedSession(services, calls, namespace, ttl, lease), here));
     }
 
-    private HeldSession(KeptSession session, Throwable openedHere) {
+    private SessionHandle(ManagedSession session, Throwable openedHere) {
         this.session = session;
         this.tracking = session.services().unclosed().report(this, "a session", () -> !session.isClosed(), openedHere);
     }
 
-    KeptSession kept() {
+    ManagedSession managedSession() {
         return session;
     }
 
@@ -54,17 +54,17 @@ final class HeldSession implements Session {
         return session.calls().observe(V3Names.LEASE_REGISTER, put, on -> {
             KeyRules rules =
                     new RegistrationRules(put.keyBytes(), session.calls().events(), session.log()::hasRoom);
-            SessionKeyHost key = new SessionKeyHost(session, HeldRegistration.require(put, "register"), rules);
-            return on.await(new BackgroundWork<Void, Registration>(
-                    key.kept().toString(),
+            SessionKeyHost key = new SessionKeyHost(session, RegistrationHandle.require(put, "register"), rules);
+            return on.await(new BackgroundWork<UpdateResult, Registration>(
+                    key.managedKey().toString(),
                     () -> start(key, on),
-                    started -> new HeldRegistration(key.kept(), this),
-                    started -> key.kept().discard(),
+                    started -> new RegistrationHandle(key.managedKey(), this),
+                    started -> key.managedKey().discard(),
                     Outcome.UNKNOWN));
         });
     }
 
-    private CompletableFuture<Void> start(SessionKeyHost key, Calls within) {
+    private CompletableFuture<UpdateResult> start(SessionKeyHost key, Calls within) {
         Optional<SessionKeyHost> other = session.add(key);
         if (other.isPresent()) {
             throw new IllegalStateException(
@@ -73,12 +73,12 @@ final class HeldSession implements Session {
                                     + " in this session; end that claim first, or register another key"
                             : "the session has " + key.name() + " already; update that key, or close it first");
         }
-        return key.kept().start(within);
+        return key.managedKey().start(within);
     }
 
     @Override
     public ExclusiveKey claim(Put put) {
-        return claim(HeldRegistration.require(put, "claim"), Optional.empty()).orElseThrow();
+        return claim(RegistrationHandle.require(put, "claim"), Optional.empty()).orElseThrow();
     }
 
     @Override
@@ -86,18 +86,18 @@ final class HeldSession implements Session {
         if (atMost.isNegative()) {
             throw new IllegalArgumentException("atMost is " + atMost + "; give zero to try once, or a longer time");
         }
-        return claim(HeldRegistration.require(put, "tryClaim"), Optional.of(atMost));
+        return claim(RegistrationHandle.require(put, "tryClaim"), Optional.of(atMost));
     }
 
     private Optional<ExclusiveKey> claim(Put put, Optional<Duration> atMost) {
-        KeyClaim claim = new KeyClaim(session, put);
+        KeyClaim claim = new KeyClaim(session, put, atMost);
         Throwable here = new Throwable("claimed here");
         return session.calls()
                 .await(new BackgroundWork<Optional<SessionKeyHost>, Optional<ExclusiveKey>>(
                         claim.toString(),
-                        () -> claim.start(atMost),
-                        won -> won.map(key -> new HeldExclusiveKey(this, key, here)),
-                        won -> won.ifPresent(key -> key.kept().discard()),
+                        claim::start,
+                        won -> won.map(key -> new ExclusiveKeyHandle(this, key, here)),
+                        won -> won.ifPresent(key -> key.managedKey().discard()),
                         Outcome.UNKNOWN));
     }
 
@@ -118,7 +118,7 @@ final class HeldSession implements Session {
                 session.services().notices()::run,
                 session.calls().runtime(),
                 session.calls().events()::callbackFailed);
-        tracking.closed(); // A session with a listener is not forgotten.
+        tracking.closed(); // Do not report a leak: the application may rely on the listener alone.
         session.listen(state -> inOrder.execute(() -> listener.accept(state)));
     }
 

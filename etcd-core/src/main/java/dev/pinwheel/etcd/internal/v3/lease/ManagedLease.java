@@ -1,0 +1,393 @@
+package dev.pinwheel.etcd.internal.v3.lease;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.runtime.Timer;
+import dev.pinwheel.etcd.internal.v3.wire.LeaseMessages.Renewal;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/**
+ * A lease that the client renews, at the times that its {@link LeaseTiming} computes. Thread-safe.
+ *
+ * <pre>
+ * Alive → Ended | Detached | Lost
+ * </pre>
+ *
+ * <p>The three states on the right are final, and stop the renewals. Closing the client makes an {@code Alive} lease
+ * {@code Lost}.
+ *
+ * <p>After a loss, the lease first notifies its <i>holders</i>: the application's code that relies on it. A revocation
+ * lets other processes take over, so it waits until the holders have stopped or the {@link #margin} has passed (L1.2).
+ */
+public final class ManagedLease {
+    private sealed interface State {}
+
+    private record Alive() implements State {}
+
+    /** The owner no longer needs the lease, and the client revokes it. */
+    private record Ended() implements State {}
+
+    /** The owner wants the keys to stay until the lease expires, so the client does not revoke it. */
+    private record Detached() implements State {}
+
+    /** The owner can no longer rely on the lease, although etcd may still have it. */
+    private record Lost(String reason) implements State {}
+
+    private final long id;
+    private final Duration ttl;
+    private final Renewals renewals;
+    private final Timer timer;
+    private final LostLeases losses;
+    private final BiConsumer<ManagedLease, String> whenLost;
+    private final CompletableFuture<Void> revocable = new CompletableFuture<>();
+    private volatile boolean isIdle;
+
+    // Nothing that can block is called while the monitor is held.
+    @GuardedBy("this")
+    private final Set<CompletableFuture<String>> holders = new LinkedHashSet<>(2);
+
+    @GuardedBy("this")
+    private final Set<Consumer<String>> lossListeners = new LinkedHashSet<>(2);
+
+    @GuardedBy("this")
+    private final List<URI> tried = new ArrayList<>(0); // The endpoints tried since the last successful renewal.
+
+    @GuardedBy("this")
+    private LeaseTiming timing;
+
+    @GuardedBy("this")
+    private Timer.Task next = Timer.Task.NEVER;
+
+    /** The latest refusal of a renewal, or invalid response, since the last successful renewal. */
+    @GuardedBy("this")
+    private Optional<String> refusal = Optional.empty();
+
+    @GuardedBy("this")
+    private State state = new Alive();
+
+    ManagedLease(
+            long id,
+            LeaseTiming timing,
+            Renewals renewals,
+            Timer timer,
+            LostLeases losses,
+            BiConsumer<ManagedLease, String> whenLost) {
+        this.id = id;
+        this.timing = timing;
+        this.ttl = timing.granted();
+        this.renewals = renewals;
+        this.timer = timer;
+        this.losses = losses;
+        this.whenLost = whenLost;
+    }
+
+    public long id() {
+        return id;
+    }
+
+    Duration ttl() {
+        return ttl;
+    }
+
+    /** Returns the time that holders have to stop after a loss. */
+    public synchronized Duration margin() {
+        return Duration.ofNanos(timing.margin());
+    }
+
+    /** Returns how long the lease can still go without a renewal before it counts as lost. Works in every state. */
+    public synchronized Duration timeUntilLoss() {
+        return Duration.ofNanos(Math.max(0, timing.lostAt() - timer.runtime().nanoTime()));
+    }
+
+    /**
+     * Adds a holder: code of the application that relies on the lease.
+     *
+     * @param notice completes with the reason of a loss, before the loss listeners run. Dependent stages must neither
+     *     block nor log
+     */
+    @SuppressWarnings("CollectionUndefinedEquality") // A future equals only itself.
+    public void addHolder(CompletableFuture<String> notice) {
+        synchronized (this) {
+            holders.add(notice);
+        }
+        lossReason().ifPresent(notice::complete);
+    }
+
+    /** Removes a holder that has stopped. After the last holder, a lost lease may be revoked. */
+    @SuppressWarnings("CollectionUndefinedEquality") // A future equals only itself.
+    public void removeHolder(CompletableFuture<String> notice) {
+        synchronized (this) {
+            if (!holders.remove(notice) || !holders.isEmpty()) {
+                return;
+            }
+        }
+        allowRevocation();
+    }
+
+    /** Completes when a lost lease may be revoked. */
+    CompletableFuture<Void> revocable() {
+        return revocable;
+    }
+
+    /** Allows the revocation of a lost lease, without waiting any longer for its holders. */
+    void allowRevocation() {
+        if (lossReason().isPresent()) {
+            revocable.complete(null);
+        }
+    }
+
+    /** Returns whether the lease is certain to exist. */
+    public boolean isAlive() {
+        synchronized (this) {
+            if (!(state instanceof Alive)) {
+                return false;
+            }
+            timing = timing.at(timer.runtime().nanoTime());
+            if (!timing.isLost()) {
+                return true;
+            }
+        }
+        loseUnanswered();
+        return false;
+    }
+
+    /** Returns whether the lease is alive, and has more than half of its time to live left. */
+    public boolean isRenewedInTime() {
+        synchronized (this) {
+            if (timing.isHalfOver(timer.runtime().nanoTime())) {
+                return false;
+            }
+        }
+        return isAlive();
+    }
+
+    /** Returns whether the lease is alive or lost, but was not ended on purpose. */
+    synchronized boolean isOpen() {
+        return state instanceof Alive || state instanceof Lost;
+    }
+
+    /** Returns whether the lease waits unused in the pool. The loss of such a lease is not reported. */
+    boolean isIdle() {
+        return isIdle;
+    }
+
+    /** Returns whether the lease is neither idle nor lost. */
+    boolean isInUse() {
+        return !isIdle && lossReason().isEmpty();
+    }
+
+    public void setIdle(boolean idle) {
+        isIdle = idle;
+    }
+
+    /**
+     * Adds a listener that gets the reason if the lease is lost, or was lost already. The listener must not block,
+     * because it runs on the thread that notices the loss.
+     *
+     * @return an action that removes the listener
+     */
+    public Runnable addLossListener(Consumer<String> listener) {
+        addListenerUnlessLost(listener).ifPresent(listener);
+        return () -> removeLossListener(listener);
+    }
+
+    private synchronized Optional<String> addListenerUnlessLost(Consumer<String> listener) {
+        if (!(state instanceof Lost)) {
+            lossListeners.add(listener);
+        }
+        return lossReason();
+    }
+
+    private synchronized void removeLossListener(Consumer<String> listener) {
+        lossListeners.remove(listener);
+    }
+
+    /** Returns why the lease was lost; empty if it was not. The reason is set before the loss listeners run. */
+    public synchronized Optional<String> lossReason() {
+        return state instanceof Lost lost ? Optional.of(lost.reason()) : Optional.empty();
+    }
+
+    /**
+     * Sends a renewal if one is due, and schedules the next check. Reports the loss instead if the lease has run out,
+     * as after a long pause of the process (L1).
+     */
+    void renewIfDue() {
+        long now = timer.runtime().nanoTime();
+        boolean isDue;
+        synchronized (this) {
+            if (!(state instanceof Alive)) {
+                return;
+            }
+            timing = timing.at(now);
+            isDue = timing.isRenewalDue(now);
+            if (isDue) {
+                timing = timing.sending(now);
+            }
+            if (!timing.isLost()) {
+                scheduleWakeUp();
+            }
+        }
+        if (isDue) {
+            renewals.add(this, now);
+        } else {
+            isAlive(); // Reports the loss if the lease has run out.
+        }
+    }
+
+    @GuardedBy("this")
+    private void scheduleWakeUp() {
+        next.cancel();
+        Duration pause =
+                Duration.ofNanos(Math.max(0, timing.wakesAt() - timer.runtime().nanoTime()));
+        next = timer.after(pause, () -> Futures.guard(this::renewIfDue, this::onInternalError));
+    }
+
+    private void onInternalError(Throwable thrown) {
+        lose("the client has failed: " + thrown);
+        Futures.log(thrown);
+    }
+
+    /** Chooses the endpoint for the next renewal: the best one that has not been tried since the last answer. */
+    synchronized URI chooseEndpoint(List<URI> endpoints) {
+        if (tried.containsAll(endpoints)) {
+            tried.clear();
+        }
+        List<URI> untried = new ArrayList<>(endpoints);
+        untried.removeAll(tried);
+        URI chosen = untried.get(0);
+        tried.add(chosen);
+        return chosen;
+    }
+
+    /**
+     * Returns whether etcd has refused the last renewal. A refusal ends the whole stream, so such a lease needs a
+     * stream of its own.
+     */
+    synchronized boolean isRefused() {
+        return refusal.isPresent();
+    }
+
+    void onRenewalResponse(long sentAt, Renewal answer) {
+        if (!answer.isAlive()) {
+            onEndedByEtcd();
+            return;
+        }
+        synchronized (this) {
+            if (!(state instanceof Alive)) {
+                return;
+            }
+            long now = timer.runtime().nanoTime();
+            timing = timing.at(now).renewed(sentAt, answer.ttl(), now);
+            tried.clear();
+            refusal = Optional.empty();
+            scheduleWakeUp();
+        }
+    }
+
+    void onRenewalFailed(long sentAt) {
+        synchronized (this) {
+            if (state instanceof Alive) {
+                timing = timing.failed(sentAt, timer.runtime().nanoTime());
+                scheduleWakeUp();
+            }
+        }
+    }
+
+    /** Schedules another renewal, and remembers the reason for the message of a later loss. */
+    void onRenewalRefused(long sentAt, String reason) {
+        synchronized (this) {
+            refusal = Optional.of(reason);
+        }
+        onRenewalFailed(sentAt);
+    }
+
+    public void onEndedByEtcd() {
+        lose("etcd has ended it");
+    }
+
+    private void loseUnanswered() {
+        String reason;
+        synchronized (this) {
+            reason = refusal.orElse(
+                    "no renewal has succeeded for " + timing.silence().toMillis() + " ms");
+        }
+        lose(reason);
+    }
+
+    public void lose(String reason) {
+        String message = LeaseOperations.name(id) + " was lost: " + reason;
+        synchronized (this) {
+            if (!leaveAlive(new Lost(message))) {
+                return;
+            }
+            losses.add(id, message, timer.runtime().now()); // Record the loss before other threads can see it.
+        }
+        if (notifyHolders(message)) {
+            Futures.guard(() -> timer.after(margin(), this::allowRevocation).cancelWhenDone(revocable), Futures::log);
+        } else {
+            allowRevocation();
+        }
+        notifyLossListeners(message);
+        Futures.guard(() -> whenLost.accept(this, reason), Futures::log);
+    }
+
+    /** Tells all holders of the loss. Returns false if there is no holder. */
+    private boolean notifyHolders(String message) {
+        List<CompletableFuture<String>> notices = holders();
+        notices.forEach(notice -> notice.complete(message));
+        return !notices.isEmpty();
+    }
+
+    private void notifyLossListeners(String message) {
+        lossListeners().forEach(listener -> Futures.guard(() -> listener.accept(message), Futures::log));
+    }
+
+    private synchronized List<CompletableFuture<String>> holders() {
+        return List.copyOf(holders);
+    }
+
+    private synchronized List<Consumer<String>> lossListeners() {
+        return List.copyOf(lossListeners);
+    }
+
+    /** Stops the renewals and notifies the holders, unless the lease has ended or was lost before. */
+    void onClientClosed() {
+        String message = "the client was closed";
+        if (leaveAlive(new Lost(message))) {
+            notifyHolders(message);
+            notifyLossListeners(message);
+        }
+    }
+
+    /** Stops the renewals, so that the lease expires in etcd. Returns false if the lease was not {@code Alive}. */
+    boolean detach() {
+        return leaveAlive(new Detached());
+    }
+
+    synchronized boolean isDetached() {
+        return state instanceof Detached;
+    }
+
+    /** Stops the renewals before a revocation. Returns false if the lease was not {@code Alive}. */
+    boolean end() {
+        return leaveAlive(new Ended());
+    }
+
+    private synchronized boolean leaveAlive(State finalState) {
+        if (!(state instanceof Alive)) {
+            return false;
+        }
+        state = finalState;
+        next.cancel();
+        return true;
+    }
+}

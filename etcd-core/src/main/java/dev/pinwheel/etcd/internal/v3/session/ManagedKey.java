@@ -1,0 +1,435 @@
+package dev.pinwheel.etcd.internal.v3.session;
+
+import dev.pinwheel.etcd.Bytes;
+import dev.pinwheel.etcd.DeadlineExceededException;
+import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.RefusedException;
+import dev.pinwheel.etcd.RefusedException.Reason;
+import dev.pinwheel.etcd.WatchPosition;
+import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.runtime.Deadline;
+import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.runtime.Mailbox;
+import dev.pinwheel.etcd.internal.runtime.Timer;
+import dev.pinwheel.etcd.internal.v3.Refusals;
+import dev.pinwheel.etcd.internal.v3.Retries;
+import dev.pinwheel.etcd.internal.v3.WorkFailures;
+import dev.pinwheel.etcd.internal.v3.hold.KeyWatch;
+import dev.pinwheel.etcd.internal.v3.lease.LeaseManager;
+import dev.pinwheel.etcd.internal.v3.lease.LeaseServices;
+import dev.pinwheel.etcd.internal.v3.lease.ManagedLease;
+import dev.pinwheel.etcd.internal.v3.session.KeyRequests.Answer;
+import dev.pinwheel.etcd.internal.v3.session.UpdateResult.Blocked;
+import dev.pinwheel.etcd.internal.v3.session.UpdateResult.Written;
+import dev.pinwheel.etcd.v3.kv.Put;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a key in etcd, with one request at a time. It sends the <i>updates</i> for which callers wait, and
+ * <i>rewrites</i> the key in the background when its {@link KeyState} asks for that. The {@link KeyHost} supplies the
+ * leases, and the {@link KeyRules} decide whether a loss is final. Thread-safe.
+ *
+ * <pre>
+ * CREATING → MAINTAINING → CLOSED
+ * </pre>
+ *
+ * <p>If the first write fails, is blocked or is cancelled, the key goes straight to {@code CLOSED}. Closing the session
+ * or the client closes the key, too.
+ */
+final class ManagedKey {
+    private enum Phase {
+        /** The first write has not succeeded yet. The key sends nothing in the background. */
+        CREATING,
+        /** The key was written, and the client watches it for changes. */
+        MAINTAINING,
+        /** The key accepts no more updates. Its removal from etcd may still be under way. */
+        CLOSED
+    }
+
+    private final LeaseManager leases;
+    private final Calls calls;
+    private final KeyHost host;
+    private final Put first;
+    private final KeyRules rules;
+    private final Mailbox mailbox = new Mailbox(this::onInternalError);
+    private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+
+    /** Stops new requests at once. Any thread can set it, before the mailbox makes the key {@code CLOSED}. */
+    private volatile boolean isGivenUp;
+
+    // Only the mailbox's tasks use the fields below.
+    private final Queue<PendingUpdate> updates = new ArrayDeque<>();
+    private final Retries retries;
+    private final KeyWatch watch;
+    private final ObservedKey key;
+    private @Nullable ManagedLease lease;
+    private Runnable removeLossListener = () -> {};
+    private @Nullable CompletableFuture<?> request;
+    private Timer.Task next = Timer.Task.NEVER;
+    private Phase phase = Phase.CREATING;
+
+    ManagedKey(LeaseServices services, Calls calls, KeyHost host, Put put, KeyRules rules) {
+        this.leases = services.leases();
+        this.calls = calls;
+        this.host = host;
+        this.first = put;
+        this.rules = rules;
+        this.retries = new Retries("writing the " + this + " again", calls);
+        this.watch = new KeyWatch(
+                services, host.requests().watched(calls), host.isShared(), event -> true, mailbox, this::advance);
+        this.key = new ObservedKey(host, put.valueBytes(), watch, rules);
+        if (host.isShared()) {
+            retries.logNothing(); // The session limits what its keys log.
+        }
+    }
+
+    /** Writes the key for the first time. The key closes if that write fails, is blocked or is cancelled. */
+    CompletableFuture<UpdateResult> start(Calls within) {
+        CompletableFuture<UpdateResult> written = update(first.valueBytes(), within);
+        Futures.whenDone(written, (done, failure) -> {
+            if (written.isCancelled()) {
+                discard();
+            }
+        });
+        return written;
+    }
+
+    /**
+     * Queues a caller's update, which is retried in an outage until its deadline. For a registration, the update also
+     * overwrites the value of another process.
+     */
+    CompletableFuture<UpdateResult> update(Bytes value, Calls within) {
+        PendingUpdate update = new PendingUpdate(value, new Retries("writing the " + this, within));
+        mailbox.execute(() -> {
+            if (phase == Phase.CLOSED) {
+                update.fail(rules.closedException());
+            } else {
+                updates.add(update);
+                advance();
+                if (host.isShared() && !update.hasBegun()) {
+                    update.retries().calls().newDeadline().ifPresent(until -> limitWait(update, until));
+                }
+            }
+        });
+        return update.done();
+    }
+
+    /**
+     * Fails an update that is still queued at its deadline. In an outage, the background request ahead of the update
+     * can wait without a limit, for the session's lease or for a batch.
+     */
+    private void limitWait(PendingUpdate update, Deadline until) {
+        Runnable giveUp = () -> {
+            if (!update.hasBegun() && updates.remove(update)) {
+                String text = "the update of the " + this + " was not sent within its deadline of "
+                        + until.allowed().toMillis() + " ms, because its session still waits for etcd";
+                update.fail(new DeadlineExceededException(text, Outcome.NOT_APPLIED));
+            }
+        };
+        calls.timer().after(until.left(), () -> mailbox.execute(giveUp)).cancelWhenDone(update.done());
+    }
+
+    Calls calls() {
+        return calls;
+    }
+
+    /** Returns the position of the last write. */
+    WatchPosition position() {
+        return key.position();
+    }
+
+    /** Returns whether the key is neither closed nor permanently lost. Never blocks. */
+    boolean isOpen() {
+        return !isGivenUp && !rules.isLost();
+    }
+
+    /** Sends the next request, if one is needed and none is in flight. The updates of callers come first. */
+    private void advance() {
+        if (!isOpen()) {
+            return;
+        }
+        if (lease != null && !key.state().needsWrite()) {
+            host.onSettled(lease);
+        }
+        if (request != null) {
+            return;
+        }
+        while (!updates.isEmpty() && updates.element().done().isDone()) {
+            updates.remove();
+        }
+        if (!updates.isEmpty()) {
+            advanceUpdate(updates.element());
+        } else if (phase == Phase.MAINTAINING) {
+            advanceInBackground();
+        }
+    }
+
+    private void advanceUpdate(PendingUpdate update) {
+        if (!update.hasBegun()) {
+            key.onUpdateBegins();
+        }
+        Optional<Calls> caller = Optional.of(update.begin());
+        if (lease == null) {
+            send(host.lease(caller), this::onLeaseGranted, failure -> retryOrFail(update, failure));
+        } else {
+            sendUpdate(update, lease, caller);
+        }
+    }
+
+    private void advanceInBackground() {
+        if (lease == null) {
+            send(host.lease(Optional.empty()), this::onLeaseGranted, this::retryInBackground);
+        } else if (key.state().needsWrite()) {
+            sendRewrite(lease);
+        } else if (watch.beginRead()) {
+            send(host.read(), key::onReadResponse, failure -> {
+                key.onReadFailed(failure);
+                advance();
+            });
+        }
+    }
+
+    private <T> void send(CompletableFuture<T> sent, Consumer<T> onAnswer, Consumer<Throwable> onFailure) {
+        request = sent;
+        Futures.whenDone(
+                sent,
+                (answer, failure) -> mailbox.execute(() -> {
+                    request = null;
+                    if (phase == Phase.CLOSED) {
+                        if (answer instanceof ManagedLease lateGrant) {
+                            host.discard(lateGrant);
+                        }
+                    } else if (failure != null) {
+                        onFailure.accept(failure);
+                    } else {
+                        onAnswer.accept(answer);
+                        advance();
+                    }
+                }));
+    }
+
+    private void onLeaseGranted(ManagedLease granted) {
+        lease = granted;
+        key.onLeaseGranted(granted.id());
+        removeLossListener = granted.addLossListener(reason -> mailbox.execute(() -> onLeaseLost(granted, reason)));
+    }
+
+    /**
+     * Forgets a lost lease, and asks for a new one. Calls {@link #advance} even if the loss was already known, because
+     * a write in flight may have prevented the request for a new lease until now.
+     */
+    private void onLeaseLost(ManagedLease which, String reason) {
+        if (lease == which) {
+            lease = null;
+            key.onLeaseLost(reason);
+        }
+        advance();
+    }
+
+    private void sendUpdate(PendingUpdate update, ManagedLease with, Optional<Calls> caller) {
+        Put put = putOf(update.value(), with);
+        update.onSending();
+        send(key.write(put, with, caller, calls), answer -> onUpdateResponse(update, put, answer), failure -> {
+            update.onRequestEnded(WorkFailures.mayBeApplied(failure));
+            if (!recoverAtOnce(put, with, failure)) {
+                retryOrFail(update, failure);
+            }
+        });
+    }
+
+    private void onUpdateResponse(PendingUpdate update, Put put, Answer answer) {
+        boolean hasValue = onWriteResponse(put, answer);
+        if (phase == Phase.CREATING && !rules.begin(key.state(), lease, this::discard)) {
+            endAsBlocked(update, answer);
+        } else if (!hasValue) {
+            update.onRequestEnded(answer.isRepeated());
+        } else if (phase == Phase.CREATING && lease == null) {
+            update.onRequestEnded(true); // The key will end with the lost lease, so write it again with a new lease.
+        } else {
+            phase = Phase.MAINTAINING;
+            update.done().complete(new Written());
+        }
+    }
+
+    private void endAsBlocked(PendingUpdate update, Answer answer) {
+        updates.remove(update);
+        update.onRequestEnded(answer.isWritten() || answer.isRepeated());
+        Blocked blocked = new Blocked(key.state().seen().orElseThrow(), answer.position(), update.outcome());
+        end(waiting -> rules.closedException());
+        update.done().complete(blocked);
+    }
+
+    private void sendRewrite(ManagedLease with) {
+        Put put = putOf(key.state().value(), with);
+        Consumer<Throwable> onFailure = failure -> onRewriteFailed(put, with, failure);
+        if (key.permissions().needsWriteCheck()) {
+            send(
+                    calls.startInBackground(host.requests().checkWrite(put)),
+                    allowed -> key.permissions().onWriteCheckPassed(),
+                    onFailure);
+        } else {
+            send(key.write(put, with, Optional.empty(), calls), answer -> onWriteResponse(put, answer), onFailure);
+        }
+    }
+
+    private void onRewriteFailed(Put put, ManagedLease with, Throwable failure) {
+        if (recoverAtOnce(put, with, failure)) {
+            return;
+        }
+        if (failure instanceof RefusedException) {
+            host.onRewriteRefused(with, failure);
+        }
+        retryInBackground(failure);
+    }
+
+    private Put putOf(Bytes value, ManagedLease with) {
+        return Put.of(host.requests().key(), value).withLease(with.id());
+    }
+
+    /** Records the response, and returns whether the key has the value of the put now. */
+    private boolean onWriteResponse(Put put, Answer answer) {
+        retries.succeeded();
+        return key.onWriteResponse(put, answer);
+    }
+
+    /**
+     * Records a failed write, and goes on without a pause if the lease has ended or the user may lack the permission to
+     * read. Returns false for any other failure.
+     */
+    private boolean recoverAtOnce(Put put, ManagedLease with, Throwable failure) {
+        if (key.onWriteFailed(put, failure)) {
+            advance();
+            return true;
+        }
+        if (Refusals.is(failure, Reason.LEASE_NOT_FOUND)) {
+            with.onEndedByEtcd();
+            onLeaseLost(with, "etcd has ended its lease");
+            return true;
+        }
+        return false;
+    }
+
+    /** Retries an update during an outage, until its deadline. Passes any other failure to the caller at once. */
+    private void retryOrFail(PendingUpdate update, Throwable failure) {
+        if (failure instanceof IllegalStateException clientClosed) {
+            onClientClosed(clientClosed);
+            return;
+        }
+        Optional<Duration> pause = update.retries().pauseWithinDeadline(failure);
+        if (pause.isPresent()) {
+            advanceAfter(pause.get());
+        } else if (phase == Phase.CREATING) {
+            failToStart(update, update.retries().result(failure));
+        } else {
+            update.fail(update.retries().result(failure));
+            advanceAfter(Duration.ZERO);
+        }
+    }
+
+    private void retryInBackground(Throwable failure) {
+        if (failure instanceof IllegalStateException clientClosed) {
+            onClientClosed(clientClosed);
+        } else {
+            advanceAfter(retries.pauseAfter(failure));
+        }
+    }
+
+    private void advanceAfter(Duration pause) {
+        next.cancel();
+        next = leases.after(pause, () -> mailbox.execute(this::advance));
+    }
+
+    private void onClientClosed(IllegalStateException failure) {
+        rules.abort(failure);
+        end(waiting -> failure);
+    }
+
+    private void failToStart(PendingUpdate update, Throwable failure) {
+        if (lease != null && update.outcome() == Outcome.UNKNOWN && key.mayHaveReplaced()) {
+            host.letExpire(lease);
+        }
+        end(waiting -> failure);
+    }
+
+    /** Ends the key because its session has failed. */
+    void abort(Throwable thrown) {
+        mailbox.execute(() -> endWithInternalError(thrown));
+    }
+
+    private void onInternalError(Throwable thrown) {
+        Futures.log(thrown);
+        endWithInternalError(thrown);
+    }
+
+    private void endWithInternalError(Throwable thrown) {
+        if (phase != Phase.CLOSED) {
+            rules.abort(WorkFailures.internalError("the " + this, thrown, Outcome.NOT_APPLIED));
+            end(update -> WorkFailures.internalError("the " + this, thrown, update.outcome()));
+        }
+    }
+
+    /** Deletes the key. Returns the result of {@link KeyHost#release}. */
+    CompletableFuture<Boolean> close() {
+        discard();
+        return ended;
+    }
+
+    /** Deletes the key in the background. */
+    void discard() {
+        giveUp();
+        mailbox.execute(() -> {
+            if (phase != Phase.CLOSED) {
+                end(update -> rules.closedException());
+            }
+        });
+    }
+
+    private void giveUp() {
+        isGivenUp = true;
+        rules.close();
+    }
+
+    private void end(Function<PendingUpdate, Throwable> reason) {
+        giveUp();
+        phase = Phase.CLOSED;
+        ManagedLease last = lease;
+        lease = null;
+        boolean isAwaited = host.isShared() && last != null && request != null && key.isAttaching();
+        try {
+            next.cancel();
+            removeLossListener.run();
+            watch.stop();
+            if (request != null && !isAwaited) {
+                request.cancel(false);
+            }
+        } finally {
+            if (isAwaited) {
+                // Wait for the write. If it were cancelled, it could still create the key, so the removal would need a
+                // fence.
+                key.afterWrite(mailbox, () -> release(last));
+            } else {
+                release(last);
+            }
+            updates.forEach(update -> update.fail(reason.apply(update)));
+            updates.clear();
+        }
+    }
+
+    private void release(@Nullable ManagedLease last) {
+        Futures.whenDone(
+                host.release(last, key.state(), key.mayArriveLate()),
+                (wasThere, failure) -> ended.complete(failure != null || wasThere));
+    }
+
+    @Override
+    public String toString() {
+        return rules.toString();
+    }
+}
