@@ -6,6 +6,7 @@ import dev.pinwheel.etcd.internal.runtime.Caller;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.v3.join.Joinable;
+import dev.pinwheel.etcd.internal.v3.join.StopReason;
 import dev.pinwheel.etcd.internal.v3.kv.Guard;
 import dev.pinwheel.etcd.internal.v3.wire.Namespace;
 import dev.pinwheel.etcd.v3.kv.Put;
@@ -29,7 +30,7 @@ final class JoinedPut extends Joinable implements PendingWrite {
     private final CompletableFuture<Boolean> settled = new CompletableFuture<>();
 
     // Only the steps of the queue use the field below.
-    private Optional<String> whyGivenUp = Optional.empty();
+    private Optional<StopReason> stopReason = Optional.empty();
 
     JoinedPut(JoinedPuts queue, OnceRequests requests, Put put, CallOptions options) {
         this(queue, requests, put, options, requests.view().namespace().outside(put.keyBytes()));
@@ -55,8 +56,8 @@ final class JoinedPut extends Joinable implements PendingWrite {
     }
 
     @Override
-    public void giveUp(String why) {
-        queue.giveUp(this, why);
+    public void giveUp(StopReason reason) {
+        queue.giveUp(this, reason);
     }
 
     @Override
@@ -74,12 +75,12 @@ final class JoinedPut extends Joinable implements PendingWrite {
         return limits.isTimeForTheFence();
     }
 
-    Optional<String> whyGivenUp() {
-        return whyGivenUp;
+    Optional<StopReason> stopReason() {
+        return stopReason;
     }
 
-    void markGivenUp(String why) {
-        whyGivenUp = whyGivenUp.or(() -> Optional.of(why));
+    void markGivenUp(StopReason reason) {
+        stopReason = stopReason.or(() -> Optional.of(reason));
     }
 
     Optional<Deadline> deadline() {

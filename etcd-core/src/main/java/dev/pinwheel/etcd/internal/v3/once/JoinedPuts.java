@@ -11,6 +11,7 @@ import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Mailbox;
 import dev.pinwheel.etcd.internal.v3.join.JoinRules;
 import dev.pinwheel.etcd.internal.v3.join.Joiner;
+import dev.pinwheel.etcd.internal.v3.join.StopReason;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -28,8 +29,6 @@ import java.util.function.Consumer;
  * by itself.
  */
 final class JoinedPuts {
-    static final String CLOSED = "the client was closed";
-
     private final ExactlyOnce client;
     private final Mailbox steps = new Mailbox(this::onInternalError);
 
@@ -56,7 +55,7 @@ final class JoinedPuts {
     void add(JoinedPut put, CompletableFuture<?> granted) {
         steps.execute(() -> {
             if (isClosed) {
-                endUnsent(put, CLOSED);
+                endUnsent(put, StopReason.CLIENT_CLOSED);
             } else if (!put.result().isDone()) { // Otherwise, its caller has given up already.
                 unsent.add(put);
                 joiner.add(put);
@@ -80,7 +79,7 @@ final class JoinedPuts {
             List<JoinedPut> inTime = new ArrayList<>(next.size());
             for (JoinedPut put : next) {
                 if (put.isLate()) {
-                    endUnsent(put, "");
+                    endUnsent(put, StopReason.DEADLINE_PASSED);
                 } else {
                     inTime.add(put);
                 }
@@ -130,9 +129,9 @@ final class JoinedPuts {
             if (together == 0 || !sent.containsKey(put)) { // A broken step may have ended the put.
                 joiner.remove(put);
                 put.ended(transaction.write(), ending, i);
-            } else if (put.whyGivenUp().isPresent()) {
+            } else if (put.stopReason().isPresent()) {
                 joiner.remove(put);
-                put.endUnsent(failures(put).cancelled(put.whyGivenUp().get()).givenUp());
+                put.endUnsent(failures(put).recordStop(put.stopReason().get()).givenUp());
             } else {
                 unsent.add(put);
                 joiner.again(put, together);
@@ -156,36 +155,37 @@ final class JoinedPuts {
     }
 
     /** The caller of a put does not wait any longer. The others of its transaction do. */
-    void giveUp(JoinedPut put, String why) {
+    void giveUp(JoinedPut put, StopReason reason) {
         steps.execute(() -> {
-            put.markGivenUp(why);
+            put.markGivenUp(reason);
             Transaction transaction = sent.get(put);
             if (transaction == null) {
-                endUnsent(put, why);
+                endUnsent(put, reason);
                 sendNext();
                 return;
             }
-            Consumer<OnceFailures> endOpen = known -> put.endOpen(known.of(put, put.deadline(), why), client);
+            Consumer<OnceFailures> endOpen = known -> put.endOpen(known.of(put, put.deadline(), reason), client);
             if (transaction.puts().size() == 1) { // A put that has a result to read shares no transaction.
-                transaction.write().giveUp(why, endOpen);
+                transaction.write().giveUp(reason, endOpen);
                 return;
             }
-            if (why.isEmpty()) {
-                transaction.write().stop(why); // After a deadline, it is time to settle the transaction in any case.
+            if (reason instanceof StopReason.DeadlinePassed) {
+                // The transaction has the earliest deadline of its puts, so its time is up, too.
+transaction.write().stop(reason);
             }
             transaction.write().ifOpen(endOpen);
         });
     }
 
-    private void endUnsent(JoinedPut put, String why) {
-        endUnsent(put, failures(put).cancelled(why).notBegun(client.calls()));
+    private void endUnsent(JoinedPut put, StopReason reason) {
+        endUnsent(put, failures(put).recordStop(reason).notBegun(client.calls()));
     }
 
-    private void endUnsent(JoinedPut put, DeferredResult why) {
+    private void endUnsent(JoinedPut put, DeferredResult ending) {
         unsent.remove(put);
         joiner.remove(put);
         if (!put.result().isDone()) {
-            put.endUnsent(why);
+            put.endUnsent(ending);
         }
     }
 
@@ -218,6 +218,6 @@ final class JoinedPuts {
     }
 
     private void endWaiting() {
-        List.copyOf(unsent).forEach(put -> endUnsent(put, CLOSED));
+        List.copyOf(unsent).forEach(put -> endUnsent(put, StopReason.CLIENT_CLOSED));
     }
 }

@@ -7,6 +7,7 @@ import dev.pinwheel.etcd.internal.protocol.CallExceptions;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Timer;
+import dev.pinwheel.etcd.internal.v3.join.StopReason;
 import dev.pinwheel.etcd.v3.kv.Txn;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -39,10 +40,10 @@ record OnceOperation(
         PendingWrite write = newWrite.apply(options);
         // Code that depends on the future runs while it is being cancelled. A write that it starts has to wait.
         CallFuture<Txn.Result> future =
-                new CallFuture<>(() -> client.order().givenUp(write), () -> write.giveUp("its future was cancelled"));
-        options.onInterrupt(write::giveUp);
+                new CallFuture<>(() -> client.order().givenUp(write), () -> write.giveUp(StopReason.FUTURE_CANCELLED));
+        options.onInterrupt(why -> write.giveUp(new StopReason.Cancelled(why)));
         Timer.Task late = options.deadline()
-                .map(until -> client.calls().timer().after(until.left(), () -> write.giveUp("")))
+                .map(until -> client.calls().timer().after(until.left(), () -> write.giveUp(StopReason.DEADLINE_PASSED)))
                 .orElse(Timer.Task.NEVER);
         Futures.whenDone(
                 write.result(),

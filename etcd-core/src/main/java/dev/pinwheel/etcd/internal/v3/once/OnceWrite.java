@@ -13,6 +13,7 @@ import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Mailbox;
 import dev.pinwheel.etcd.internal.v3.Retries;
+import dev.pinwheel.etcd.internal.v3.join.StopReason;
 import dev.pinwheel.etcd.internal.v3.lease.ManagedLease;
 import dev.pinwheel.etcd.internal.v3.once.GuardObservation.Plain;
 import dev.pinwheel.etcd.internal.v3.once.WriteTask.Applied;
@@ -29,8 +30,26 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs one write: does what its {@link WriteState} decides until it is known whether the write was applied. If that
  * takes longer than the caller waits, goes on in the background. Thread-safe.
+ *
+ * <pre>
+ * QUEUED → RUNNING → ENDED
+ * QUEUED → SHED    → ENDED
+ * </pre>
+ *
+ * <p>{@link #stop} ends a queued or shed write at once. A running write that is in doubt first has to be settled: it finds out whether a copy of its request was applied, and keeps late copies from being applied. A closing client stops all writes, waits for a limited time, and then ends them in any phase.
  */
 final class OnceWrite implements PendingWrite {
+    private enum Phase {
+        /** The write waits for earlier writes to be settled, for the leases of its keys, or for the pool of guards. */
+        QUEUED,
+        /** The client is overloaded and will not send the write. The write stops itself at its deadline. */
+        SHED,
+        /** The write sends the requests that its {@link WriteState} asks for. */
+        RUNNING,
+        /** The write has left the pool of guards. It may still be reading a lost result from etcd's history. */
+        ENDED
+    }
+
     private final ExactlyOnce client;
     private final Calls calls;
     private final OnceRequests requests;
@@ -44,16 +63,15 @@ final class OnceWrite implements PendingWrite {
     private final CurrentWork work = new CurrentWork(steps);
 
     // Only the steps use the fields below.
-    private WriteState state = WriteState.begin(0);
+    private Phase phase = Phase.QUEUED;
+private WriteState state = WriteState.begin(0);
     private WriteTask lastTask = Request.WRITE;
     private int repetitions; // Of the last task.
 
     private boolean isUnderWay; // Whether the state has yet to learn how a copy of the write has ended.
-    private boolean hasBegun;
     private long beganAt;
-    private boolean hasEnded;
-    private boolean isStopped;
-    private boolean isNotSent;
+private boolean isStopped; // Whether the write must send no further copy.
+private boolean isNotSent; // Whether the write has stopped because a request could not be sent.
 
     OnceWrite(
             ExactlyOnce client,
@@ -89,7 +107,7 @@ final class OnceWrite implements PendingWrite {
     }
 
     private void takeGuard(@Nullable Throwable notGranted) {
-        if (hasEnded) {
+        if (phase == Phase.ENDED) {
             return;
         }
         if (notGranted == null) {
@@ -101,14 +119,15 @@ final class OnceWrite implements PendingWrite {
     }
 
     private void begin(Optional<GuardKey> taken) {
-        if (hasEnded) {
+        if (phase == Phase.ENDED) {
             client.pool().release(taken); // The caller has not waited so long.
         } else if (limits.forWriting().filter(overload()::shouldShed).isPresent()) {
             client.pool().release(taken);
-            // A shed write stops itself, because all callers of joined puts may leave before their deadlines (F22.7).
-            work.pause(calls.timer(), limits.deadline().orElseThrow().left(), () -> stop(""));
+            phase = Phase.SHED;
+// A shed write stops itself, because all callers of joined puts may leave before their deadlines (F22.7).
+            work.pause(calls.timer(), limits.deadline().orElseThrow().left(), () -> stop(StopReason.DEADLINE_PASSED));
         } else {
-            hasBegun = true;
+            phase = Phase.RUNNING;
             beganAt = calls.runtime().nanoTime();
             state = guard.take(taken);
             next();
@@ -130,7 +149,7 @@ final class OnceWrite implements PendingWrite {
         lastTask = state.task();
         if (!(state.task() instanceof Request request)) {
             end();
-        } else if (request == Request.MAKE_GUARD && guard.name().isEmpty()) {
+        } else if (request == Request.MAKE_GUARD && !guard.hasName()) {
             findLease();
         } else {
             CompletableFuture<RequestResult> call = send(request);
@@ -248,33 +267,39 @@ final class OnceWrite implements PendingWrite {
     }
 
     private void end() {
+Phase lastPhase = phase;
         boolean needsReset = state.task() instanceof NotApplied end && end.needsReset();
         release(() -> guard.release(state.guard(), needsReset));
         if (state.task() instanceof Applied applied) {
             result.applied(applied, () -> callsFor(Request.READ_HISTORY));
         } else if (state.task() instanceof NotApplied notApplied) {
-            result.notApplied(endingFor(notApplied.cause()));
+            result.notApplied(endingFor(notApplied.cause(), lastPhase));
         } else {
             result.unknown(guard.name());
         }
     }
 
-    private DeferredResult endingFor(Cause cause) {
+    private DeferredResult endingFor(Cause cause, Phase lastPhase) {
         return switch (cause) {
             case CONDITIONS -> result.failedConditions();
             case REFUSED -> failures.refused();
             case NONE, GIVEN_UP ->
-                isNotSent ? failures.notSent() : hasBegun ? failures.givenUp() : failures.notBegun(calls);
+                {
+if (isNotSent) {
+yield failures.notSent();
+}
+yield lastPhase == Phase.RUNNING ? failures.givenUp() : failures.notBegun(calls);
+}
         };
     }
 
     /** A step has thrown. The write is settled as if its caller had given up, unless that throws, too. */
     private void onInternalError(Throwable cause) {
         Futures.log(cause); // The caller does not see it if the write turns out to be applied.
-        if (failures.recordInternalError(cause) && !hasEnded) {
+        if (failures.recordInternalError(cause) && phase != Phase.ENDED) {
             isStopped = true;
             Futures.guard(this::dropWork, this::onInternalError);
-        } else if (hasEnded) {
+        } else if (phase == Phase.ENDED) {
             result.onInternalError(cause);
         } else {
             abandon(cause);
@@ -295,7 +320,7 @@ final class OnceWrite implements PendingWrite {
         if (state.task() instanceof Request && !state.isOpen() && !isUnderWay) {
             result.settleAsNotApplied();
         }
-        if (guard.name().isEmpty()) {
+        if (!guard.hasName()) {
             then.run();
         } else {
             Futures.whenDone(send(Request.DELETE_GUARD), (deleted, failure) -> then.run());
@@ -304,41 +329,40 @@ final class OnceWrite implements PendingWrite {
 
     /** Ends the write, and with the given action its use of the guard. */
     private void release(Runnable ofGuard) {
-        hasEnded = true;
+        phase = Phase.ENDED;
         ofGuard.run();
         Futures.whenDone(result(), (known, failure) -> client.ended(this)); // A lost result may have to be read.
     }
 
     @Override
-    public void giveUp(String why) {
-        giveUp(why, known -> {
+    public void giveUp(StopReason reason) {
+        giveUp(reason, known -> {
             client.order().givenUp(this);
             result.stillOpen(calls);
         });
     }
 
     /** The only caller leaves. {@code endOpen} ends its wait if it is not known yet whether the write was applied. */
-    void giveUp(String why, Consumer<OnceFailures> endOpen) {
-        stop(why);
+    void giveUp(StopReason reason, Consumer<OnceFailures> endOpen) {
+        stop(reason);
         ifOpen(endOpen.andThen(known -> result.markUnwanted()));
-        if (!why.isEmpty()) { // At the deadline, the read ends by itself, with a better message.
+        // At the deadline, the read of a lost result fails by itself, with a better message.
+if (reason instanceof StopReason.Cancelled) {
             steps.execute(() -> work.afterInterrupt(() -> result.stopReading(calls)));
         }
     }
 
     /**
      * Sends no further copy of the write, and begins to settle it.
-     *
-     * @param why see {@link #giveUp}
      */
-    void stop(String why) {
+    void stop(StopReason reason) {
         steps.execute(() -> {
-            failures.cancelled(why);
+            failures.recordStop(reason);
             isStopped = true;
-            if (!why.isEmpty() && work.interrupt(why)) {
+            if (reason instanceof StopReason.Cancelled cancelled && work.interrupt(cancelled.text())) {
                 return; // A copy that was only waiting for etcd needs no fence.
             }
-            if (!hasEnded && !isSettling()) {
+            if (phase != Phase.ENDED && !isSettling()) {
                 dropWork();
             }
         });
@@ -371,7 +395,7 @@ final class OnceWrite implements PendingWrite {
     /** Ends the write without its outcome, because the client is closed. */
     void clientClosed() {
         steps.execute(() -> {
-            if (hasEnded) {
+            if (phase == Phase.ENDED) {
                 return; // The read of its result ends with the client's other calls.
             }
             work.stop();

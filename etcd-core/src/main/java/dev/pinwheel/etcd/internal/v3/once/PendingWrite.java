@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.once;
 
+import dev.pinwheel.etcd.internal.v3.join.StopReason;
 import java.util.concurrent.CompletableFuture;
 
 /** A write that its caller waits for. Thread-safe. */
@@ -12,12 +13,8 @@ interface PendingWrite {
      */
     void start(CompletableFuture<?> granted);
 
-    /**
-     * The caller does not wait any longer. The client finds out in the background whether the write was applied.
-     *
-     * @param why follows "because "; empty if the deadline has passed
-     */
-    void giveUp(String why);
+    /** Ends the caller's wait. The client finds out in the background whether the write was applied. */
+    void giveUp(StopReason reason);
 
     /** What the caller gets. Completes soon after {@link #giveUp} at the latest. */
     CompletableFuture<DeferredResult> result();

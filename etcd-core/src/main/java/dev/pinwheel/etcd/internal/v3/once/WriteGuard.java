@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 final class WriteGuard {
     private final GuardPool pool;
     private final GuardLease leases;
-    private String name = "";
+    private Optional<String> name = Optional.empty();
     private long version;
     private @Nullable ManagedLease lease;
     private boolean isTaken;
@@ -32,7 +32,7 @@ final class WriteGuard {
         isTaken = true;
         waiting = null;
         given.ifPresent(guard -> {
-            name = guard.name();
+            name = Optional.of(guard.name());
             version = guard.version();
             lease = guard.lease();
         });
@@ -42,9 +42,13 @@ final class WriteGuard {
                 : WriteState.begin(revision);
     }
 
-    /** Returns the name; empty if the write has yet to choose one. */
-    String name() {
-        return name;
+    /** Returns false if the write has yet to choose a name for a new guard. */
+boolean hasName() {
+return name.isPresent();
+}
+
+String name() {
+return name.orElseThrow();
     }
 
     /** Returns how often the guard has changed, as far as the write knows. */
@@ -64,20 +68,20 @@ final class WriteGuard {
     /** Chooses a name that was never used. */
     void nameOn(ManagedLease granted) {
         lease = granted;
-        name = leases.newName();
+        name = Optional.of(leases.newName());
         version = 0;
     }
 
     /** Forgets the name of a lost guard, which is never used again. */
     void forgetName() {
-        name = "";
+        name = Optional.empty();
     }
 
     /** Forgets a lease that etcd does not know. */
     void forgetLease() {
         if (lease != null) {
             leases.forget(lease);
-            name = "";
+            name = Optional.empty();
         }
     }
 
@@ -88,10 +92,10 @@ final class WriteGuard {
      * @param revision that of the guard's last change; 0 if the guard is lost or unfinished
      */
     void release(long revision, boolean needsReset) {
-        boolean isUnfinished = !name.isEmpty() && version == 0;
+        boolean isUnfinished = hasName() && version == 0;
         endUse(
                 (revision > 0 || isUnfinished) && lease != null
-                        ? Optional.of(new GuardKey(name, revision, version, lease, needsReset))
+                        ? Optional.of(new GuardKey(name(), revision, version, lease, needsReset))
                         : Optional.empty());
     }
 

@@ -12,8 +12,8 @@ class ServerWatch {
     private final WatchOptions options;
     private final long next;
     private final boolean isCut;
-    private volatile boolean isEarly;
-    private volatile boolean skipsPast;
+    private final boolean skipsPast;
+private volatile boolean isEarly;
     private volatile long id;
     private volatile boolean isCancelled;
 
@@ -23,15 +23,15 @@ class ServerWatch {
      * @param options say which changes the member should send
      * @param id the one that the request asks for
      * @param next the first revision whose changes the watch needs
-     * @param isEarly whether to start one revision before that on any member
      * @param isCut whether the member has to cut long responses
      */
-    ServerWatch(Watch watch, WatchOptions options, long id, long next, boolean isEarly, boolean isCut) {
+    ServerWatch(Watch watch, WatchOptions options, long id, long next, RequestMode mode, boolean isCut) {
         this.watch = watch;
         this.options = options;
         this.id = id;
         this.next = next;
-        this.isEarly = isEarly;
+        this.isEarly = mode.startsEarly();
+this.skipsPast = mode.skipsPast();
         this.isCut = isCut;
     }
 
@@ -55,10 +55,7 @@ class ServerWatch {
         return WatchRequests.create(id, range.namespace(), range.keys(), options, skipsPast ? 0 : start(), isCut);
     }
 
-    /** Lets the member start the watch at its present revision. */
-    void skipPast() {
-        skipsPast = true;
-    }
+    
 
     /** Returns whether changes may have been skipped, if the member has created the watch at this revision. */
     boolean mayHaveSkipped(long revision) {

@@ -22,10 +22,19 @@ import java.util.function.Supplier;
 
 /**
  * Runs one watch: does what its {@link WatchState} decides, and delivers its events as its listener requests them. Has
- * no thread of its own. If too many events wait for the listener, the watch leaves the stream that it shares with
- * others. When they are taken, it goes on with one that can wait for it.
+ * no thread of its own, and handles its inputs one at a time. Thread-safe.
  *
- * <p>Handles everything that happens in one order. Thread-safe.
+ * <pre>
+ * Begin → Receive ⇄ Verify
+ *           ↓ ↑       │
+ *          Resync ←───┘
+ *           ↓
+ *        ReportGap
+ * </pre>
+ *
+ * <p>These states are the {@link WatchTask}s. A watch from a given position starts in {@code Receive}. In every state, the watch ends when it is cancelled or the client closes.
+ *
+ * <p>If too many events wait for the listener, the watch leaves its shared stream. When the listener has taken them, the watch resumes on a stream for slow watches.
  */
 final class Watch implements EventSource {
     private final Watches watches;
@@ -45,11 +54,9 @@ final class Watch implements EventSource {
     private WatchState state;
     private WatchOptions optionsOfMember;
     private int lossesAtStart; // See RestoreDetector.losses.
-    private boolean hasBegun;
-    private boolean isBehind;
-    private boolean isReloading;
-    private boolean opensEarly;
-    private boolean skipsPast;
+    private RequestMode nextRequest = RequestMode.NORMAL;
+private boolean hasBegun;
+private boolean isReloading; // Whether a stalled mirror, not a gap, has caused the current Resync.
     private Runnable whenSkipped = () -> {};
 
     /**
@@ -96,7 +103,7 @@ final class Watch implements EventSource {
     /** Starts the watch as {@link Watches#openSkippingPast} describes. */
     void startSkippingPast(Runnable ifSkipped) {
         begin(() -> {
-            skipsPast = true;
+            nextRequest = RequestMode.SKIPPING_PAST;
             whenSkipped = ifSkipped;
             act();
         });
@@ -191,7 +198,7 @@ final class Watch implements EventSource {
 
     /** Does the next task, unless the watch is busy or its listener has to catch up. */
     private void act() {
-        boolean canWait = isBehind || !(state.task() instanceof WatchTask.Receive);
+        boolean canWait = nextRequest.isSlow() || !(state.task() instanceof WatchTask.Receive);
         if (!hasBegun || !steps.isIdle() || (canWait && !backlog.isEmpty())) {
             return;
         }
@@ -204,18 +211,17 @@ final class Watch implements EventSource {
         } else if (task instanceof WatchTask.ReportGap gap) {
             endNow(() -> WatchExceptions.gap(range, gap));
         } else {
-            ServerWatch created = watches.request(this, optionsOfMember, state.next(), opensEarly);
-            if (skipsPast) {
-                created.skipPast();
-            }
-            WatchStream stream = watches.stream(isBehind);
-            skipsPast = false;
-            isBehind = false;
-            opensEarly = false;
-            progressRequests = revision -> stream.requestProgress(created, revision);
-            steps.doing(created, () -> stream.cancel(created));
-            stream.create(created);
-        }
+            createAtMember();
+}
+}
+
+private void createAtMember() {
+ServerWatch created = watches.request(this, optionsOfMember, state.next(), nextRequest);
+WatchStream stream = watches.stream(nextRequest.isSlow());
+nextRequest = RequestMode.NORMAL;
+progressRequests = revision -> stream.requestProgress(created, revision);
+steps.doing(created, () -> stream.cancel(created));
+stream.create(created);
     }
 
     private void read(WatchTask.Read task) {
@@ -362,7 +368,7 @@ final class Watch implements EventSource {
 
     /** The watch has to start at a revision that the member has reached, so that other watches get reports. */
     void reopenEarly(ServerWatch by) {
-        steps.addIfCurrent(by, () -> opensEarly = true);
+        steps.addIfCurrent(by, () -> nextRequest = nextRequest.withEarlyStart());
         interrupted(by);
     }
 
@@ -376,7 +382,7 @@ final class Watch implements EventSource {
     /** The watch has to be created again, perhaps on another stream. */
     void interrupted(ServerWatch by) {
         steps.addIfCurrent(by, () -> {
-            isBehind = backlog.isLarge();
+            nextRequest = nextRequest.withSlow(backlog.isLarge());
             leaveMember();
             advance(state.interrupted());
         });
@@ -389,7 +395,7 @@ final class Watch implements EventSource {
      * @param isFinal whether the response was for this watch, and the member had cut it as far as it can
      */
     void tooLarge(ServerWatch by, boolean isFinal, GrpcStream.End how) {
-        steps.addIfCurrent(by, () -> isBehind = true);
+        steps.addIfCurrent(by, () -> nextRequest = nextRequest.withSlow(true));
         ended(by, new GrpcStream.End(isFinal ? Kind.REFUSED : Kind.LOST, how.exception()));
     }
 

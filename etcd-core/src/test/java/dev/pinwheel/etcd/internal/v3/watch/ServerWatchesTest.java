@@ -25,7 +25,7 @@ class ServerWatchesTest {
     private final class CountedWatch extends ServerWatch {
         @SuppressWarnings("NullAway") // Nothing here uses the watch.
         CountedWatch(long number) {
-            super(null, WatchOptions.fromNow(), FakeWatches.FIRST + number, 1, false, false);
+            super(null, WatchOptions.fromNow(), FakeWatches.FIRST + number, 1, RequestMode.NORMAL, false);
         }
 
         @Override

@@ -1,0 +1,21 @@
+package dev.pinwheel.etcd.internal.v3.watch;
+
+/**
+ * How a {@link Watch} is created at a member the next time. A mode applies to one request only.
+ *
+ * @param isSlow whether the watch first lets its listener empty the backlog, and then uses a stream for slow watches
+ * @param startsEarly whether the watch starts one revision before the first that it needs
+ * @param skipsPast whether the watch starts at the member's present revision, and so may skip changes
+ */
+record RequestMode(boolean isSlow, boolean startsEarly, boolean skipsPast) {
+    static final RequestMode NORMAL = new RequestMode(false, false, false);
+    static final RequestMode SKIPPING_PAST = new RequestMode(false, false, true);
+
+    RequestMode withSlow(boolean slow) {
+        return new RequestMode(slow, startsEarly, skipsPast);
+    }
+
+    RequestMode withEarlyStart() {
+        return new RequestMode(isSlow, true, skipsPast);
+    }
+}
