@@ -25,18 +25,18 @@ final class BatchSize {
     }
 
     /** A response had so many bytes for each result. A large size counts at once, and fades slowly. */
-    void answered(long bytes) {
+    void onResponse(long bytes) {
         resultBytes = Math.max(bytes, resultBytes * 7 / 8);
     }
 
     /** etcd has refused so many calls as too large. */
-    void refused(int calls) {
+    void onTooLarge(int calls) {
         accepted = Math.min(accepted, Math.max(1, calls / 2));
         untilNextTry = REQUESTS_UNTIL_NEXT_TRY;
     }
 
     /** A request has ended. The limit grows again, because a single large value may have caused a refusal. */
-    void ended() {
+    void onRequestEnded() {
         if (accepted < max && --untilNextTry <= 0) {
             accepted = Math.min(max, 2 * accepted);
             untilNextTry = REQUESTS_UNTIL_NEXT_TRY;

@@ -10,7 +10,7 @@ public abstract class Joinable {
         /** Not added yet, or removed. */
         OUTSIDE,
         /** Keeps its place among the calls of its key, but cannot be sent yet. */
-        HELD,
+        NOT_READY,
         WAITING,
         SENT
     }

@@ -19,8 +19,8 @@ import java.util.Set;
  * Decides which calls share a request, and when it is sent. A call only joins a request that has not been sent, so a
  * read sees all writes that had ended before it began. Without I/O, and not thread-safe.
  *
- * <p>The owner passes each call to {@link #add} and {@link #ready}, and sends what {@link #next} returns. After the
- * request it calls {@link #ended}, and {@link #remove} or {@link #again} for each call.
+ * <p>The owner passes each call to {@link #add} and {@link #markReady}, and sends what {@link #next} returns. After the
+ * request it calls {@link #onRequestEnded}, and {@link #remove} or {@link #requeue} for each call.
  */
 public final class Joiner<C extends Joinable> {
     /** The callers of one transaction return together. Until they call again, they seem to be few. */
@@ -66,7 +66,7 @@ public final class Joiner<C extends Joinable> {
 
     /** Gives a call its place among those of its key. */
     public void add(C call) {
-        call.state = State.HELD;
+        call.state = State.NOT_READY;
         untilCalm = ++open > rules.fewCalls() ? CALLS_UNTIL_CALM : Math.max(0, untilCalm - 1);
         if (call.key != null) {
             byKey.computeIfAbsent(call.key, key -> new LinkedHashSet<>(2)).add(call);
@@ -74,8 +74,8 @@ public final class Joiner<C extends Joinable> {
     }
 
     /** The call can be sent, because its lease exists. Does nothing after its removal. */
-    public void ready(C call) {
-        if (call.state == State.HELD) {
+    public void markReady(C call) {
+        if (call.state == State.NOT_READY) {
             if (call.key == null || firstOf(call.key).equals(call)) {
                 laneFor(call).fresh.add(call);
             }
@@ -136,31 +136,31 @@ public final class Joiner<C extends Joinable> {
     }
 
     /** The request of these calls has ended. They keep their keys. */
-    public void ended(List<C> calls) {
+    public void onRequestEnded(List<C> calls) {
         Lane lane = requireNonNull(lanes.get(calls.get(0).scope), "a lane stays while it has requests");
         lane.requests--;
-        size.ended();
+        size.onRequestEnded();
         tidy(lane);
     }
 
     /** A response had so many bytes for each result. */
-    void answered(long bytes) {
-        size.answered(bytes);
+    void onResponse(long bytes) {
+        size.onResponse(bytes);
     }
 
     /**
      * Returns how many of the calls may share a request again. etcd does not say which operation it refuses, and halves
      * find that one with few requests.
      */
-    public int refused(List<C> calls, RefusedException refusal) {
+    public int onRefused(List<C> calls, RefusedException refusal) {
         if (refusal.reason() == Reason.TOO_LARGE) {
-            size.refused(calls.size());
+            size.onTooLarge(calls.size());
         }
         return (calls.size() + 1) / 2;
     }
 
     /** Sends a call again before all new ones, in a request of at most so many calls. */
-    public void again(C call, int maxTogether) {
+    public void requeue(C call, int maxTogether) {
         call.state = State.WAITING;
         call.maxTogether = maxTogether;
         laneFor(call).repeated.add(call);

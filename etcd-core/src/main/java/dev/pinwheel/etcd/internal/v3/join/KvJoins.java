@@ -33,7 +33,7 @@ public final class KvJoins implements Joins {
     /** Sends nothing yet. */
     public KvJoins(Timer timer, int bodyLimit) {
         Joiner<JoinedCall<?>> ofGets = new Joiner<>(JoinRules.GETS, bodyLimit);
-        ofGets.answered(FIRST_RESULT_BYTES);
+        ofGets.onResponse(FIRST_RESULT_BYTES);
         this.gets = new JoinedCalls(ofGets, timer);
         this.puts = new JoinedCalls(new Joiner<>(JoinRules.PUTS, bodyLimit), timer);
     }

@@ -14,14 +14,14 @@ import org.jspecify.annotations.Nullable;
  * What a write is doing: one thing at a time. Once it is stopped, its result is dropped. Only for the write's steps.
  */
 final class CurrentWork implements Interruptible {
-    private final Executor steps;
+    private final Executor mailbox;
     private @Nullable Object current;
     private Runnable cancel = () -> {};
     private @Nullable Consumer<String> interrupt; // Null unless the work is a copy of the write.
     private @Nullable CompletableFuture<Void> interruptedEnd;
 
-    CurrentWork(Executor steps) {
-        this.steps = steps;
+    CurrentWork(Executor mailbox) {
+        this.mailbox = mailbox;
     }
 
     /** Passes on the end of the work, in a step of the write. */
@@ -41,7 +41,7 @@ final class CurrentWork implements Interruptible {
     }
 
     private void end(Object work, Runnable then) {
-        steps.execute(() -> {
+        mailbox.execute(() -> {
             if (work.equals(current)) {
                 forget();
                 then.run();
@@ -78,7 +78,7 @@ final class CurrentWork implements Interruptible {
         if (interruptedEnd == null) {
             action.run();
         } else {
-            Futures.onSuccess(interruptedEnd, ended -> steps.execute(action));
+            Futures.onSuccess(interruptedEnd, ended -> mailbox.execute(action));
         }
     }
 

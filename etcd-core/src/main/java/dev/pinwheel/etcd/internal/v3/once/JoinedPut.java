@@ -108,7 +108,7 @@ final class JoinedPut extends Joinable implements PendingWrite {
     }
 
     /** Its transaction has ended. */
-    void ended(OnceWrite transaction, DeferredResult ending, int index) {
+    void onTransactionEnded(OnceWrite transaction, DeferredResult ending, int index) {
         Futures.forward(transaction.settled(), settled);
         result.complete(() -> {
             Txn.Result all = ending.result();
@@ -124,8 +124,8 @@ final class JoinedPut extends Joinable implements PendingWrite {
     }
 
     /** The caller gives up while it is not known whether the put was applied. */
-    void endOpen(OnceFailures failures, ExactlyOnce client) {
-        client.order().givenUp(this);
+    void endInDoubt(OnceFailures failures, ExactlyOnce client) {
+        client.order().onGivenUp(this);
         result.complete(failures.unsettled(settled, client.calls()));
     }
 

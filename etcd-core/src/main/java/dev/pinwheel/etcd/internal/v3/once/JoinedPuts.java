@@ -30,7 +30,7 @@ import java.util.function.Consumer;
  */
 final class JoinedPuts {
     private final ExactlyOnce client;
-    private final Mailbox steps = new Mailbox(this::onInternalError);
+    private final Mailbox mailbox = new Mailbox(this::onInternalError);
 
     // Only the steps use the fields below.
     private final Joiner<JoinedPut> joiner;
@@ -53,7 +53,7 @@ final class JoinedPuts {
 
     /** Gives a put its place at once, so that later puts of its key also wait while its lease is being granted. */
     void add(JoinedPut put, CompletableFuture<?> granted) {
-        steps.execute(() -> {
+        mailbox.execute(() -> {
             if (isClosed) {
                 endUnsent(put, StopReason.CLIENT_CLOSED);
             } else if (!put.result().isDone()) { // Otherwise, its caller has given up already.
@@ -63,9 +63,9 @@ final class JoinedPuts {
         });
         Futures.whenDone(
                 granted,
-                (done, failure) -> steps.execute(() -> {
+                (done, failure) -> mailbox.execute(() -> {
                     if (failure == null) {
-                        joiner.ready(put);
+                        joiner.markReady(put);
                     } else {
                         endUnsent(put, failures(put).notGranted(failure));
                     }
@@ -85,7 +85,7 @@ final class JoinedPuts {
                 }
             }
             if (inTime.isEmpty()) {
-                joiner.ended(next);
+                joiner.onRequestEnded(next);
             } else {
                 send(inTime);
             }
@@ -97,14 +97,14 @@ final class JoinedPuts {
         try {
             transaction = new Transaction(newWrite(puts), puts);
         } catch (Throwable thrown) {
-            joiner.ended(puts);
+            joiner.onRequestEnded(puts);
             throw thrown;
         }
         for (JoinedPut put : puts) {
             unsent.remove(put);
             sent.put(put, transaction);
         }
-        Futures.onSuccess(transaction.write().result(), ending -> steps.execute(() -> ended(transaction, ending)));
+        Futures.onSuccess(transaction.write().result(), ending -> mailbox.execute(() -> onTransactionEnded(transaction, ending)));
         transaction.write().start(CompletableFuture.completedFuture(true));
     }
 
@@ -120,21 +120,21 @@ final class JoinedPuts {
         return puts.stream().flatMap(put -> put.limits().deadline().stream()).min(comparing(TimeLimits::timeToWrite));
     }
 
-    private void ended(Transaction transaction, DeferredResult ending) {
+    private void onTransactionEnded(Transaction transaction, DeferredResult ending) {
         List<JoinedPut> puts = transaction.puts();
-        joiner.ended(puts);
+        joiner.onRequestEnded(puts);
         int together = puts.size() > 1 && transaction.isNotApplied() ? togetherAfter(puts, ending) : 0;
         for (int i = 0; i < puts.size(); i++) {
             JoinedPut put = puts.get(i);
             if (together == 0 || !sent.containsKey(put)) { // A broken step may have ended the put.
                 joiner.remove(put);
-                put.ended(transaction.write(), ending, i);
+                put.onTransactionEnded(transaction.write(), ending, i);
             } else if (put.stopReason().isPresent()) {
                 joiner.remove(put);
                 put.endUnsent(failures(put).recordStop(put.stopReason().get()).givenUp());
             } else {
                 unsent.add(put);
-                joiner.again(put, together);
+                joiner.requeue(put, together);
             }
             sent.remove(put);
         }
@@ -150,13 +150,13 @@ final class JoinedPuts {
             ending.result();
             return 1;
         } catch (EtcdException failure) {
-            return failure instanceof RefusedException refused ? joiner.refused(puts, refused) : 1;
+            return failure instanceof RefusedException refused ? joiner.onRefused(puts, refused) : 1;
         }
     }
 
     /** The caller of a put does not wait any longer. The others of its transaction do. */
     void giveUp(JoinedPut put, StopReason reason) {
-        steps.execute(() -> {
+        mailbox.execute(() -> {
             put.markGivenUp(reason);
             Transaction transaction = sent.get(put);
             if (transaction == null) {
@@ -164,16 +164,16 @@ final class JoinedPuts {
                 sendNext();
                 return;
             }
-            Consumer<OnceFailures> endOpen = known -> put.endOpen(known.of(put, put.deadline(), reason), client);
+            Consumer<OnceFailures> endInDoubt = known -> put.endInDoubt(known.of(put, put.deadline(), reason), client);
             if (transaction.puts().size() == 1) { // A put that has a result to read shares no transaction.
-                transaction.write().giveUp(reason, endOpen);
+                transaction.write().giveUp(reason, endInDoubt);
                 return;
             }
             if (reason instanceof StopReason.DeadlinePassed) {
                 // The transaction has the earliest deadline of its puts, so its time is up, too.
 transaction.write().stop(reason);
             }
-            transaction.write().ifOpen(endOpen);
+            transaction.write().ifUnsettled(endInDoubt);
         });
     }
 
@@ -201,7 +201,7 @@ transaction.write().stop(reason);
             if (transaction.write().result().isDone()) {
                 sent.remove(put);
                 joiner.remove(put);
-                put.ended(
+                put.onTransactionEnded(
                         transaction.write(),
                         transaction.write().result().join(),
                         transaction.puts().indexOf(put));
@@ -211,7 +211,7 @@ transaction.write().stop(reason);
 
     /** Sends no more puts. The client settles the transactions that are under way. */
     void close() {
-        steps.execute(() -> {
+        mailbox.execute(() -> {
             isClosed = true;
             endWaiting();
         });

@@ -40,7 +40,7 @@ record OnceOperation(
         PendingWrite write = newWrite.apply(options);
         // Code that depends on the future runs while it is being cancelled. A write that it starts has to wait.
         CallFuture<Txn.Result> future =
-                new CallFuture<>(() -> client.order().givenUp(write), () -> write.giveUp(StopReason.FUTURE_CANCELLED));
+                new CallFuture<>(() -> client.order().onGivenUp(write), () -> write.giveUp(StopReason.FUTURE_CANCELLED));
         options.onInterrupt(why -> write.giveUp(new StopReason.Cancelled(why)));
         Timer.Task late = options.deadline()
                 .map(until -> client.calls().timer().after(until.left(), () -> write.giveUp(StopReason.DEADLINE_PASSED)))

@@ -104,7 +104,7 @@ record OnceRequests(KvOperations view, Txn txn, LockConditions locks, Object sub
                 CallKind.EXACTLY_ONCE,
                 subject,
                 new KvResponses(Namespace.NONE)::delete);
-        return replying(call, deleted -> deletion(deleted, revision, version), deleted -> {
+        return observing(call, deleted -> deletion(deleted, revision, version), deleted -> {
             Txn.Result nothing = new Txn.Result(deleted.header(), true, List.of());
             return new MergedTxn.Result(nothing, nothing);
         });
@@ -151,17 +151,17 @@ record OnceRequests(KvOperations view, Txn txn, LockConditions locks, Object sub
                 CallKind.EXACTLY_ONCE,
                 subject,
                 message -> merged.response(view.namespace(), message));
-        return replying(call, result -> answer(merged, result, mark, version), result -> result);
+        return observing(call, result -> observation(merged, result, mark, version), result -> result);
     }
 
-    private static <T> ApiCall<RequestResult> replying(
-            ApiCall<T> call, Function<T, GuardObservation> answer, Function<T, MergedTxn.Result> results) {
+    private static <T> ApiCall<RequestResult> observing(
+            ApiCall<T> call, Function<T, GuardObservation> observation, Function<T, MergedTxn.Result> results) {
         return new ApiCall<>(call.request(), (request, response) -> {
             try {
                 T result = call.reader().read(request, response);
                 MergedTxn.Result both = results.apply(result);
                 return new RequestResult(
-                        answer.apply(result),
+                        observation.apply(result),
                         response.isRepeated(),
                         Optional.of(both.callers()),
                         both.own().results(),
@@ -172,7 +172,7 @@ record OnceRequests(KvOperations view, Txn txn, LockConditions locks, Object sub
         });
     }
 
-    private static GuardObservation answer(MergedTxn merged, MergedTxn.Result result, GuardMark mark, long version) {
+    private static GuardObservation observation(MergedTxn merged, MergedTxn.Result result, GuardMark mark, long version) {
         long revision = result.own().header().revision();
         if (result.own().succeeded()) {
             boolean isOtherwise =

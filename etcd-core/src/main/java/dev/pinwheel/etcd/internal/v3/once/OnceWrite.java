@@ -59,8 +59,8 @@ final class OnceWrite implements PendingWrite {
     private final OnceFailures failures;
     private final WriteGuard guard;
     private final WriteResult result;
-    private final Mailbox steps = new Mailbox(this::onInternalError);
-    private final CurrentWork work = new CurrentWork(steps);
+    private final Mailbox mailbox = new Mailbox(this::onInternalError);
+    private final CurrentWork work = new CurrentWork(mailbox);
 
     // Only the steps use the fields below.
     private Phase phase = Phase.QUEUED;
@@ -68,7 +68,7 @@ private WriteState state = WriteState.begin(0);
     private WriteTask lastTask = Request.WRITE;
     private int repetitions; // Of the last task.
 
-    private boolean isUnderWay; // Whether the state has yet to learn how a copy of the write has ended.
+    private boolean isCopyInFlight; // Whether the state has yet to learn how a copy of the write has ended.
     private long beganAt;
 private boolean isStopped; // Whether the write must send no further copy.
 private boolean isNotSent; // Whether the write has stopped because a request could not be sent.
@@ -103,7 +103,7 @@ private boolean isNotSent; // Whether the write has stopped because a request co
 
     @Override
     public void start(CompletableFuture<?> granted) {
-        Futures.whenDone(granted, (done, failure) -> steps.execute(() -> takeGuard(failure)));
+        Futures.whenDone(granted, (done, failure) -> mailbox.execute(() -> takeGuard(failure)));
     }
 
     private void takeGuard(@Nullable Throwable notGranted) {
@@ -111,10 +111,10 @@ private boolean isNotSent; // Whether the write has stopped because a request co
             return;
         }
         if (notGranted == null) {
-            guard.request(limits.forWriting(), taken -> steps.execute(() -> begin(taken)));
+            guard.request(limits.forWriting(), taken -> mailbox.execute(() -> begin(taken)));
         } else {
             release(guard::discard);
-            result.notApplied(failures.notGranted(notGranted));
+            result.onNotApplied(failures.notGranted(notGranted));
         }
     }
 
@@ -139,7 +139,7 @@ private boolean isNotSent; // Whether the write has stopped because a request co
     }
 
     private void next() {
-        if (state.isOpen() && !isSettling() && limits.isTimeForTheFence()) {
+        if (state.isInDoubt() && !isSettling() && limits.isTimeForTheFence()) {
             overload().missed(limits.forWriting().orElseThrow(), beganAt);
         }
         if (isStopped || limits.isTimeForTheFence()) {
@@ -153,11 +153,11 @@ private boolean isNotSent; // Whether the write has stopped because a request co
             findLease();
         } else {
             CompletableFuture<RequestResult> call = send(request);
-            work.follow(call, () -> call.cancel(true), (reply, failure) -> {
+            work.follow(call, () -> call.cancel(true), (response, failure) -> {
                 if (failure == null) {
-                    replied(reply);
+                    onRequestEnded(response);
                 } else {
-                    failed(failure);
+                    onRequestFailed(failure);
                 }
             });
         }
@@ -169,13 +169,13 @@ private boolean isNotSent; // Whether the write has stopped because a request co
         return switch (request) {
             case MAKE_GUARD -> limited.start(requests.make(guard.name(), guard.leaseId()));
             case WRITE -> {
-                Steps<RequestResult> write = requests.write(guard.name(), state.guard(), guard.version());
-                isUnderWay = true;
+                Steps<RequestResult> write = requests.write(guard.name(), state.guardRevision(), guard.version());
+                isCopyInFlight = true;
                 yield limited.start(options -> write.start(options.withThreads(work, caller)));
             }
-            case RESET_GUARD, FENCE -> limited.start(requests.fence(guard.name(), state.guard(), guard.version()));
-            case DELETE_GUARD -> limited.start(requests.delete(guard.name(), state.guard(), guard.version()));
-            case READ_HISTORY -> GuardHistory.read(limited, client.watches(), guard.name(), state.guard());
+            case RESET_GUARD, FENCE -> limited.start(requests.fence(guard.name(), state.guardRevision(), guard.version()));
+            case DELETE_GUARD -> limited.start(requests.delete(guard.name(), state.guardRevision(), guard.version()));
+            case READ_HISTORY -> GuardHistory.read(limited, client.watches(), guard.name(), state.guardRevision());
         };
     }
 
@@ -193,7 +193,7 @@ private boolean isNotSent; // Whether the write has stopped because a request co
                 failures.add(Request.MAKE_GUARD, known);
                 next();
             } else {
-                failed(failure);
+                onRequestFailed(failure);
             }
         });
     }
@@ -206,23 +206,23 @@ private boolean isNotSent; // Whether the write has stopped because a request co
         return isWorthWaiting && !limits.isTimeForTheFence();
     }
 
-    private void failed(Throwable failure) {
+    private void onRequestFailed(Throwable failure) {
         Throwable thrown = failure instanceof CallCancelledException ? failure.getCause() : null;
         if (thrown != null && failures.recordInternalError(thrown)) { // The client has failed within the call (E14).
             Futures.log(thrown);
             isStopped = true;
         }
         if (failure instanceof EtcdException known) {
-            replied(RequestResult.failed(known));
+            onRequestEnded(RequestResult.failed(known));
         } else {
             onInternalError(failure);
         }
     }
 
-    private void replied(RequestResult reply) {
+    private void onRequestEnded(RequestResult response) {
         Request asked = (Request) state.task();
-        learn(asked, reply);
-        isUnderWay = false;
+        learn(asked, response);
+        isCopyInFlight = false;
         if (state.task() == asked || (asked == Request.DELETE_GUARD && state.task() == Request.FENCE)) {
             pause();
         } else {
@@ -231,19 +231,19 @@ private boolean isNotSent; // Whether the write has stopped because a request co
     }
 
     /** Passes a reply on to the state, unless it says nothing about the write. The request is repeated then. */
-    private void learn(Request asked, RequestResult reply) {
-        reply.failure().ifPresent(failure -> failures.add(asked, failure));
-        if (asked == Request.MAKE_GUARD && reply.isOfLostLease()) {
+    private void learn(Request asked, RequestResult response) {
+        response.failure().ifPresent(failure -> failures.add(asked, failure));
+        if (asked == Request.MAKE_GUARD && response.isOfLostLease()) {
             guard.forgetLease();
-        } else if (reply.isNotSent()) {
-            isNotSent = !state.isOpen(); // Like other writes, it does not wait for a cluster that is down.
+        } else if (response.isNotSent()) {
+            isNotSent = !state.isInDoubt(); // Like other writes, it does not wait for a cluster that is down.
             isStopped |= isNotSent;
         } else {
-            result.add(asked, reply);
-            long known = state.guard();
-            state = (reply.isRepeated() ? state.after(Plain.UNANSWERED) : state).after(reply.answer());
-            if (state.guard() > known) {
-                guard.changed();
+            result.add(asked, response);
+            long known = state.guardRevision();
+            state = (response.isRepeated() ? state.after(Plain.UNANSWERED) : state).after(response.observation());
+            if (state.guardRevision() > known) {
+                guard.onChanged();
             }
             if (state.task() == Request.MAKE_GUARD && asked != Request.MAKE_GUARD) {
                 guard.forgetName();
@@ -263,19 +263,19 @@ private boolean isNotSent; // Whether the write has stopped because a request co
 
     /** Returns whether the write is finding out if a copy was applied. Stopping the write does not end that. */
     private boolean isSettling() {
-        return state.isOpen() && state.task() != Request.WRITE;
+        return state.isInDoubt() && state.task() != Request.WRITE;
     }
 
     private void end() {
 Phase lastPhase = phase;
         boolean needsReset = state.task() instanceof NotApplied end && end.needsReset();
-        release(() -> guard.release(state.guard(), needsReset));
+        release(() -> guard.release(state.guardRevision(), needsReset));
         if (state.task() instanceof Applied applied) {
-            result.applied(applied, () -> callsFor(Request.READ_HISTORY));
+            result.onApplied(applied, () -> callsFor(Request.READ_HISTORY));
         } else if (state.task() instanceof NotApplied notApplied) {
-            result.notApplied(endingFor(notApplied.cause(), lastPhase));
+            result.onNotApplied(endingFor(notApplied.cause(), lastPhase));
         } else {
-            result.unknown(guard.name());
+            result.onUnknown(guard.name());
         }
     }
 
@@ -317,7 +317,7 @@ yield lastPhase == Phase.RUNNING ? failures.givenUp() : failures.notBegun(calls)
 
     private void deleteGuard(Runnable then) {
         work.stop();
-        if (state.task() instanceof Request && !state.isOpen() && !isUnderWay) {
+        if (state.task() instanceof Request && !state.isInDoubt() && !isCopyInFlight) {
             result.settleAsNotApplied();
         }
         if (!guard.hasName()) {
@@ -331,24 +331,24 @@ yield lastPhase == Phase.RUNNING ? failures.givenUp() : failures.notBegun(calls)
     private void release(Runnable ofGuard) {
         phase = Phase.ENDED;
         ofGuard.run();
-        Futures.whenDone(result(), (known, failure) -> client.ended(this)); // A lost result may have to be read.
+        Futures.whenDone(result(), (known, failure) -> client.onWriteEnded(this)); // A lost result may have to be read.
     }
 
     @Override
     public void giveUp(StopReason reason) {
         giveUp(reason, known -> {
-            client.order().givenUp(this);
-            result.stillOpen(calls);
+            client.order().onGivenUp(this);
+            result.endInDoubt(calls);
         });
     }
 
     /** The only caller leaves. {@code endOpen} ends its wait if it is not known yet whether the write was applied. */
-    void giveUp(StopReason reason, Consumer<OnceFailures> endOpen) {
+    void giveUp(StopReason reason, Consumer<OnceFailures> endInDoubt) {
         stop(reason);
-        ifOpen(endOpen.andThen(known -> result.markUnwanted()));
+        ifUnsettled(endInDoubt.andThen(known -> result.markUnwanted()));
         // At the deadline, the read of a lost result fails by itself, with a better message.
 if (reason instanceof StopReason.Cancelled) {
-            steps.execute(() -> work.afterInterrupt(() -> result.stopReading(calls)));
+            mailbox.execute(() -> work.afterInterrupt(() -> result.stopReading(calls)));
         }
     }
 
@@ -356,7 +356,7 @@ if (reason instanceof StopReason.Cancelled) {
      * Sends no further copy of the write, and begins to settle it.
      */
     void stop(StopReason reason) {
-        steps.execute(() -> {
+        mailbox.execute(() -> {
             failures.recordStop(reason);
             isStopped = true;
             if (reason instanceof StopReason.Cancelled cancelled && work.interrupt(cancelled.text())) {
@@ -370,17 +370,17 @@ if (reason instanceof StopReason.Cancelled) {
 
     /** Goes on without the result of the current work. */
     private void dropWork() {
-        if (isUnderWay && state.task() == Request.WRITE) {
+        if (isCopyInFlight && state.task() == Request.WRITE) {
             state = state.after(Plain.UNANSWERED);
         }
-        isUnderWay = false;
+        isCopyInFlight = false;
         work.stop();
         next();
     }
 
     /** Passes on what has failed so far, if it is not known yet whether the write was applied. */
-    void ifOpen(Consumer<OnceFailures> action) {
-        steps.execute(() -> work.afterInterrupt(() -> {
+    void ifUnsettled(Consumer<OnceFailures> action) {
+        mailbox.execute(() -> work.afterInterrupt(() -> {
             if (!settled().isDone()) {
                 action.accept(failures);
             }
@@ -388,19 +388,19 @@ if (reason instanceof StopReason.Cancelled) {
     }
 
     /** The closing client revokes the lease of the guard. */
-    void leaseIsRevoked() {
-        steps.execute(failures::leaseIsRevoked);
+    void onRevokingLease() {
+        mailbox.execute(failures::onRevokingLease);
     }
 
     /** Ends the write without its outcome, because the client is closed. */
-    void clientClosed() {
-        steps.execute(() -> {
+    void onClientClosed() {
+        mailbox.execute(() -> {
             if (phase == Phase.ENDED) {
                 return; // The read of its result ends with the client's other calls.
             }
             work.stop();
             if (!settled().isDone()) {
-                result.stillOpen(calls);
+                result.endInDoubt(calls);
             }
             release(guard::discard);
             result.onInternalError(ClientClosed.exception());

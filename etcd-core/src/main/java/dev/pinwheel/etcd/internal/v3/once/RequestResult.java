@@ -19,23 +19,23 @@ import java.util.Optional;
  * @param failure why there is no result
  */
 record RequestResult(
-        GuardObservation answer,
+        GuardObservation observation,
         boolean isRepeated,
         Optional<Txn.Result> result,
         List<OperationResult> reads,
         Optional<EtcdException> failure) {
 
-    static RequestResult of(GuardObservation answer) {
-        return new RequestResult(answer, false, Optional.empty(), List.of(), Optional.empty());
+    static RequestResult of(GuardObservation observation) {
+        return new RequestResult(observation, false, Optional.empty(), List.of(), Optional.empty());
     }
 
     static RequestResult refused(RefusedException refused, boolean isRepeated) {
-        GuardObservation answer = refused.reason() == Reason.OUT_OF_SPACE
+        GuardObservation observation = refused.reason() == Reason.OUT_OF_SPACE
                 ? GuardObservation.Plain.OUT_OF_SPACE
                 : GuardObservation.Plain.REFUSED;
         // A proxy also says "too large" if etcd has applied the request, and the response is above the proxy's limit.
         boolean mayBeApplied = isRepeated || refused.reason() == Reason.TOO_LARGE;
-        return new RequestResult(answer, mayBeApplied, Optional.empty(), List.of(), Optional.of(refused));
+        return new RequestResult(observation, mayBeApplied, Optional.empty(), List.of(), Optional.of(refused));
     }
 
     /** The engine has found no answer. */
@@ -53,7 +53,7 @@ record RequestResult(
 
     /** Whether no copy of the request was received, although no member has answered. */
     boolean isNotSent() {
-        return answer == GuardObservation.Plain.UNANSWERED
+        return observation == GuardObservation.Plain.UNANSWERED
                 && failure.filter(one -> one.outcome() == Outcome.NOT_APPLIED).isPresent();
     }
 }

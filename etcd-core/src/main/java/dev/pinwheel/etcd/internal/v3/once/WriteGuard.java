@@ -57,7 +57,7 @@ return name.orElseThrow();
     }
 
     /** The write has learned of the guard's next change. */
-    void changed() {
+    void onChanged() {
         version++;
     }
 

@@ -20,7 +20,7 @@ final class WriteResult {
     private final CompletableFuture<Boolean> settled = new CompletableFuture<>();
 
     // Only the steps of the write use the fields below.
-    private Optional<Txn.Result> answer = Optional.empty(); // The last one to a copy of the write.
+    private Optional<Txn.Result> lastResult = Optional.empty(); // The last one to a copy of the write.
     private List<OperationResult> lockReads = List.of(); // Of that answer.
     private boolean isAnswered; // Whether that copy is the one that was applied.
     private boolean isOwnDeletion; // Whether the client may have deleted the guard itself.
@@ -42,20 +42,20 @@ final class WriteResult {
     }
 
     /** Keeps what a reply says about the result. */
-    void add(Request asked, RequestResult reply) {
-        if (asked == Request.WRITE || answer.isEmpty()) {
-            answer = reply.result().or(() -> answer);
-            lockReads = reply.reads();
+    void add(Request asked, RequestResult response) {
+        if (asked == Request.WRITE || lastResult.isEmpty()) {
+            lastResult = response.result().or(() -> lastResult);
+            lockReads = response.reads();
         }
-        isAnswered = asked == Request.WRITE && reply.answer() instanceof GuardObservation.Changed;
+        isAnswered = asked == Request.WRITE && response.observation() instanceof GuardObservation.Changed;
         isOwnDeletion |= asked == Request.DELETE_GUARD
-                && (reply.isRepeated() || reply.answer() == GuardObservation.Plain.UNANSWERED);
+                && (response.isRepeated() || response.observation() == GuardObservation.Plain.UNANSWERED);
     }
 
     /** The transaction was applied. If its answer was lost, reads the result from the history. */
-    void applied(Applied applied, Supplier<Calls> forHistory) {
+    void onApplied(Applied applied, Supplier<Calls> forHistory) {
         settled.complete(requests.writes(applied));
-        Txn.Result known = answer.orElseThrow();
+        Txn.Result known = lastResult.orElseThrow();
         if (isAnswered) {
             forCaller.complete(() -> known);
         } else {
@@ -86,7 +86,7 @@ final class WriteResult {
     /** The caller has cancelled the write, and does not wait for a result that is being read from the history. */
     void stopReading(Calls calls) {
         if (!reading.isDone()) {
-            stillOpen(calls);
+            endInDoubt(calls);
             reading.cancel(true);
         }
     }
@@ -95,7 +95,7 @@ final class WriteResult {
     DeferredResult failedConditions() {
         return () -> {
             if (requests.locks().isEmpty()) {
-                return answer.orElseThrow();
+                return lastResult.orElseThrow();
             }
             throw requests.locks().lost(lockReads, Outcome.NOT_APPLIED);
         };
@@ -107,18 +107,18 @@ final class WriteResult {
     }
 
     /** The write was not applied, and never will be. */
-    void notApplied(DeferredResult why) {
+    void onNotApplied(DeferredResult why) {
         settled.complete(false);
         forCaller.complete(why);
     }
 
     /** The caller does not wait any longer, and it is not known yet whether the write was applied. */
-    void stillOpen(Calls calls) {
+    void endInDoubt(Calls calls) {
         forCaller.complete(failures.unsettled(settled, calls));
     }
 
     /** The client cannot find out whether the write was applied, because the history of its guard is missing. */
-    void unknown(String guard) {
+    void onUnknown(String guard) {
         String why = failures.whyUnknown(guard, isOwnDeletion);
         settled.completeExceptionally(
                 new IllegalStateException("this client cannot find out whether the write was applied: " + why));

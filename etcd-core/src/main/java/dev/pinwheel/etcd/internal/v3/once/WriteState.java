@@ -13,37 +13,37 @@ import dev.pinwheel.etcd.internal.v3.once.WriteTask.Unknown;
  * What is known about a write that takes effect once or not at all, and what to do next. Immutable, without I/O or
  * clock. A test explores all that can happen to it.
  *
- * @param guard the revision of the guard's last change that the client knows; 0 if there is no guard to go on with
- * @param isOpen whether a copy of the write is without an answer, and so may still be applied
+ * @param guardRevision the revision of the guard's last change that the client knows; 0 if there is no guard to go on with
+ * @param isInDoubt whether a copy of the write is without an answer, and so may still be applied
  * @param cause why the write ends if it turns out that it was not applied
  */
-record WriteState(WriteTask task, long guard, boolean isOpen, Cause cause) {
+record WriteState(WriteTask task, long guardRevision, boolean isInDoubt, Cause cause) {
 
-    /** A write that begins with a guard, or has to make one if {@code guard} is 0. */
-    static WriteState begin(long guard) {
-        return new WriteState(guard == 0 ? Request.MAKE_GUARD : Request.WRITE, guard, false, Cause.NONE);
+    /** A write that begins with a guard, or has to make one if {@code guardRevision} is 0. */
+    static WriteState begin(long guardRevision) {
+        return new WriteState(guardRevision == 0 ? Request.MAKE_GUARD : Request.WRITE, guardRevision, false, Cause.NONE);
     }
 
     /** A write that begins with a guard whose last write was refused or not sent. */
-    static WriteState beginAfterRefusal(long guard) {
-        return new WriteState(Request.RESET_GUARD, guard, false, Cause.NONE);
+    static WriteState beginAfterRefusal(long guardRevision) {
+        return new WriteState(Request.RESET_GUARD, guardRevision, false, Cause.NONE);
     }
 
     /** Returns the state after an answer to the request that {@link #task} asks for. */
-    WriteState after(GuardObservation answer) {
-        if (answer instanceof Changed changed) {
+    WriteState after(GuardObservation observation) {
+        if (observation instanceof Changed changed) {
             return changed(changed);
-        } else if (answer instanceof Found found) {
+        } else if (observation instanceof Found found) {
             return found(found);
-        } else if (answer instanceof FirstChange first) {
+        } else if (observation instanceof FirstChange first) {
             return first.mark() == GuardMark.MADE ? end(new Unknown(), 0) : settled(first.revision(), first.mark(), 0);
         }
-        return switch ((GuardObservation.Plain) answer) {
+        return switch ((GuardObservation.Plain) observation) {
             case REFUSED -> refused();
             case OUT_OF_SPACE -> outOfSpace();
-            case UNANSWERED -> new WriteState(task, guard, isOpen || task == Request.WRITE, cause);
+            case UNANSWERED -> new WriteState(task, guardRevision, isInDoubt || task == Request.WRITE, cause);
             case RESTORED -> notApplied(0);
-            case COPIED -> isOpen ? end(new Unknown(), 0) : notApplied(0);
+            case COPIED -> isInDoubt ? end(new Unknown(), 0) : notApplied(0);
             case COMPACTED -> end(new Unknown(), 0);
         };
     }
@@ -53,7 +53,7 @@ record WriteState(WriteTask task, long guard, boolean isOpen, Cause cause) {
         if (cause != Cause.NONE || !(task instanceof Request)) {
             return this;
         } else if (task == Request.READ_HISTORY) {
-            return new WriteState(task, guard, isOpen, Cause.GIVEN_UP);
+            return new WriteState(task, guardRevision, isInDoubt, Cause.GIVEN_UP);
         }
         return without(Cause.GIVEN_UP);
     }
@@ -70,39 +70,39 @@ record WriteState(WriteTask task, long guard, boolean isOpen, Cause cause) {
         long revision = found.revision();
         if (task == Request.MAKE_GUARD && found.mark() == GuardMark.MADE) {
             return begin(revision); // By an earlier copy of the same request.
-        } else if (revision > guard && found.mark() != GuardMark.MADE) {
+        } else if (revision > guardRevision && found.mark() != GuardMark.MADE) {
             // Even the first attempt of a write can find its own mark, because a proxy may have repeated it.
             return task == Request.RESET_GUARD ? begin(revision) : settled(revision, found.mark(), revision);
-        } else if (revision == guard && task == Request.READ_HISTORY) {
-            return new WriteState(Request.FENCE, guard, true, cause); // A restore has brought the guard back.
-        } else if (revision == guard) {
+        } else if (revision == guardRevision && task == Request.READ_HISTORY) {
+            return new WriteState(Request.FENCE, guardRevision, true, cause); // A restore has brought the guard back.
+        } else if (revision == guardRevision) {
             return task == Request.WRITE ? without(Cause.CONDITIONS) : this;
         }
         // The guard is lost: somebody has deleted it, or the cluster was restored from a backup.
-        if (!isOpen || found.storeRevision() < guard) {
+        if (!isInDoubt || found.storeRevision() < guardRevision) {
             return notApplied(0);
         }
-        return new WriteState(Request.READ_HISTORY, guard, true, cause);
+        return new WriteState(Request.READ_HISTORY, guardRevision, true, cause);
     }
 
     private WriteState refused() {
         return switch ((Request) task) {
             case MAKE_GUARD, RESET_GUARD, WRITE -> without(Cause.REFUSED);
-            case FENCE -> new WriteState(Request.DELETE_GUARD, guard, isOpen, cause);
-            case DELETE_GUARD -> new WriteState(Request.FENCE, guard, isOpen, cause);
+            case FENCE -> new WriteState(Request.DELETE_GUARD, guardRevision, isInDoubt, cause);
+            case DELETE_GUARD -> new WriteState(Request.FENCE, guardRevision, isInDoubt, cause);
             case READ_HISTORY -> this;
         };
     }
 
     /** The write may have used the last space. A fence would need more. */
     private WriteState outOfSpace() {
-        return task == Request.WRITE ? new WriteState(Request.DELETE_GUARD, guard, true, Cause.REFUSED) : refused();
+        return task == Request.WRITE ? new WriteState(Request.DELETE_GUARD, guardRevision, true, Cause.REFUSED) : refused();
     }
 
     /** Ends the write without applying it. While a copy may still be applied, a fence has to come first. */
     private WriteState without(Cause why) {
-        boolean needsReset = guard > 0 && why != Cause.CONDITIONS; // Failed conditions come with a read of the guard.
-        return isOpen ? new WriteState(Request.FENCE, guard, true, why) : end(new NotApplied(why, needsReset), guard);
+        boolean needsReset = guardRevision > 0 && why != Cause.CONDITIONS; // Failed conditions come with a read of the guard.
+        return isInDoubt ? new WriteState(Request.FENCE, guardRevision, true, why) : end(new NotApplied(why, needsReset), guardRevision);
     }
 
     /** The first change of the guard after the revision that the client knew decides about all copies. */

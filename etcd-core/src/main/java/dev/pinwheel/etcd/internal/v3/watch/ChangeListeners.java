@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * entries that were replaced meanwhile. Thread-safe.
  */
 final class ChangeListeners {
-    private final MirrorStore copy;
+    private final MirrorStore store;
     private final Executor callbacks;
     private final ClientEvents events;
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
@@ -39,16 +39,16 @@ final class ChangeListeners {
         }
     }
 
-    ChangeListeners(MirrorStore copy, Executor callbacks, ClientEvents events) {
-        this.copy = copy;
+    ChangeListeners(MirrorStore store, Executor callbacks, ClientEvents events) {
+        this.store = store;
         this.callbacks = callbacks;
         this.events = events;
-        copy.whenChanged(this::changed);
+        store.whenChanged(this::onChanged);
     }
 
     /** Calls a listener on this thread, and later after each change. If it throws now, it is not called again. */
     void add(Consumer<List<KeyValue>> consumer) {
-        MirrorStore.State first = copy.state();
+        MirrorStore.State first = store.state();
         Listener listener = new Listener(consumer);
         listeners.add(listener);
         try {
@@ -58,13 +58,13 @@ final class ChangeListeners {
             throw refused;
         }
         listener.seen = first;
-        if (copy.latest().filter(listener::isOutdated).isPresent()) {
-            changed(); // That change came during the first call.
+        if (store.latest().filter(listener::isOutdated).isPresent()) {
+            onChanged(); // That change came during the first call.
         }
     }
 
-    private void changed() {
-        if (!listeners.isEmpty() && copy.isOpen() && changes.getAndIncrement() == 0) {
+    private void onChanged() {
+        if (!listeners.isEmpty() && store.isOpen() && changes.getAndIncrement() == 0) {
             callbacks.execute(this::callUntilCurrent);
         }
     }
@@ -73,7 +73,7 @@ final class ChangeListeners {
         int before;
         do {
             before = changes.get();
-            copy.latest().ifPresent(this::callAll);
+            store.latest().ifPresent(this::callAll);
         } while (!changes.compareAndSet(before, 0));
     }
 

@@ -13,16 +13,16 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * Reads the entries that {@link RestoreDetector} doubts, one at a time. No event waits for these reads. Thread-safe.
  */
 final class HistoryCheck {
-    private final RestoreDetector history;
+    private final RestoreDetector restoreDetector;
     private final AtomicBoolean isReading = new AtomicBoolean();
 
-    HistoryCheck(RestoreDetector history) {
-        this.history = history;
+    HistoryCheck(RestoreDetector restoreDetector) {
+        this.restoreDetector = restoreDetector;
     }
 
     /** Starts a read if an entry is in doubt. If etcd does not answer it, the next call tries again. */
     void run() {
-        history.doubted().ifPresent(sample -> {
+        restoreDetector.doubted().ifPresent(sample -> {
             if (!isReading.getAndSet(true)) {
                 read(sample);
             }
@@ -35,27 +35,27 @@ final class HistoryCheck {
             if (failure == null) {
                 compare(sample, found);
             } else {
-                failed(sample, failure);
+                onReadFailed(sample, failure);
             }
         });
     }
 
     private void compare(Sample sample, Get.Result found) {
         if (found.first().equals(Optional.of(sample.entry()))) {
-            history.accept(sample);
+            restoreDetector.accept(sample);
         } else if (found.header().revision() >= sample.revision()) { // A store that is not there yet proves nothing.
-            history.missed(sample, found.position());
+            restoreDetector.onMissing(sample, found.position());
         }
     }
 
-    private void failed(Sample sample, Throwable failure) {
+    private void onReadFailed(Sample sample, Throwable failure) {
         if (!(failure instanceof EtcdException known)) {
-            history.forget();
+            restoreDetector.forget();
             Futures.log(failure);
         } else if (Refusals.is(known, RefusedException.Reason.COMPACTED)) {
-            history.accept(sample);
+            restoreDetector.accept(sample);
         } else if (WatchExceptions.isFinal(known)) {
-            history.forget();
+            restoreDetector.forget();
         }
     }
 }

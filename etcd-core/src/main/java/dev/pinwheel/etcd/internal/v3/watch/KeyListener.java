@@ -15,70 +15,70 @@ import java.util.function.Consumer;
 
 /** Calls one listener of {@link Mirror#onKeyChanges}, one call at a time (V5.3). Thread-safe. */
 final class KeyListener {
-    private final MirrorStore copy;
+    private final MirrorStore store;
     private final Consumer<Mirror.Changes> consumer;
     private final ClientEvents events;
     private final PendingChanges pending;
     private final Mailbox calls;
-    private final Runnable onChange = this::changed;
+    private final Runnable storeListener = this::onChanged;
     private final CallFuture<Void> end = new CallFuture<>(this::cancel);
 
     /** Whether a call is running or waits for a thread. The first call is that of {@link #start}. */
     private final AtomicBoolean isBusy = new AtomicBoolean(true);
 
     KeyListener(
-            MirrorStore copy,
+            MirrorStore store,
             Consumer<Mirror.Changes> consumer,
             Executor callbacks,
             ClientRuntime runtime,
             ClientEvents events) {
-        this.copy = copy;
+        this.store = store;
         this.consumer = consumer;
         this.events = events;
-        this.pending = new PendingChanges(copy);
+        this.pending = new PendingChanges(store);
         this.calls = Mailbox.sharing(callbacks, runtime, this::fail);
     }
 
     /** Makes the first call on this thread. If it throws, there is no other. */
     CompletableFuture<Void> start() {
-        copy.whenChanged(onChange);
+        store.whenChanged(storeListener);
         try {
             consumer.accept(pending.begin());
         } catch (Throwable refused) {
             fail(refused);
             throw refused;
         }
-        callEnded();
+        onCallEnded();
         return end;
     }
 
-    private void changed() {
+    private void onChanged() {
         pending.update();
         wake();
     }
 
-    private void callEnded() {
+    private void onCallEnded() {
         isBusy.set(false);
         wake();
     }
 
     private void wake() {
-        if ((!pending.isEmpty() || !copy.isOpen()) && !end.isDone() && isBusy.compareAndSet(false, true)) {
+        if ((!pending.isEmpty() || !store.isOpen()) && !end.isDone() && isBusy.compareAndSet(false, true)) {
             calls.execute(this::callNext);
         }
     }
 
     @SuppressWarnings("NullAway") // Void has no other value.
     private void callNext() {
-        if (copy.isOpen()) {
+        if (store.isOpen()) {
             Optional<Mirror.Changes> next = pending.take();
             next.ifPresent(changes -> Futures.guard(() -> consumer.accept(changes), events::callbackFailed));
-            callEnded();
-        } else if (copy.isClosed()) {
+            onCallEnded();
+        } else if (store.isClosed()) {
             leave();
             end.succeed(null);
         } else {
-            fail(copy.end().orElseThrow().get());
+            fail(store.end().orElseThrow().get());
         }
     }
 
@@ -93,7 +93,7 @@ final class KeyListener {
     }
 
     private void leave() {
-        copy.forget(onChange);
+        store.forget(storeListener);
         pending.end();
     }
 }

@@ -23,11 +23,11 @@ import java.util.regex.Pattern;
  * @param losesDeletions whether a compaction removes the deletions of its own revision, which a watch may still start
  *     at. Releases before 3.4.34 and 3.5.16 always do (etcd issue 18089), and those before 3.4.36 and 3.5.18 still can
  *     (etcd issue 19179)
- * @param defersReports whether the member may compute a progress report while it creates a watch. The releases 3.4.25
+ * @param defersNotifications whether the member may compute a progress report while it creates a watch. The releases 3.4.25
  *     to 3.4.30 and 3.5.8 to 3.5.12 keep a request that they cannot answer at once, which etcd pull requests 17567 and
  *     17566 have ended. The flag is also set for earlier releases, whose reports never count
  */
-record MemberVersion(boolean losesDeletions, boolean defersReports) {
+record MemberVersion(boolean losesDeletions, boolean defersNotifications) {
     static final MemberVersion UNKNOWN = new MemberVersion(true, true);
     static final MemberVersion RECENT = new MemberVersion(false, false);
 

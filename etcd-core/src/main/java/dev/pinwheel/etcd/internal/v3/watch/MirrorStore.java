@@ -59,7 +59,7 @@ final class MirrorStore implements Source.Listener<WatchEvent> {
     }
 
     /** The watch has delivered all events up to this position. Runs in order with them. */
-    void reached(WatchPosition position) {
+    void onProgress(WatchPosition position) {
         contents = new Mirror.Contents(state.entries(), position);
     }
 
@@ -118,7 +118,7 @@ final class MirrorStore implements Source.Listener<WatchEvent> {
 
     private void change(State next) {
         state = next;
-        reached(next.position());
+        onProgress(next.position());
         listeners.forEach(Runnable::run);
     }
 

@@ -68,14 +68,14 @@ final class ProgressNotifications<W> {
     }
 
     /** The client sends the request that creates a watch at this revision. */
-    synchronized void creating(W watch, long start) {
+    synchronized void onCreating(W watch, long start) {
         watches.put(watch, new Known(requests, start));
     }
 
     /** The member has created a watch, and its store has this revision. */
-    synchronized void created(W watch, long revision) {
+    synchronized void onCreated(W watch, long revision) {
         hasCreated = true;
-        storeReached(revision);
+        onStoreRevision(revision);
         Known known = watches.get(watch);
         if (known != null) {
             known.createdAt = revision;
@@ -88,7 +88,7 @@ final class ProgressNotifications<W> {
     }
 
     /** A response shows that the member's store has come so far. */
-    synchronized void storeReached(long revision) {
+    synchronized void onStoreRevision(long revision) {
         highestRevision = Math.max(highestRevision, revision);
     }
 
@@ -142,16 +142,16 @@ final class ProgressNotifications<W> {
      * answer a request while the stream has no watch. So each stream begins with such a request, which is not counted.
      * If a report arrives before the first {@code created}, no report of this stream counts.
      */
-    synchronized List<W> received(long revision, MemberVersion version) {
+    synchronized List<W> onNotification(long revision, MemberVersion version) {
         isTrusted &= hasCreated;
         if (!isTrusted) {
             return List.of();
         }
-        storeReached(revision);
+        onStoreRevision(revision);
         handled++;
         Map<W, Known> concerned = isNextForAll ? watches : asking;
         isNextForAll &= asking.isEmpty();
-        if (!version.defersReports()) {
+        if (!version.defersNotifications()) {
             for (Known known : concerned.values()) {
                 if (revision > known.createdAt) {
                     handled = Math.max(handled, known.requestsBefore + 1);

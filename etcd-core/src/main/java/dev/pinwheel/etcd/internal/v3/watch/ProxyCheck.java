@@ -45,7 +45,7 @@ final class ProxyCheck {
     }
 
     /** A server has created a watch, or has refused one or a ping. The refusals of a proxy name no cluster. */
-    void responded(URI endpoint, WatchResponse created) {
+    void onResponse(URI endpoint, WatchResponse created) {
         boolean isProxy = created.isCanceled() ? created.header().clusterId().equals("0") : created.id() < FIRST_ID;
         if (isProxy && !isFound.getAndSet(true)) {
             options.environment().events().watchesThroughProxy(endpoint);

@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 /** The mirror that users get. If the application forgets to close one that has no listener, the client does. */
 final class RangeMirror implements Mirror {
     private final MirrorWatch watch;
-    private final MirrorStore copy;
+    private final MirrorStore store;
     private final Calls calls;
     private final ChangeListeners listeners;
     private final UnclosedResources.Tracking tracking;
@@ -33,36 +33,36 @@ final class RangeMirror implements Mirror {
      */
     RangeMirror(MirrorWatch watch, Calls calls, UnclosedResources unclosed, Throwable openedHere) {
         this.watch = watch;
-        this.copy = watch.copy();
+        this.store = watch.store();
         this.calls = calls;
-        this.listeners = new ChangeListeners(copy, calls.callbacks(), calls.events());
+        this.listeners = new ChangeListeners(store, calls.callbacks(), calls.events());
         this.tracking =
-                unclosed.track(this, watch.toString(), () -> !watch.copy().isClosed(), watch::close, openedHere);
+                unclosed.track(this, watch.toString(), () -> !watch.store().isClosed(), watch::close, openedHere);
     }
 
     @Override
     public Optional<KeyValue> get(String key) {
-        return copy.state().entries().find(Bytes.utf8(key));
+        return store.state().entries().find(Bytes.utf8(key));
     }
 
     @Override
     public List<KeyValue> entries() {
-        return copy.state().entries();
+        return store.state().entries();
     }
 
     @Override
     public List<KeyValue> entries(KeyRange part) {
-        return copy.state().entries().in(requireNonNull(part, "part"));
+        return store.state().entries().in(requireNonNull(part, "part"));
     }
 
     @Override
     public Contents contents() {
-        return copy.contents();
+        return store.contents();
     }
 
     @Override
     public Duration age() {
-        copy.requireOpen();
+        store.requireOpen();
         return watch.age();
     }
 
@@ -76,7 +76,7 @@ final class RangeMirror implements Mirror {
     public CompletableFuture<Void> onKeyChanges(Consumer<Changes> listener) {
         requireNonNull(listener, "listener");
         CompletableFuture<Void> end =
-                new KeyListener(copy, listener, calls.callbacks(), calls.runtime(), calls.events()).start();
+                new KeyListener(store, listener, calls.callbacks(), calls.runtime(), calls.events()).start();
         markInUse();
         return end;
     }
@@ -95,7 +95,7 @@ final class RangeMirror implements Mirror {
 
     @Override
     public void await(WatchPosition position) {
-        copy.requireOpen();
+        store.requireOpen();
         String cluster = watch.position().clusterId();
         boolean isOfCluster =
                 position.clusterId().isEmpty() || position.clusterId().equals(cluster);

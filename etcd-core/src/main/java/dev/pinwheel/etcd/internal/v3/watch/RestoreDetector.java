@@ -67,7 +67,7 @@ final class RestoreDetector {
      * @param hasDeletes whether the watch receives deletions
      * @param lossesAtStart the {@link #losses()} at the start of the watch
      */
-    void received(List<WatchEvent> events, boolean hasDeletes, RangeReader reader, int lossesAtStart) {
+    void onEvents(List<WatchEvent> events, boolean hasDeletes, RangeReader reader, int lossesAtStart) {
         for (int i = events.size() - 1; i >= 0; i--) {
             WatchEvent event = events.get(i);
             Optional<KeyValue> entry = storedEntry(event, hasDeletes);
@@ -100,7 +100,7 @@ final class RestoreDetector {
     }
 
     /** A stream begins, and may lead to another history. */
-    synchronized void streamBegins() {
+    synchronized void onNewStream() {
         beforeLastStream = newest;
         if (doubted == null) {
             doubted = newest;
@@ -120,7 +120,7 @@ final class RestoreDetector {
     }
 
     /** A read of the cluster at this position has not found the entry. */
-    void missed(Sample sample, WatchPosition present) {
+    void onMissing(Sample sample, WatchPosition present) {
         if (countLoss(sample, present)) {
             whenLost.run();
         }
@@ -142,11 +142,11 @@ final class RestoreDetector {
      * A watch has found that the cluster has gone back to this position, or is another one. A read cannot show that,
      * because a member that only lags also refuses a revision that it has not reached.
      */
-    void wentBackTo(WatchPosition present) {
+    void onWentBack(WatchPosition present) {
         doubted()
                 .filter(sample -> present.revision() < sample.revision()
                         || WatchState.differ(sample.clusterId(), present.clusterId()))
-                .ifPresent(sample -> missed(sample, present));
+                .ifPresent(sample -> onMissing(sample, present));
     }
 
     /** Forgets all entries, because no read can check them or no watch relies on them. */

@@ -11,7 +11,7 @@ class ServerWatch {
     private final Watch watch;
     private final WatchOptions options;
     private final long next;
-    private final boolean isCut;
+    private final boolean allowsFragments;
     private final boolean skipsPast;
 private volatile boolean isEarly;
     private volatile long id;
@@ -23,16 +23,16 @@ private volatile boolean isEarly;
      * @param options say which changes the member should send
      * @param id the one that the request asks for
      * @param next the first revision whose changes the watch needs
-     * @param isCut whether the member has to cut long responses
+     * @param allowsFragments whether the member has to cut long responses
      */
-    ServerWatch(Watch watch, WatchOptions options, long id, long next, RequestMode mode, boolean isCut) {
+    ServerWatch(Watch watch, WatchOptions options, long id, long next, RequestMode mode, boolean allowsFragments) {
         this.watch = watch;
         this.options = options;
         this.id = id;
         this.next = next;
         this.isEarly = mode.startsEarly();
 this.skipsPast = mode.skipsPast();
-        this.isCut = isCut;
+        this.allowsFragments = allowsFragments;
     }
 
     /** Returns where a watch starts at the member. Never 0, which means "now". */
@@ -52,7 +52,7 @@ this.skipsPast = mode.skipsPast();
     byte[] request(MemberVersion version) {
         isEarly |= version.losesDeletions();
         WatchedRange range = watch.range();
-        return WatchRequests.create(id, range.namespace(), range.keys(), options, skipsPast ? 0 : start(), isCut);
+        return WatchRequests.create(id, range.namespace(), range.keys(), options, skipsPast ? 0 : start(), allowsFragments);
     }
 
     
@@ -84,8 +84,8 @@ this.skipsPast = mode.skipsPast();
         return !options.hasPuts() || !options.hasDeletes();
     }
 
-    boolean isCut() {
-        return isCut;
+    boolean allowsFragments() {
+        return allowsFragments;
     }
 
     /** Returns the first revision that the request has asked for. */
@@ -99,7 +99,7 @@ this.skipsPast = mode.skipsPast();
     }
 
     /** The responses for the watch have this id from now on: one that a proxy has chosen, or that of a group. */
-    void servedBy(long withId) {
+    void changeId(long withId) {
         id = withId;
     }
 
@@ -107,7 +107,7 @@ this.skipsPast = mode.skipsPast();
         return id;
     }
 
-    void cancelled() {
+    void markCancelled() {
         isCancelled = true;
     }
 

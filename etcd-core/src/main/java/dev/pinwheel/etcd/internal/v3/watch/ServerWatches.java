@@ -18,7 +18,7 @@ import java.util.Queue;
  * others go alone, too. Thread-safe.
  */
 final class ServerWatches {
-    private final ProgressNotifications<Long> reports;
+    private final ProgressNotifications<Long> notifications;
     private final WatchGroups created;
 
     @GuardedBy("this")
@@ -45,8 +45,8 @@ final class ServerWatches {
      *
      * @param created gets the watches that the member has created
      */
-    ServerWatches(ProgressNotifications<Long> reports, WatchGroups created) {
-        this.reports = reports;
+    ServerWatches(ProgressNotifications<Long> notifications, WatchGroups created) {
+        this.notifications = notifications;
         this.created = created;
     }
 
@@ -97,7 +97,7 @@ final class ServerWatches {
     }
 
     /** The member has created a watch, or has refused to. A refusal may have any id. */
-    synchronized ServerWatch created(WatchResponse response) throws MalformedMessageException {
+    synchronized ServerWatch onCreated(WatchResponse response) throws MalformedMessageException {
         long id = response.id();
         boolean isRefused = response.isCanceled();
         ServerWatch one = requested.remove(id);
@@ -111,16 +111,16 @@ final class ServerWatches {
             throw new MalformedMessageException("the response creates a watch that was not requested");
         }
         if (server == Server.PROXY) {
-            reports.distrust(); // Proxies report progress only by themselves.
+            notifications.distrust(); // Proxies report progress only by themselves.
         }
         if (isRefused || id != one.id()) {
-            reports.remove(one.id());
+            notifications.remove(one.id());
         }
         if (!isRefused) {
-            one.servedBy(id);
+            one.changeId(id);
             // A proxy merges watches itself, and whether it may skip changes depends on the start of each.
             created.add(one, server == Server.ETCD && one.hasKnownStart());
-            reports.created(id, response.header().revision());
+            notifications.onCreated(id, response.header().revision());
         }
         return one;
     }
@@ -144,7 +144,7 @@ final class ServerWatches {
         List<ServerWatch> all = new ArrayList<>(created.clear());
         all.addAll(requested.values());
         all.addAll(waiting);
-        requested.keySet().forEach(reports::remove);
+        requested.keySet().forEach(notifications::remove);
         requested.clear();
         waiting.clear();
         return all;

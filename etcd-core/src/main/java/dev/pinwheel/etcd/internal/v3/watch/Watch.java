@@ -83,7 +83,7 @@ private boolean isReloading; // Whether a stalled mirror, not a gap, has caused 
     /** Returns steps that start the watch. If it begins with a read, they end after it, or with its failure. */
     Steps<EventSource> opening() {
         Steps<Runnable> first = state.task() instanceof WatchTask.Read read
-                ? range.reader().read(read.withEntries()).map(found -> () -> found(found))
+                ? range.reader().read(read.withEntries()).map(found -> () -> onRead(found))
                 : Steps.done(this::act);
         return first.then(step -> {
             begin(step);
@@ -112,7 +112,7 @@ private boolean isReloading; // Whether a stalled mirror, not a gap, has caused 
     private void begin(Runnable firstStep) {
         steps.add(() -> {
             withoutStream.behind();
-            lossesAtStart = watches.history().losses();
+            lossesAtStart = watches.restoreDetector().losses();
             watches.add(this);
             hasBegun = true;
             firstStep.run();
@@ -166,7 +166,7 @@ private boolean isReloading; // Whether a stalled mirror, not a gap, has caused 
     /** Continues with a gap if the client has lost the history that this watch follows. */
     void checkHistory() {
         steps.add(() -> {
-            if (state.followsHistory() && lossesAtStart != watches.history().losses()) {
+            if (state.followsHistory() && lossesAtStart != watches.restoreDetector().losses()) {
                 leaveMember();
                 advance(state.wentBack());
             }
@@ -228,7 +228,7 @@ stream.create(created);
         CompletableFuture<RangeRead> read = task instanceof WatchTask.Verify
                 ? watches.readRevision(range.reader())
                 : range.reader().start(task.withEntries());
-        steps.follow(read, this::found, this::readFailed);
+        steps.follow(read, this::onRead, this::onReadFailed);
     }
 
     private void reportGap() {
@@ -241,13 +241,13 @@ stream.create(created);
         isReloading = false;
     }
 
-    private void found(RangeRead found) {
+    private void onRead(RangeRead found) {
         reportGap();
         if (state.task() instanceof WatchTask.Resync gap && gap.reason() != GapReason.HISTORY_CLEARED) {
-            watches.history().wentBackTo(found.position());
+            watches.restoreDetector().onWentBack(found.position());
         }
         if (!state.followsHistory()) {
-            lossesAtStart = watches.history().losses();
+            lossesAtStart = watches.restoreDetector().losses();
         }
         WatchStep step = state.read(found);
         if (state.task() instanceof WatchTask.Begin && step.events().isEmpty()) {
@@ -258,7 +258,7 @@ stream.create(created);
     }
 
     /** A watch that has begun waits for the cluster as long as it takes. */
-    private void readFailed(Throwable failure) {
+    private void onReadFailed(Throwable failure) {
         if (!(failure instanceof EtcdException reason)) {
             endWithInternalError(failure);
         } else if (WatchExceptions.isFinal(reason) || state.task() instanceof WatchTask.Begin) {
@@ -269,7 +269,7 @@ stream.create(created);
     }
 
     private void advance(WatchStep step) {
-        watches.history().received(step.events(), options.hasDeletes(), range.reader(), lossesAtStart);
+        watches.restoreDetector().onEvents(step.events(), options.hasDeletes(), range.reader(), lossesAtStart);
         step.events().forEach(backlog::add);
         advance(step.state());
     }
@@ -308,7 +308,7 @@ stream.create(created);
 
     // The stream that carries the watch calls the methods below, on any thread.
 
-    void created(ServerWatch by, Header header) {
+    void onCreated(ServerWatch by, Header header) {
         steps.addIfCurrent(by, () -> {
             withoutStream.caughtUp();
             advance(state.created(header.clusterId(), header.revision()));
@@ -322,7 +322,7 @@ stream.create(created);
     boolean hasRoom(ServerWatch by) {
         boolean isFull = backlog.isFull();
         if (isFull) {
-            interrupted(by);
+            onInterrupted(by);
         }
         return !isFull;
     }
@@ -340,7 +340,7 @@ stream.create(created);
      *
      * @param size how many bytes they take until they are events
      */
-    void received(ServerWatch by, List<WatchedChange> changes, boolean isFragment, int size) {
+    void onChanges(ServerWatch by, List<WatchedChange> changes, boolean isFragment, int size) {
         backlog.reserve(size);
         steps.addIfCurrent(by, () -> advance(state.received(changes, isFragment, this::hides)));
         steps.addCleanUp(() -> backlog.release(size));
@@ -351,7 +351,7 @@ stream.create(created);
     }
 
     /** All changes up to the revision were sent before. */
-    void progressed(ServerWatch by, long revision) {
+    void onProgress(ServerWatch by, long revision) {
         steps.addIfCurrent(by, () -> advance(state.progressed(revision)));
     }
 
@@ -359,7 +359,7 @@ stream.create(created);
      * The member has ended the watch, because it no longer has all changes before {@code firstKept}. The watch may not
      * need them: it may have started early, or the member was about to repeat a change.
      */
-    void compacted(ServerWatch by, long firstKept) {
+    void onCompacted(ServerWatch by, long firstKept) {
         steps.addIfCurrent(by, () -> {
             leaveMember();
             advance(state.next() < firstKept ? state.compacted() : state.failed());
@@ -369,18 +369,18 @@ stream.create(created);
     /** The watch has to start at a revision that the member has reached, so that other watches get reports. */
     void reopenEarly(ServerWatch by) {
         steps.addIfCurrent(by, () -> nextRequest = nextRequest.withEarlyStart());
-        interrupted(by);
+        onInterrupted(by);
     }
 
     /** The watch has to get changes of all kinds, and drop those that its listener does not want. */
     void reopenUnfiltered(ServerWatch by) {
         WatchOptions all = WatchOptions.fromNow();
         steps.addIfCurrent(by, () -> optionsOfMember = options.hasPrevious() ? all.withPrevious() : all);
-        interrupted(by);
+        onInterrupted(by);
     }
 
     /** The watch has to be created again, perhaps on another stream. */
-    void interrupted(ServerWatch by) {
+    void onInterrupted(ServerWatch by) {
         steps.addIfCurrent(by, () -> {
             nextRequest = nextRequest.withSlow(backlog.isLarge());
             leaveMember();
@@ -394,13 +394,13 @@ stream.create(created);
      *
      * @param isFinal whether the response was for this watch, and the member had cut it as far as it can
      */
-    void tooLarge(ServerWatch by, boolean isFinal, GrpcStream.End how) {
+    void onTooLarge(ServerWatch by, boolean isFinal, GrpcStream.End how) {
         steps.addIfCurrent(by, () -> nextRequest = nextRequest.withSlow(true));
-        ended(by, new GrpcStream.End(isFinal ? Kind.REFUSED : Kind.LOST, how.exception()));
+        onEnded(by, new GrpcStream.End(isFinal ? Kind.REFUSED : Kind.LOST, how.exception()));
     }
 
     /** The member has ended this watch, or has not created it. */
-    void ended(ServerWatch by, GrpcStream.End how) {
+    void onEnded(ServerWatch by, GrpcStream.End how) {
         steps.addIfCurrent(by, () -> {
             if (how.kind() == Kind.REFUSED) {
                 endNow(how.exception());

@@ -67,9 +67,9 @@ class JoinerProperties {
 
         void end(int request, boolean isRefused) {
             List<Call> calls = requests.remove(request);
-            joiner.ended(calls);
+            joiner.onRequestEnded(calls);
             repeated.addAll(calls);
-            calls.forEach(isRefused ? call -> joiner.again(call, (calls.size() + 1) / 2) : this::remove);
+            calls.forEach(isRefused ? call -> joiner.requeue(call, (calls.size() + 1) / 2) : this::remove);
         }
     }
 
@@ -85,7 +85,7 @@ class JoinerProperties {
                 owner.held.add(call);
                 owner.joiner.add(call);
             } else if (event < 8 && !owner.held.isEmpty()) {
-                owner.joiner.ready(owner.held.remove(random.nextInt(owner.held.size())));
+                owner.joiner.markReady(owner.held.remove(random.nextInt(owner.held.size())));
             } else if (event == 8 && !owner.requests.isEmpty()) {
                 owner.end(random.nextInt(owner.requests.size()), random.nextBoolean());
             } else if (event == 9) {
@@ -97,7 +97,7 @@ class JoinerProperties {
             }
             owner.send();
         }
-        owner.held.forEach(owner.joiner::ready);
+        owner.held.forEach(owner.joiner::markReady);
         owner.held.clear();
         for (owner.send(); !owner.requests.isEmpty(); owner.send()) {
             owner.end(0, false);
@@ -116,7 +116,7 @@ class JoinerProperties {
     @Test
     void tooLargeTransaction_makesTheNextOnesSmaller() {
         Joiner<Call> joiner = filled(JoinRules.PUTS, 1);
-        assertThat(joiner.refused(joiner.next(0), new RefusedException(Reason.TOO_LARGE, "too many")))
+        assertThat(joiner.onRefused(joiner.next(0), new RefusedException(Reason.TOO_LARGE, "too many")))
                 .isEqualTo(64);
         assertThat(joiner.next(0)).hasSize(64);
     }
@@ -124,13 +124,13 @@ class JoinerProperties {
     @Test
     void size_afterARefusalOrLargeValues_recovers() {
         BatchSize size = new BatchSize(128, BODY_LIMIT);
-        size.answered(BatchSize.MAX_BYTES / 4);
+        size.onResponse(BatchSize.MAX_BYTES / 4);
         assertThat(size.calls()).isEqualTo(4);
-        size.refused(2);
+        size.onTooLarge(2);
         assertThat(size.calls()).isEqualTo(1);
         for (int i = 0; i < 2_000; i++) {
-            size.answered(100);
-            size.ended();
+            size.onResponse(100);
+            size.onRequestEnded();
         }
         assertThat(size.calls()).isEqualTo(128);
     }
@@ -139,7 +139,7 @@ class JoinerProperties {
         Joiner<Call> joiner = new Joiner<>(rules, BODY_LIMIT);
         IntStream.range(0, 300).mapToObj(i -> new Call("", i, size)).forEach(call -> {
             joiner.add(call);
-            joiner.ready(call);
+            joiner.markReady(call);
         });
         return joiner;
     }

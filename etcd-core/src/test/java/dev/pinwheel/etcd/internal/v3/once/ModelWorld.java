@@ -121,7 +121,7 @@ record ModelWorld(
         Request request = (Request) client.task();
         int write = told.size();
         Copy copy =
-                new Copy(request, name, client.guard(), write, setup.writes().get(write));
+                new Copy(request, name, client.guardRevision(), write, setup.writes().get(write));
         ModelStore.Processed processed = store.process(copy, setup.rules());
         steps.accept(
                 new Step(copy, processed.answer()),
@@ -183,7 +183,7 @@ record ModelWorld(
     }
 
     private ModelWorld moved(WriteState next, Setup setup) {
-        int copies = next.task().equals(client.task()) && next.guard() == client.guard() ? sent + 1 : 0;
+        int copies = next.task().equals(client.task()) && next.guardRevision() == client.guardRevision() ? sent + 1 : 0;
         if (next.task() instanceof Request request) {
             boolean isNewGuard = request == Request.MAKE_GUARD && client.task() != Request.MAKE_GUARD;
             return with(next, isNewGuard ? newName(setup) : name, copies, told);
@@ -193,8 +193,8 @@ record ModelWorld(
         boolean needsReset = next.task() instanceof NotApplied end
                 && end.needsReset()
                 && setup.rules() != Rules.NO_RESET_AFTER_A_REFUSAL;
-        WriteState following = needsReset ? WriteState.beginAfterRefusal(next.guard()) : WriteState.begin(next.guard());
-        boolean isLost = next.guard() == 0 && client.task() != Request.MAKE_GUARD; // An unfinished guard is passed on.
+        WriteState following = needsReset ? WriteState.beginAfterRefusal(next.guardRevision()) : WriteState.begin(next.guardRevision());
+        boolean isLost = next.guardRevision() == 0 && client.task() != Request.MAKE_GUARD; // An unfinished guard is passed on.
         return with(following, isLost ? newName(setup) : name, 0, more);
     }
 
@@ -290,8 +290,8 @@ record ModelWorld(
                 .add(copy.write()));
         add(client.task(), fingerprint);
         fingerprint
-                .add(client.guard())
-                .add(client.isOpen() ? 1 : 0)
+                .add(client.guardRevision())
+                .add(client.isInDoubt() ? 1 : 0)
                 .add(client.cause().ordinal())
                 .add(name)
                 .add(sent)

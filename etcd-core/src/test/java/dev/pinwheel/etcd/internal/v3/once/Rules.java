@@ -21,17 +21,17 @@ enum Rules {
     /** Returns what the client makes of an answer. */
     WriteState after(WriteState state, GuardObservation answer) {
         if (this == NO_FENCE_AFTER_A_REFUSAL && state.task() == Request.WRITE && isNegative(state, answer)) {
-            return new WriteState(state.task(), state.guard(), false, state.cause()).after(answer);
+            return new WriteState(state.task(), state.guardRevision(), false, state.cause()).after(answer);
         }
         if (this == OUT_OF_SPACE_MEANS_NOT_APPLIED && answer == Plain.OUT_OF_SPACE) {
             return state.after(Plain.REFUSED);
         }
         if (this == FIRST_ATTEMPT_IGNORES_A_MARK
                 && state.task() == Request.WRITE
-                && !state.isOpen()
+                && !state.isInDoubt()
                 && answer instanceof Found found
-                && found.revision() > state.guard()) {
-            return WriteState.beginAfterRefusal(state.guard()).after(answer);
+                && found.revision() > state.guardRevision()) {
+            return WriteState.beginAfterRefusal(state.guardRevision()).after(answer);
         }
         WriteState next = state.after(answer);
         return this == LOST_GUARD_MEANS_NOT_APPLIED && next.task() == Request.READ_HISTORY
@@ -40,6 +40,6 @@ enum Rules {
     }
 
     private static boolean isNegative(WriteState state, GuardObservation answer) {
-        return answer == Plain.REFUSED || (answer instanceof Found found && found.revision() == state.guard());
+        return answer == Plain.REFUSED || (answer instanceof Found found && found.revision() == state.guardRevision());
     }
 }

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 
 /** The changes that a listener gets, key by key (V5.3). Callbacks run only when a test lets them. */
 class KeyListenerTest {
-    private final MirrorStore copy = new MirrorStore(reason -> {});
+    private final MirrorStore store = new MirrorStore(reason -> {});
     private final Queue<Runnable> callbacks = new ArrayDeque<>();
     private final List<Mirror.Changes> heard = new ArrayList<>();
     private final List<Throwable> failures = new ArrayList<>();
@@ -48,23 +48,23 @@ class KeyListenerTest {
 
     private void snapshot(KeyValue... entries) {
         revision++;
-        copy.event(new WatchEvent.Snapshot(List.of(entries), true, position()));
+        store.event(new WatchEvent.Snapshot(List.of(entries), true, position()));
     }
 
     private void put(String key, String value) {
         revision++;
-        long created = copy.state()
+        long created = store.state()
                 .entries()
                 .find(Bytes.utf8(key))
                 .map(KeyValue::createRevision)
                 .orElse(revision);
         KeyValue entry = new KeyValue(Bytes.utf8(key), Bytes.utf8(value), created, revision, 1, 0);
-        copy.event(new WatchEvent.Put(entry, Optional.empty(), position()));
+        store.event(new WatchEvent.Put(entry, Optional.empty(), position()));
     }
 
     private void delete(String key) {
         revision++;
-        copy.event(new WatchEvent.Delete(Bytes.utf8(key), revision, Optional.empty(), position()));
+        store.event(new WatchEvent.Delete(Bytes.utf8(key), revision, Optional.empty(), position()));
     }
 
     private CompletableFuture<Void> listen(Consumer<Mirror.Changes> listener) {
@@ -75,7 +75,7 @@ class KeyListenerTest {
             }
         };
         ClientEvents events = new ClientEvents(List.of(reports), Runnable::run, List::of, new SystemRuntime());
-        return new KeyListener(copy, listener, callbacks::add, new SystemRuntime(), events).start();
+        return new KeyListener(store, listener, callbacks::add, new SystemRuntime(), events).start();
     }
 
     private void runCallbacks() {
@@ -123,7 +123,7 @@ class KeyListenerTest {
         put("c", "2");
         put("d", "3");
         put("e", "4");
-        List<KeyValue> before = copy.state().entries();
+        List<KeyValue> before = store.state().entries();
         var unused = listen(heard::add);
         KeyValue updated = new KeyValue(Bytes.utf8("b"), Bytes.utf8("7"), 1, 7, 2, 0);
         KeyValue createdAgain = new KeyValue(Bytes.utf8("c"), Bytes.utf8("2"), 8, 8, 1, 0);
@@ -147,7 +147,7 @@ class KeyListenerTest {
 
         assertThat(heard).hasSizeBetween(20, 25); // Each update holds 200 kB.
         assertThat(heard.get(heard.size() - 1).position()).isEqualTo(position());
-        assertThat(applied()).containsExactlyInAnyOrderElementsOf(copy.state().entries());
+        assertThat(applied()).containsExactlyInAnyOrderElementsOf(store.state().entries());
         put("c", "1");
         put("c", "2");
         assertThat(calls()).endsWith("+c1", "1>c2");
@@ -168,7 +168,7 @@ class KeyListenerTest {
                 }
             }
             runCallbacks();
-            assertThat(applied().equals(copy.state().entries())).isTrue();
+            assertThat(applied().equals(store.state().entries())).isTrue();
         }
         assertThat(heard).anyMatch(call -> call.keys().size() > 100);
     }
@@ -235,7 +235,7 @@ class KeyListenerTest {
     void closedMirror_completesTheFutureAndCallsNoMore() {
         CompletableFuture<Void> end = listen(heard::add);
         put("a", "2");
-        copy.close();
+        store.close();
 
         assertThat(calls()).containsExactly("+b1");
         assertThat(end).isCompleted();
@@ -245,7 +245,7 @@ class KeyListenerTest {
     @Test
     void endedWatch_failsTheFuture() {
         CompletableFuture<Void> end = listen(heard::add);
-        copy.ended(() -> new IllegalStateException("revoked"));
+        store.ended(() -> new IllegalStateException("revoked"));
         runCallbacks();
 
         assertThatThrownBy(() -> end.getNow(null)).hasRootCauseMessage("revoked");

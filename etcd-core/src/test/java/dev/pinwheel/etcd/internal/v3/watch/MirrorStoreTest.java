@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 
 /** The copy that a mirror shows, and the listeners of its changes. */
 class MirrorStoreTest {
-    private final MirrorStore copy = new MirrorStore(reason -> {});
+    private final MirrorStore store = new MirrorStore(reason -> {});
     private final List<String> seen = new ArrayList<>();
     private final List<Throwable> failures = new ArrayList<>();
     private final Deque<Runnable> callbacks = new ArrayDeque<>();
@@ -34,7 +34,7 @@ class MirrorStoreTest {
 
     @BeforeEach
     void begin() {
-        copy.event(new WatchEvent.Snapshot(List.of(KeyValue.of("b", "1")), false, position(5)));
+        store.event(new WatchEvent.Snapshot(List.of(KeyValue.of("b", "1")), false, position(5)));
     }
 
     private static WatchPosition position(long revision) {
@@ -43,7 +43,7 @@ class MirrorStoreTest {
 
     private void put(String key, long revision, boolean isLast) {
         KeyValue entry = new KeyValue(Bytes.utf8(key), Bytes.utf8("" + revision), 1, revision, 1, 0);
-        copy.event(new WatchEvent.Put(entry, Optional.empty(), position(isLast ? revision : revision - 1)));
+        store.event(new WatchEvent.Put(entry, Optional.empty(), position(isLast ? revision : revision - 1)));
     }
 
     private static String text(List<KeyValue> entries) {
@@ -53,14 +53,14 @@ class MirrorStoreTest {
     }
 
     private String shown() {
-        return text(copy.state().entries());
+        return text(store.state().entries());
     }
 
     @Test // V5
     void transaction_appearsAsAWhole() {
         put("a", 6, false);
         assertThat(shown()).isEqualTo("b1");
-        copy.event(new WatchEvent.Delete(Bytes.utf8("b"), 6, Optional.empty(), position(6)));
+        store.event(new WatchEvent.Delete(Bytes.utf8("b"), 6, Optional.empty(), position(6)));
         assertThat(shown()).isEqualTo("a6");
     }
 
@@ -71,8 +71,8 @@ class MirrorStoreTest {
         List<KeyValue> entries = IntStream.range(keys, 2 * keys)
                 .mapToObj(i -> KeyValue.of("" + i, ""))
                 .toList();
-        copy.event(new WatchEvent.Snapshot(entries, true, position(6)));
-        entries.forEach(entry -> copy.event(new WatchEvent.Delete(entry.keyBytes(), 7, Optional.empty(), position(6))));
+        store.event(new WatchEvent.Snapshot(entries, true, position(6)));
+        entries.forEach(entry -> store.event(new WatchEvent.Delete(entry.keyBytes(), 7, Optional.empty(), position(6))));
         ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
         long before = threads.getCurrentThreadAllocatedBytes();
 
@@ -85,15 +85,15 @@ class MirrorStoreTest {
     @Test
     void snapshotAfterAGap_replacesEverything() {
         put("a", 6, false);
-        copy.event(new WatchEvent.Snapshot(List.of(KeyValue.of("c", "9")), true, position(9)));
+        store.event(new WatchEvent.Snapshot(List.of(KeyValue.of("c", "9")), true, position(9)));
         put("d", 10, true);
         assertThat(shown()).isEqualTo("c9d10");
     }
 
     @Test
     void endedWatch_isTheReasonThatReadsThrow() {
-        copy.ended(() -> new IllegalStateException("revoked"));
-        assertThatThrownBy(copy::state).hasMessage("revoked");
+        store.ended(() -> new IllegalStateException("revoked"));
+        assertThatThrownBy(store::state).hasMessage("revoked");
     }
 
     private void listen() {
@@ -108,7 +108,7 @@ class MirrorStoreTest {
             }
         };
         return new ChangeListeners(
-                copy, executor, new ClientEvents(List.of(reports), Runnable::run, List::of, new SystemRuntime()));
+                store, executor, new ClientEvents(List.of(reports), Runnable::run, List::of, new SystemRuntime()));
     }
 
     private void see(List<KeyValue> entries) {

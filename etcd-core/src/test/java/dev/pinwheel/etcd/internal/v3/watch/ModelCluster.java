@@ -160,7 +160,7 @@ final class ModelCluster {
         stream = new ModelStream(release, this::changes, applied);
         reports = new ProgressNotifications<>();
         stream.requestReport();
-        reports.creating(ModelStream.NEIGHBOR, applied);
+        reports.onCreating(ModelStream.NEIGHBOR, applied);
         stream.create(ModelStream.NEIGHBOR, applied);
         for (int i = 0; i < 3; i++) {
             stream.handle();
@@ -289,17 +289,17 @@ final class ModelCluster {
     private void create() {
         int start = (int) ServerWatch.start(state.next(), release.version().losesDeletions());
         current = ++lastId;
-        reports.creating(current, start);
+        reports.onCreating(current, start);
         stream.create(current, start);
     }
 
     private void receive(Message message) {
         if (message.kind() == Message.Kind.CREATED) {
-            reports.created(message.id(), message.revision());
+            reports.onCreated(message.id(), message.revision());
         }
         if (message.id() == -1) {
             see(Seen.REPORT_BEFORE_CREATED, current != NONE && !isCreated);
-            if (reports.received(message.revision(), release.version()).contains(current)) {
+            if (reports.onNotification(message.revision(), release.version()).contains(current)) {
                 seen.add(Seen.REPORT_COUNTED);
                 accept(state.progressed(message.revision()));
             }

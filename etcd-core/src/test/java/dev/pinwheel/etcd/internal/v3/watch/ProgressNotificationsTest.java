@@ -7,56 +7,56 @@ import org.junit.jupiter.api.Test;
 
 /** When reports count again. {@link WatchRecoveryProperties} checks that they never count too early. */
 class ProgressNotificationsTest {
-    private final ProgressNotifications<String> reports = new ProgressNotifications<>();
+    private final ProgressNotifications<String> notifications = new ProgressNotifications<>();
 
     private void create(String watch, long start, long revision) {
-        reports.creating(watch, start);
-        reports.created(watch, revision);
+        notifications.onCreating(watch, start);
+        notifications.onCreated(watch, revision);
     }
 
     @Test
     void quietCluster_confirmsAfterTheEarlierRequests() {
         create("old", 5, 9);
-        reports.request();
+        notifications.request();
         create("new", 5, 9);
-        reports.request();
-        assertThat(reports.received(9, RECENT)).containsExactly("old");
-        assertThat(reports.received(9, RECENT)).containsExactly("new");
+        notifications.request();
+        assertThat(notifications.onNotification(9, RECENT)).containsExactly("old");
+        assertThat(notifications.onNotification(9, RECENT)).containsExactly("new");
     }
 
     @Test
     void higherRevision_settlesDroppedRequests() {
         create("old", 5, 9);
         for (int dropped = 0; dropped < 100; dropped++) {
-            reports.request();
+            notifications.request();
         }
         create("new", 5, 9);
-        reports.request();
-        assertThat(reports.received(10, RECENT)).containsExactlyInAnyOrder("old", "new");
+        notifications.request();
+        assertThat(notifications.onNotification(10, RECENT)).containsExactlyInAnyOrder("old", "new");
     }
 
     @Test
     void higherRevision_provesNothingIfReportsAreDeferred() {
         create("old", 5, 9);
-        reports.request();
+        notifications.request();
         create("new", 5, 9);
-        assertThat(reports.received(10, MemberVersion.of("3.5.12"))).containsExactly("old");
+        assertThat(notifications.onNotification(10, MemberVersion.of("3.5.12"))).containsExactly("old");
     }
 
     @Test // Its report could overtake the first created, which is the sign of an old member.
     void requestBeforeTheFirstCreated_isNotSent() {
-        reports.creating("first", 5);
-        assertThat(reports.request()).isFalse();
+        notifications.onCreating("first", 5);
+        assertThat(notifications.request()).isFalse();
     }
 
     @Test
     void watchesAtThePresent_stayUnlessAnotherIsBehind() {
         create("one", 10, 9);
         create("other", 10, 9);
-        reports.request();
-        assertThat(reports.obstacles(1)).isEmpty();
+        notifications.request();
+        assertThat(notifications.obstacles(1)).isEmpty();
         create("behind", 5, 9);
         create("just opened", 10, 9);
-        assertThat(reports.obstacles(1)).containsExactlyInAnyOrder("one", "other");
+        assertThat(notifications.obstacles(1)).containsExactlyInAnyOrder("one", "other");
     }
 }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 @SuppressWarnings("NullAway") // The history only passes the reader on, so these tests have none.
 class RestoreDetectorTest {
     private int notices;
-    private final RestoreDetector history = new RestoreDetector(() -> notices++);
+    private final RestoreDetector restoreDetector = new RestoreDetector(() -> notices++);
 
     private static WatchPosition at(String cluster, long revision) {
         return new WatchPosition(WatchPosition.ApiVersion.V3, cluster, revision);
@@ -27,19 +27,19 @@ class RestoreDetectorTest {
     }
 
     private Sample doubtedAfterPut(long revision) {
-        history.received(List.of(put(revision, revision)), true, null, 0);
-        history.streamBegins();
-        return history.doubted().orElseThrow();
+        restoreDetector.onEvents(List.of(put(revision, revision)), true, null, 0);
+        restoreDetector.onNewStream();
+        return restoreDetector.doubted().orElseThrow();
     }
 
     @Test
     void putThatItsTransactionMayHaveDeleted_isNotRead() {
         WatchEvent deletion = new WatchEvent.Delete(Bytes.utf8("a"), 6, Optional.empty(), at("7", 6));
-        history.received(List.of(put(5, 5), put(6, 5), deletion), true, null, 0);
-        history.received(List.of(put(7, 7)), false, null, 0);
-        history.streamBegins();
+        restoreDetector.onEvents(List.of(put(5, 5), put(6, 5), deletion), true, null, 0);
+        restoreDetector.onEvents(List.of(put(7, 7)), false, null, 0);
+        restoreDetector.onNewStream();
 
-        assertThat(history.doubted()).map(Sample::revision).contains(5L);
+        assertThat(restoreDetector.doubted()).map(Sample::revision).contains(5L);
     }
 
     @Test
@@ -47,11 +47,11 @@ class RestoreDetectorTest {
         Sample first = doubtedAfterPut(5);
         assertThat(doubtedAfterPut(6)).isEqualTo(first);
 
-        history.accept(first);
-        assertThat(history.doubted()).map(Sample::revision).contains(6L);
-        history.accept(history.doubted().orElseThrow());
+        restoreDetector.accept(first);
+        assertThat(restoreDetector.doubted()).map(Sample::revision).contains(6L);
+        restoreDetector.accept(restoreDetector.doubted().orElseThrow());
 
-        assertThat(history.doubted()).isEmpty();
+        assertThat(restoreDetector.doubted()).isEmpty();
         assertThat(notices).isZero();
     }
 
@@ -59,33 +59,33 @@ class RestoreDetectorTest {
     void lostHistory_isReportedOnce_andItsLateEventsAreNotRemembered() {
         Sample sample = doubtedAfterPut(5);
 
-        history.missed(sample, at("7", 9));
-        history.missed(sample, at("7", 9));
-        history.received(List.of(put(6, 6)), true, null, 0);
-        history.streamBegins();
+        restoreDetector.onMissing(sample, at("7", 9));
+        restoreDetector.onMissing(sample, at("7", 9));
+        restoreDetector.onEvents(List.of(put(6, 6)), true, null, 0);
+        restoreDetector.onNewStream();
 
         assertThat(notices).isOne();
-        assertThat(history.doubted()).isEmpty();
+        assertThat(restoreDetector.doubted()).isEmpty();
     }
 
     @Test
     void watchThatStartsInTheFuture_isNoGapForOthers() {
         Sample sample = doubtedAfterPut(5);
 
-        history.wentBackTo(at("7", 5));
+        restoreDetector.onWentBack(at("7", 5));
 
         assertThat(notices).isZero();
-        assertThat(history.doubted()).contains(sample);
+        assertThat(restoreDetector.doubted()).contains(sample);
     }
 
     @Test
     void otherCluster_isLeftToEachWatch() {
         doubtedAfterPut(5);
 
-        history.wentBackTo(at("8", 9));
-        history.streamBegins();
+        restoreDetector.onWentBack(at("8", 9));
+        restoreDetector.onNewStream();
 
         assertThat(notices).isZero();
-        assertThat(history.doubted()).isEmpty();
+        assertThat(restoreDetector.doubted()).isEmpty();
     }
 }

@@ -17,8 +17,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ServerWatchesTest {
     private static final int COUNT = 2_000;
 
-    private final ProgressNotifications<Long> reports = new ProgressNotifications<>();
-    private final ServerWatches members = new ServerWatches(reports, new WatchGroups(reports));
+    private final ProgressNotifications<Long> notifications = new ProgressNotifications<>();
+    private final ServerWatches serverWatches = new ServerWatches(notifications, new WatchGroups(notifications));
     private long steps;
 
     /** Counts how often it is looked at. Each third one is cancelled. */
@@ -45,15 +45,15 @@ class ServerWatchesTest {
     void manyWatches_areRequestedInOrderWithFewStepsForEach(boolean isProxy) throws MalformedMessageException {
         List<Long> requested = new ArrayList<>();
         for (int number = 0; number < COUNT; number++) {
-            members.add(new CountedWatch(number));
-            members.next().forEach(one -> requested.add(one.id()));
+            serverWatches.add(new CountedWatch(number));
+            serverWatches.next().forEach(one -> requested.add(one.id()));
         }
         assertThat(requested).as("before the first response").hasSize(1);
 
         for (int answered = 0; answered < requested.size(); answered++) {
-            members.created(WatchResponse.read(FakeWatches.created(isProxy ? answered : requested.get(answered), 1)));
-            assertThat(members.isEmpty()).isFalse();
-            members.next().forEach(one -> requested.add(one.id()));
+            serverWatches.onCreated(WatchResponse.read(FakeWatches.created(isProxy ? answered : requested.get(answered), 1)));
+            assertThat(serverWatches.isEmpty()).isFalse();
+            serverWatches.next().forEach(one -> requested.add(one.id()));
         }
 
         assertThat(requested)
