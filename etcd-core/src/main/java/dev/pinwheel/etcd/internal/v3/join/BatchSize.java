@@ -2,7 +2,10 @@ package dev.pinwheel.etcd.internal.v3.join;
 
 /** Learns how many calls fit into a transaction. etcd tells neither its limits nor the size of a value beforehand. */
 final class BatchSize {
-    /** The aim for keys and values. By default, etcd accepts requests of 1.5 MiB in all, and nginx of 1 MiB. */
+    /**
+     * The limit for the keys and values of one transaction. By default, etcd accepts requests of up to 1.5 MiB, and
+     * nginx up to 1 MiB.
+     */
     static final long MAX_BYTES = 1_000_000;
 
     private static final int REQUESTS_UNTIL_NEXT_TRY = 256;
@@ -11,7 +14,7 @@ final class BatchSize {
     private final long responseBytes;
     private int accepted;
     private int untilNextTry;
-    private long resultBytes; // The largest of the recent ones.
+    private long resultBytes; // The estimated size of one result.
 
     BatchSize(int max, int bodyLimit) {
         this.max = max;
@@ -24,18 +27,18 @@ final class BatchSize {
         return (int) Math.max(1, Math.min(accepted, responseBytes / Math.max(1, resultBytes)));
     }
 
-    /** A response had so many bytes for each result. A large size counts at once, and fades slowly. */
+    /** Updates the estimated size of one result. The estimate rises at once, but falls slowly. */
     void onResponse(long bytes) {
         resultBytes = Math.max(bytes, resultBytes * 7 / 8);
     }
 
-    /** etcd has refused so many calls as too large. */
+    /** Limits transactions to half of {@code calls}, after etcd has refused that many calls as too large. */
     void onTooLarge(int calls) {
         accepted = Math.min(accepted, Math.max(1, calls / 2));
         untilNextTry = REQUESTS_UNTIL_NEXT_TRY;
     }
 
-    /** A request has ended. The limit grows again, because a single large value may have caused a refusal. */
+    /** Gradually raises a lowered limit again, because a single large value may have caused the refusal. */
     void onRequestEnded() {
         if (accepted < max && --untilNextTry <= 0) {
             accepted = Math.min(max, 2 * accepted);

@@ -3,13 +3,14 @@ package dev.pinwheel.etcd.internal.v3.join;
 import java.time.Duration;
 
 /**
- * The numbers that a {@link Joiner} works with. Those of requests apply to each scope.
+ * The limits of a {@link Joiner}. Requests are counted separately for each scope of a {@link Joinable}.
  *
- * @param fewCalls so many open calls are faster with a request each, so they do not wait
- * @param normalRequests calls wait while so many requests are under way
- * @param maxRequests the limit for calls that have waited too long, or fill a transaction
- * @param firstWait how long calls wait behind one slow request. The time doubles with each further one
- * @param maxCalls of one transaction. Servers accept 128 operations by default
+ * @param fewCalls as long as the load stays within this many open calls, each is sent at once, which is faster than
+ *     joining them
+ * @param normalRequests new calls wait while this many requests are in flight
+ * @param maxRequests the limit of requests in flight, even if calls have waited too long or fill a transaction
+ * @param firstWait how long calls wait behind one slow request. The time doubles with each further request
+ * @param maxCalls the most calls in one transaction. Servers accept 128 operations by default
  */
 public record JoinRules(
         int fewCalls, int normalRequests, int maxRequests, Duration firstWait, Duration maxWait, int maxCalls) {
@@ -19,15 +20,18 @@ public record JoinRules(
             new JoinRules(8, 1, Integer.MAX_VALUE, Duration.ofMillis(1), Duration.ofMillis(1), 128);
 
     /**
-     * Requests to a stopped member stay open until their timeout. The waits grow, so that some of the 32 are left when
-     * the client has moved to another member.
+     * The rules for plain puts. Requests to a stopped member stay open until their timeout. The waits grow so that such
+     * a member does not use up all 32 requests before the client fails over.
      */
     static final JoinRules PUTS = new JoinRules(8, 1, 32, Duration.ofMillis(4), Duration.ofMillis(100), 128);
 
-    /** One operation changes the guard. These requests leave a stopped member by themselves. */
+    /**
+     * The rules for exactly-once puts. A transaction has room for 127 puts, because one operation changes the guard. No
+     * spare requests are needed, because an exactly-once write is retried on another member if its member stops.
+     */
     public static final JoinRules EXACTLY_ONCE = new JoinRules(0, 3, 3, Duration.ZERO, Duration.ZERO, 127);
 
-    /** Returns how many nanoseconds calls wait behind so many requests, at least one. */
+    /** Returns how many nanoseconds calls wait while {@code requests} are in flight, which must be 1 or more. */
     long waitBehind(int requests) {
         return Math.min(maxWait.toNanos(), firstWait.toNanos() << Math.min(requests - 1, 30));
     }

@@ -22,10 +22,11 @@ public abstract class Joinable {
     int maxTogether = Integer.MAX_VALUE;
 
     /**
-     * A call that no joiner has yet.
+     * Creates a call that has not been added to a joiner.
      *
-     * @param scope what the calls of one transaction have in common
-     * @param key with its namespace. Calls of one key are sent one after the other; null if the order does not matter
+     * @param scope only calls with equal scopes can share a transaction
+     * @param key the key, including its namespace. Calls of one key are sent one after the other; null if the order
+     *     does not matter
      * @param size the bytes that the call adds to a request
      */
     protected Joinable(Object scope, @Nullable Bytes key, long size) {

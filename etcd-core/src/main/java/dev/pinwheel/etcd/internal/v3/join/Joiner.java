@@ -23,10 +23,16 @@ import java.util.Set;
  * request it calls {@link #onRequestEnded}, and {@link #remove} or {@link #requeue} for each call.
  */
 public final class Joiner<C extends Joinable> {
-    /** The callers of one transaction return together. Until they call again, they seem to be few. */
+    /**
+     * After a busy period, joining goes on for this many calls. The callers of a transaction all return at once, so a
+     * moment with few open calls does not mean that the load is over.
+     */
     private static final int CALLS_UNTIL_CALM = 256;
 
-    /** The limit of requests for calls that are sent again. The halves of a refused transaction run side by side. */
+    /**
+     * Retries may have this many requests in flight, even if the rules allow fewer. The halves of a refused transaction
+     * then run in parallel.
+     */
     private static final int MAX_REPETITIONS = 32;
 
     private final JoinRules rules;
@@ -64,7 +70,7 @@ public final class Joiner<C extends Joinable> {
         this.size = new BatchSize(rules.maxCalls(), bodyLimit);
     }
 
-    /** Gives a call its place among those of its key. */
+    /** Queues a call behind earlier calls for the same key. The call is not sent before {@link #markReady}. */
     public void add(C call) {
         call.state = State.NOT_READY;
         untilCalm = ++open > rules.fewCalls() ? CALLS_UNTIL_CALM : Math.max(0, untilCalm - 1);
@@ -73,7 +79,7 @@ public final class Joiner<C extends Joinable> {
         }
     }
 
-    /** The call can be sent, because its lease exists. Does nothing after its removal. */
+    /** Allows a call to be sent. Does nothing if the call was removed. */
     public void markReady(C call) {
         if (call.state == State.NOT_READY) {
             if (call.key == null || firstOf(call.key).equals(call)) {
@@ -124,7 +130,7 @@ public final class Joiner<C extends Joinable> {
         return calls;
     }
 
-    /** Returns when to ask again if nothing else happens, after {@link #next} has returned no calls. */
+    /** Returns when to call {@link #next} again at the latest. Valid only after {@code next} has returned no calls. */
     OptionalLong due() {
         OptionalLong first = OptionalLong.empty();
         for (Lane lane : withCalls) {
@@ -135,7 +141,7 @@ public final class Joiner<C extends Joinable> {
         return first;
     }
 
-    /** The request of these calls has ended. They keep their keys. */
+    /** Makes room for another request. Until these calls are removed, later calls for their keys still wait. */
     public void onRequestEnded(List<C> calls) {
         Lane lane = requireNonNull(lanes.get(calls.get(0).scope), "a lane stays while it has requests");
         lane.requests--;
@@ -143,14 +149,14 @@ public final class Joiner<C extends Joinable> {
         tidy(lane);
     }
 
-    /** A response had so many bytes for each result. */
+    /** Records the average size of the results in a response. */
     void onResponse(long bytes) {
         size.onResponse(bytes);
     }
 
     /**
-     * Returns how many of the calls may share a request again. etcd does not say which operation it refuses, and halves
-     * find that one with few requests.
+     * Returns the size of the groups in which to retry refused calls. etcd does not say which operation it has refused,
+     * so the joiner halves the group until that operation is alone.
      */
     public int onRefused(List<C> calls, RefusedException refusal) {
         if (refusal.reason() == Reason.TOO_LARGE) {
@@ -159,14 +165,14 @@ public final class Joiner<C extends Joinable> {
         return (calls.size() + 1) / 2;
     }
 
-    /** Sends a call again before all new ones, in a request of at most so many calls. */
+    /** Queues a call for a retry, ahead of new calls, in a request of at most {@code maxTogether} calls. */
     public void requeue(C call, int maxTogether) {
         call.state = State.WAITING;
         call.maxTogether = maxTogether;
         laneFor(call).repeated.add(call);
     }
 
-    /** Forgets a call, and lets the next one of its key go. Returns false if the joiner does not have the call. */
+    /** Forgets a call, and unblocks the next call for its key. Returns false if the joiner does not have the call. */
     public boolean remove(C call) {
         if (call.state == State.OUTSIDE) {
             return false;

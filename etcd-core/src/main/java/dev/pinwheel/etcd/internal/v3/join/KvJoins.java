@@ -25,12 +25,14 @@ public final class KvJoins implements Joins {
     /**
      * What the calls of one transaction have in common.
      *
-     * @param isSerializable one other get would make the whole transaction wait for a quorum
-     * @param magnitude of the deadline. A request divides its time among the endpoints, which has to suit all its calls
+     * @param isSerializable whether the gets are serializable. A single linearizable get would make the whole
+     *     transaction wait for a quorum
+     * @param magnitude the rough length of the timeout. A request divides its time among the endpoints, so its calls
+     *     need similar timeouts
      */
     private record Scope(Namespace namespace, List<Guard> locks, boolean isSerializable, int magnitude) {}
 
-    /** Sends nothing yet. */
+    /** Creates empty queues for gets and puts. */
     public KvJoins(Timer timer, int bodyLimit) {
         Joiner<JoinedCall<?>> ofGets = new Joiner<>(JoinRules.GETS, bodyLimit);
         ofGets.onResponse(FIRST_RESULT_BYTES);
@@ -59,14 +61,14 @@ public final class KvJoins implements Joins {
         Bytes key = view.namespace().outside(put.keyBytes());
         long size = (long) key.length() + put.valueBytes().length();
         return options -> {
-            Object scope = put.returnsPrevious() // Many previous entries could make a response too large.
+            Object scope = put.returnsPrevious() // Never joined: previous values could make the response too large.
                     ? new Object()
                     : new Scope(view.namespace(), view.locks(), false, magnitude(options));
             return puts.start(new JoinedCall<>(puts, work, options, scope, key, size), grants);
         };
     }
 
-    /** Deadlines of one magnitude differ by less than a factor of two. */
+    /** Returns a bucket for the call's timeout. The timeouts in one bucket differ by less than a factor of two. */
     private static int magnitude(CallOptions options) {
         return options.deadline().isEmpty()
                 ? 0

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** The transaction of several calls. It runs on the engine's threads, and has the last of their deadlines. */
+/** The transaction of several calls. It runs on the engine's threads, and has the latest of their deadlines. */
 final class SharedRequest {
     private static final long SAME_DEADLINE = Duration.ofMillis(10).toNanos();
 
@@ -24,16 +24,16 @@ final class SharedRequest {
      * The response.
      *
      * @param results one for each call, in their order
-     * @param bytes of the response, for each of its operations
+     * @param bytes the size of the response, divided by the number of its operations
      */
     record Results(List<OperationResult> results, long bytes) {}
 
     final List<JoinedCall<?>> calls;
     private final Optional<Deadline> deadline;
     private final CompletableFuture<Boolean> abandoned = new CompletableFuture<>();
-    private int left; // The lock of JoinedCalls guards it.
+    private int left; // How many callers have given up. Guarded by the lock of JoinedCalls.
 
-    /** The calls have one scope, so all or none have a deadline. */
+    /** Creates a request for calls of one scope, which means that all or none of them have a deadline. */
     SharedRequest(List<JoinedCall<?>> calls) {
         Optional<Deadline> last = calls.get(0).options.deadline();
         for (JoinedCall<?> call : calls) {
@@ -80,7 +80,7 @@ final class SharedRequest {
         List<ObservedCall> observed = new ArrayList<>();
         calls.forEach(call -> call.options.observed().forEach(observed::add));
         CompletableFuture<Results> response = new Calls(calls.get(0).options, () -> deadline, false)
-                .withoutWaiting() // A caller could not take its put out of a transaction that waits for etcd.
+                .withoutWaiting() // Skip waitForReady: a caller cannot withdraw its put from a transaction.
                 .withDirectExecutor()
                 .observedAs(observed)
                 .start(transaction);
@@ -88,14 +88,17 @@ final class SharedRequest {
         return response;
     }
 
-    /** Whether the request ends at about the call's deadline. Its failure says more than that the time is over. */
+    /**
+     * Returns whether the request times out at about the call's deadline. The call then waits for the request's
+     * failure, which has a more helpful message.
+     */
     boolean endsWith(JoinedCall<?> call) {
         return deadline.orElseThrow().endsAt()
                         - call.options.deadline().orElseThrow().endsAt()
                 < SAME_DEADLINE;
     }
 
-    /** A caller does not wait any longer. Returns whether it was the last one. */
+    /** Counts a caller that has given up. Returns whether all callers have. */
     boolean leave() {
         return ++left == calls.size();
     }

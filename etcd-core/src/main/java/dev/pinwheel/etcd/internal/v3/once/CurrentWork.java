@@ -11,20 +11,21 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a write is doing: one thing at a time. Once it is stopped, its result is dropped. Only for the write's steps.
+ * The one request or pause that a write is waiting for. Stopping that work drops its result. Only the tasks of the
+ * write's mailbox may use this class.
  */
 final class CurrentWork implements Interruptible {
     private final Executor mailbox;
     private @Nullable Object current;
     private Runnable cancel = () -> {};
-    private @Nullable Consumer<String> interrupt; // Null unless the work is a copy of the write.
+    private @Nullable Consumer<String> interrupt; // Null unless the work is a WRITE request.
     private @Nullable CompletableFuture<Void> interruptedEnd;
 
     CurrentWork(Executor mailbox) {
         this.mailbox = mailbox;
     }
 
-    /** Passes on the end of the work, in a step of the write. */
+    /** Makes {@code work} the current work, and runs {@code whenEnded} in the mailbox when it completes. */
     <T> void follow(CompletableFuture<T> work, Runnable cancelWork, BiConsumer<T, @Nullable Throwable> whenEnded) {
         begin(work, cancelWork);
         Futures.whenDone(work, (value, failure) -> end(work, () -> whenEnded.accept(value, failure)));
@@ -60,7 +61,8 @@ final class CurrentWork implements Interruptible {
     }
 
     /**
-     * Ends a copy of the write, but keeps its result, which says whether it was sent. Returns false if there is none.
+     * Cancels the current {@code WRITE} request, but still delivers its result, which says whether it was sent. Returns
+     * false if no such request is running.
      */
     boolean interrupt(String why) {
         if (interrupt == null) {
@@ -73,7 +75,7 @@ final class CurrentWork implements Interruptible {
         return true;
     }
 
-    /** Runs an action now, or after the result of a copy that was interrupted. */
+    /** Runs an action now or, if a request was interrupted, after that request has ended. */
     void afterInterrupt(Runnable action) {
         if (interruptedEnd == null) {
             action.run();

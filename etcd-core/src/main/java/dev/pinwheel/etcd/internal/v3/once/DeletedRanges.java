@@ -17,11 +17,11 @@ import java.util.stream.Stream;
 /**
  * Leaves the guards out of the ranges that a transaction deletes: etcd refuses to write and delete a key at once.
  *
- * @param namespace that of the ranges
+ * @param namespace the namespace of the transaction's ranges
  */
 record DeletedRanges(GuardKeys guards, Namespace namespace) {
 
-    /** Returns the transaction with two deletions instead of one that has guards in its middle. */
+    /** Returns the transaction with each deletion trimmed, or split in two, so that it spares the guards. */
     Txn without(Txn txn) {
         return isAffected(txn)
                 ? Txn.when(txn.conditions().toArray(Condition[]::new))
@@ -62,7 +62,7 @@ record DeletedRanges(GuardKeys guards, Namespace namespace) {
                 .orElseGet(() -> List.of(delete));
     }
 
-    /** Returns the result for the transaction as the caller has written it. */
+    /** Merges the results of split deletions, so that the result matches the caller's original transaction. */
     Txn.Result merge(Txn txn, Txn.Result result) {
         if (!isAffected(txn)) {
             return result;

@@ -22,18 +22,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Finds the first change of a lost guard after the revision that the client knows. */
+/**
+ * Searches etcd's history for the first change of a lost guard after its last known revision. That change shows whether
+ * the write was applied.
+ */
 final class GuardHistory implements Source.Listener<WatchEvent> {
     private static final KvOperations OPERATIONS = KvOperations.of("");
 
-    /** A restore can take the change out of the history, and the watch cannot always notice that. */
+    /** How often to check for a restore, which can erase the awaited change without the watch noticing. */
     private static final Duration NEXT_CHECK = Duration.ofSeconds(2);
 
     private final Calls calls;
     private final String guard;
     private final long revision;
     private final CompletableFuture<RequestResult> answer = new CompletableFuture<>();
-    private volatile long version; // Of the guard at that revision.
+    private volatile long version; // The guard's version at the known revision.
 
     private GuardHistory(Calls calls, String guard, long revision) {
         this.calls = calls;
@@ -41,7 +44,7 @@ final class GuardHistory implements Source.Listener<WatchEvent> {
         this.revision = revision;
     }
 
-    /** Starts to look. The future fails only if a step throws; cancel it to stop. */
+    /** Starts the search. Cancel the future to stop it. The future fails only if the client's own code throws. */
     static CompletableFuture<RequestResult> read(Calls calls, Watches watches, String guard, long revision) {
         GuardHistory history = new GuardHistory(calls, guard, revision);
         history.ifInHistory(entry -> history.watch(watches, entry.version()));
@@ -91,7 +94,10 @@ final class GuardHistory implements Source.Listener<WatchEvent> {
                 answer::completeExceptionally);
     }
 
-    /** The guard's revision has existed. So only another cluster or a restored one can call it a future revision. */
+    /**
+     * Returns whether etcd lacks the guard's revision. That revision once existed, so a "future revision" error means a
+     * restored cluster or another one.
+     */
     private static boolean isMissing(Throwable failure) {
         return Refusals.is(failure, Reason.COMPACTED) || Refusals.isFutureRevision(failure);
     }
@@ -116,7 +122,7 @@ final class GuardHistory implements Source.Listener<WatchEvent> {
             end(new FirstChange(
                     put.entry().modRevision(), GuardMark.of(put.entry().valueBytes())));
         } else {
-            end(Plain.RESTORED); // Only a restore lets a late copy of an earlier write change the guard.
+            end(Plain.RESTORED); // An earlier write has changed the guard, which is possible only after a restore.
         }
     }
 
@@ -129,7 +135,10 @@ final class GuardHistory implements Source.Listener<WatchEvent> {
         }
     }
 
-    /** All watches have a gap after a restore, even if the backup has the write. So the client has to look again. */
+    /**
+     * Interprets a gap in the watch. A restore causes a gap even if the backup contains the write. So if the restored
+     * cluster has reached the guard's revision, returns {@code UNANSWERED}, which repeats the search.
+     */
     private Plain afterGap(WatchGapException gap) {
         return switch (gap.reason()) {
             case HISTORY_CLEARED -> Plain.COMPACTED;

@@ -13,18 +13,18 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The lease of a client's guards, and their names. The lease only clears up after a crash, so it is long. Thread-safe.
+ * Provides the lease and the names of a client's guards. The TTL is long, because expiry is only needed to remove the
+ * guards of a crashed client. Thread-safe.
  */
 final class GuardLease {
     private static final Duration TTL = Duration.ofDays(1);
 
     private final LeaseManager leases;
     private final String prefix;
-    private final AtomicLong id = new AtomicLong(); // Drawn late, because a secure random number slows the start.
+    private final AtomicLong id = new AtomicLong(); // Chosen on first use, because SecureRandom starts slowly.
     private final AtomicLong names = new AtomicLong();
     private final AtomicReference<@Nullable CompletableFuture<ManagedLease>> current = new AtomicReference<>();
 
-    /** Grants nothing yet. */
     GuardLease(LeaseManager leases, Bytes prefix) {
         this.leases = leases;
         this.prefix = prefix.utf8();
@@ -52,8 +52,8 @@ final class GuardLease {
     }
 
     /**
-     * With {@code waitForReady}, the writes ask again as soon as a grant has failed. So its failure is passed on only
-     * after a pause, which all of them share.
+     * Grants the lease. With {@code waitForReady}, reports an outage only after a pause, because the waiting writes
+     * retry at once.
      */
     private void grant(Calls calls, CompletableFuture<ManagedLease> result) {
         Futures.whenDone(

@@ -3,17 +3,17 @@ package dev.pinwheel.etcd.internal.v3.once;
 import dev.pinwheel.etcd.Bytes;
 import java.util.Arrays;
 
-/** Who has changed a guard last. */
+/** The value of a guard, which says what kind of request has changed the guard last. */
 enum GuardMark {
-    /** The client has made it. Differs from a write's mark, because a late copy can make a deleted guard again. */
+    /** The guard was created. A late request can create a deleted guard again, which must not look like a write. */
     MADE("c"),
-    /** A write. */
+    /** A write was applied. */
     APPLIED(""),
-    /** A write whose conditions did not hold, with its other branch. */
+    /** A write's conditions did not hold, and its {@code otherwise} branch was applied. */
     APPLIED_OTHERWISE("0"),
     /** A fence, which keeps late copies of a write from being applied. */
     FENCED("x"),
-    /** None: the guard does not exist. */
+    /** The guard does not exist. */
     MISSING("-");
 
     private final String value;
@@ -31,6 +31,6 @@ enum GuardMark {
         return Arrays.stream(values())
                 .filter(mark -> mark.value().equals(value))
                 .findFirst()
-                .orElse(MADE); // Another client has written it, so it says nothing about a write.
+                .orElse(MADE); // An unknown value comes from another client, and says nothing about a write.
     }
 }

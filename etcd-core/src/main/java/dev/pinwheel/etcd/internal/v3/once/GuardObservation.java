@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.once;
 
-/** What the client has learned from one request. */
+/** What the client has learned about a guard from one request. */
 sealed interface GuardObservation {
 
     /** The request has changed the guard. */
@@ -10,14 +10,14 @@ sealed interface GuardObservation {
      * The request has not changed the guard, because the guard or the write's conditions were not as it expected.
      *
      * @param storeRevision the revision of the whole store
-     * @param revision that of the guard's last change; 0 if the guard is missing
+     * @param revision the revision of the guard's last change; 0 if the guard is missing
      */
     record Found(long storeRevision, long revision, GuardMark mark) implements GuardObservation {}
 
     /** The first change of a lost guard after the revision that the client knows. */
     record FirstChange(long revision, GuardMark mark) implements GuardObservation {}
 
-    /** An answer without details. */
+    /** An observation without details. */
     enum Plain implements GuardObservation {
         /** etcd refuses the request for good, and has not applied it. */
         REFUSED,
@@ -29,7 +29,7 @@ sealed interface GuardObservation {
         RESTORED,
         /** A tool has copied the guard from another cluster, so its revision says nothing. */
         COPIED,
-        /** The history that would tell was deleted, or is that of another cluster. */
+        /** The revisions that would show the outcome were compacted, or belong to another cluster. */
         COMPACTED
     }
 }

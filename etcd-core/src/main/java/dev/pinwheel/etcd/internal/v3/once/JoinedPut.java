@@ -29,7 +29,7 @@ final class JoinedPut extends Joinable implements PendingWrite {
     private final CompletableFuture<DeferredResult> result = new CompletableFuture<>();
     private final CompletableFuture<Boolean> settled = new CompletableFuture<>();
 
-    // Only the steps of the queue use the field below.
+    // Only the mailbox of JoinedPuts uses the field below.
     private Optional<StopReason> stopReason = Optional.empty();
 
     JoinedPut(JoinedPuts queue, OnceRequests requests, Put put, CallOptions options) {
@@ -38,7 +38,7 @@ final class JoinedPut extends Joinable implements PendingWrite {
 
     private JoinedPut(JoinedPuts queue, OnceRequests requests, Put put, CallOptions options, Bytes key) {
         super(
-                put.returnsPrevious() // Many previous entries could make a response too large.
+                put.returnsPrevious() // Never joined: previous values could make the response too large.
                         ? new Object()
                         : new Scope(requests.view().namespace(), requests.view().locks()),
                 key,
@@ -70,7 +70,7 @@ final class JoinedPut extends Joinable implements PendingWrite {
         return settled;
     }
 
-    /** Returns whether there is no time left to send it. */
+    /** Returns whether there is no time left to send the put. */
     boolean isLate() {
         return limits.isTimeForTheFence();
     }
@@ -107,7 +107,7 @@ final class JoinedPut extends Joinable implements PendingWrite {
                         Txn.when().then(group.stream().map(member -> member.put).toArray(Put[]::new)));
     }
 
-    /** Its transaction has ended. */
+    /** Completes the put with the result at {@code index} of its transaction, or with the transaction's failure. */
     void onTransactionEnded(OnceWrite transaction, DeferredResult ending, int index) {
         Futures.forward(transaction.settled(), settled);
         result.complete(() -> {
@@ -117,13 +117,13 @@ final class JoinedPut extends Joinable implements PendingWrite {
         });
     }
 
-    /** The put was not applied, and is not sent any more. */
+    /** Fails a put that was not applied and will not be sent again. */
     void endUnsent(DeferredResult why) {
         settled.complete(false);
         result.complete(why);
     }
 
-    /** The caller gives up while it is not known whether the put was applied. */
+    /** Fails the put with the outcome {@code UNKNOWN}, and makes later writes wait until it is settled. */
     void endInDoubt(OnceFailures failures, ExactlyOnce client) {
         client.order().onGivenUp(this);
         result.complete(failures.unsettled(settled, client.calls()));

@@ -32,7 +32,7 @@ final class JoinedPuts {
     private final ExactlyOnce client;
     private final Mailbox mailbox = new Mailbox(this::onInternalError);
 
-    // Only the steps use the fields below.
+    // Only the mailbox's tasks use the fields below.
     private final Joiner<JoinedPut> joiner;
     private final Set<JoinedPut> unsent = new LinkedHashSet<>();
     private final Map<JoinedPut, Transaction> sent = new LinkedHashMap<>();
@@ -51,7 +51,7 @@ final class JoinedPuts {
         this.client = client;
     }
 
-    /** Gives a put its place at once, so that later puts of its key also wait while its lease is being granted. */
+    /** Queues a put even before its lease is granted, so that later puts of the same key cannot overtake it. */
     void add(JoinedPut put, CompletableFuture<?> granted) {
         mailbox.execute(() -> {
             if (isClosed) {
@@ -104,18 +104,20 @@ final class JoinedPuts {
             unsent.remove(put);
             sent.put(put, transaction);
         }
-        Futures.onSuccess(transaction.write().result(), ending -> mailbox.execute(() -> onTransactionEnded(transaction, ending)));
+        Futures.onSuccess(
+                transaction.write().result(), ending -> mailbox.execute(() -> onTransactionEnded(transaction, ending)));
         transaction.write().start(CompletableFuture.completedFuture(true));
     }
 
     private OnceWrite newWrite(List<JoinedPut> puts) {
         JoinedPut first = puts.get(0);
-        Optional<Caller> caller = puts.size() == 1 ? first.caller() : Optional.empty(); // Its interrupt would hit all.
+        // A shared transaction uses no caller's thread, because an interrupt would cancel all its puts.
+        Optional<Caller> caller = puts.size() == 1 ? first.caller() : Optional.empty();
         List<CallOptions> served = puts.stream().map(JoinedPut::options).toList();
         return client.newWrite(first.requestsFor(puts), served, firstDeadline(puts), caller);
     }
 
-    /** A transaction has to be settled in time for the first of its callers. */
+    /** Returns the most urgent deadline of the puts, because their transaction has to be settled in time for all. */
     private static Optional<Deadline> firstDeadline(List<JoinedPut> puts) {
         return puts.stream().flatMap(put -> put.limits().deadline().stream()).min(comparing(TimeLimits::timeToWrite));
     }
@@ -126,7 +128,7 @@ final class JoinedPuts {
         int together = puts.size() > 1 && transaction.isNotApplied() ? togetherAfter(puts, ending) : 0;
         for (int i = 0; i < puts.size(); i++) {
             JoinedPut put = puts.get(i);
-            if (together == 0 || !sent.containsKey(put)) { // A broken step may have ended the put.
+            if (together == 0 || !sent.containsKey(put)) { // onInternalError may have ended the put already.
                 joiner.remove(put);
                 put.onTransactionEnded(transaction.write(), ending, i);
             } else if (put.stopReason().isPresent()) {
@@ -154,7 +156,7 @@ final class JoinedPuts {
         }
     }
 
-    /** The caller of a put does not wait any longer. The others of its transaction do. */
+    /** Ends the wait for a put that was cancelled or has reached its deadline. Other callers keep waiting. */
     void giveUp(JoinedPut put, StopReason reason) {
         mailbox.execute(() -> {
             put.markGivenUp(reason);
@@ -165,13 +167,13 @@ final class JoinedPuts {
                 return;
             }
             Consumer<OnceFailures> endInDoubt = known -> put.endInDoubt(known.of(put, put.deadline(), reason), client);
-            if (transaction.puts().size() == 1) { // A put that has a result to read shares no transaction.
+            if (transaction.puts().size() == 1) { // No other caller needs this write or its result.
                 transaction.write().giveUp(reason, endInDoubt);
                 return;
             }
             if (reason instanceof StopReason.DeadlinePassed) {
-                // The transaction has the earliest deadline of its puts, so its time is up, too.
-transaction.write().stop(reason);
+                // The transaction has the most urgent deadline of its puts, so it has to be settled now.
+                transaction.write().stop(reason);
             }
             transaction.write().ifUnsettled(endInDoubt);
         });
@@ -193,7 +195,10 @@ transaction.write().stop(reason);
         return new OnceFailures(put, client.guards(), put.deadline());
     }
 
-    /** A step has thrown. Ends the puts that wait for a further step. The transactions that are under way go on. */
+    /**
+     * Fails the unsent puts after a task has thrown, and completes those whose transaction has ended. Running
+     * transactions go on.
+     */
     private void onInternalError(Throwable cause) {
         Futures.log(cause);
         List.copyOf(unsent).forEach(put -> endUnsent(put, failures(put).notApplied(cause)));

@@ -19,10 +19,10 @@ import java.util.Optional;
 import java.util.Queue;
 
 /**
- * Finds out what a write has returned if its answer was lost, from the revisions before and after it.
+ * Rebuilds the result of a write whose response was lost, by reading etcd's history before and after the write.
  *
  * @param branch the operations that were applied
- * @param header has the revision of the write
+ * @param header a header with the revision of the write
  */
 record LostResult(List<Operation> branch, Header header, boolean succeeded) {
 
@@ -41,7 +41,10 @@ record LostResult(List<Operation> branch, Header header, boolean succeeded) {
         return new LostResult(isOtherwise ? txn.otherwiseBranch() : txn.thenBranch(), header, !isOtherwise);
     }
 
-    /** Whether the history has the result. It does not show the state between two operations of a transaction. */
+    /**
+     * Returns whether the result can be rebuilt. That is impossible for a nested transaction, and for a get between two
+     * writes to its range, because etcd's history has no states within a transaction.
+     */
     boolean canBeRead() {
         for (int i = 0; i < branch.size(); i++) {
             boolean isBetween = branch.get(i) instanceof Get get
@@ -65,7 +68,7 @@ record LostResult(List<Operation> branch, Header header, boolean succeeded) {
         return one.contains(other.start()) || other.contains(one.start());
     }
 
-    /** Returns how to read the result, which takes no call for plain puts. */
+    /** Returns the steps that rebuild the result. They send no request if the write has only plain puts. */
     Steps<Txn.Result> steps(KvOperations view) {
         List<Get> reads = new ArrayList<>();
         for (int i = 0; i < branch.size(); i++) {

@@ -15,11 +15,12 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
- * Runs a write for a caller, who waits for its result until the deadline. The write goes on after its caller has left.
+ * Runs a write for a caller, who waits for its result until the deadline. If the caller leaves, the write is settled in
+ * the background.
  *
- * @param subject what messages call the write
- * @param grants grants the leases of its keys
- * @param conversion turns the result into that of the caller
+ * @param subject the name of the write in messages
+ * @param grants grants the leases of the write's keys
+ * @param conversion turns etcd's result into the result that the caller expects
  */
 record OnceOperation(
         ExactlyOnce client,
@@ -38,12 +39,14 @@ record OnceOperation(
         CompletableFuture<?> granted = grants.start(options.withThreads(Runnable::run, Optional.empty())
                 .withDeadline(options.deadline().map(until -> forGrants(until, options))));
         PendingWrite write = newWrite.apply(options);
-        // Code that depends on the future runs while it is being cancelled. A write that it starts has to wait.
-        CallFuture<Txn.Result> future =
-                new CallFuture<>(() -> client.order().onGivenUp(write), () -> write.giveUp(StopReason.FUTURE_CANCELLED));
+        // Cancelling the future runs its dependent stages, which may start new writes. So tell WriteOrder first, which
+        // makes those writes wait for this one.
+        CallFuture<Txn.Result> future = new CallFuture<>(
+                () -> client.order().onGivenUp(write), () -> write.giveUp(StopReason.FUTURE_CANCELLED));
         options.onInterrupt(why -> write.giveUp(new StopReason.Cancelled(why)));
         Timer.Task late = options.deadline()
-                .map(until -> client.calls().timer().after(until.left(), () -> write.giveUp(StopReason.DEADLINE_PASSED)))
+                .map(until ->
+                        client.calls().timer().after(until.left(), () -> write.giveUp(StopReason.DEADLINE_PASSED)))
                 .orElse(Timer.Task.NEVER);
         Futures.whenDone(
                 write.result(),
@@ -61,8 +64,9 @@ record OnceOperation(
     }
 
     /**
-     * The grants end a little earlier than the write, so that their failure explains what has happened. In an overload,
-     * they get only the time before the fence, because that decides whether they are shed (F22).
+     * Returns the deadline for the lease grants. It is a little earlier than the write's, so that the caller sees the
+     * more helpful failure of a grant. In an overload, it leaves out the time reserved for the fence, so that the
+     * grants are shed by the same deadline as the write (F22).
      */
     private static Deadline forGrants(Deadline ofWrite, CallOptions options) {
         return options.shared().overload().isOn()

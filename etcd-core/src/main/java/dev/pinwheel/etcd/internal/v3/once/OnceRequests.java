@@ -30,7 +30,7 @@ import java.util.function.Function;
  * The requests for one write. Each can be sent any number of times.
  *
  * @param txn what the caller writes
- * @param subject what messages call the write
+ * @param subject the name of the write in messages
  */
 record OnceRequests(KvOperations view, Txn txn, LockConditions locks, Object subject) {
     private static final Txn NOTHING = Txn.when();
@@ -45,15 +45,15 @@ record OnceRequests(KvOperations view, Txn txn, LockConditions locks, Object sub
     }
 
     /**
-     * Whether the guard changes in both cases. Needed if both branches write, and if the conditions of the caller must
-     * not be mistaken for those of the locks.
+     * Returns whether to nest the caller's transaction, so that both of its branches change the guard. This is needed
+     * if the {@code otherwise} branch may write, or to tell a failed condition of the caller from a lost lock.
      */
     boolean isNested() {
         return txn.otherwiseBranch().stream().anyMatch(operation -> !(operation instanceof Get))
                 || (!locks.isEmpty() && !txn.conditions().isEmpty());
     }
 
-    /** Whether the branch that was applied has any of the caller's writes. The guard changes also if it has none. */
+    /** Returns whether the applied branch writes any keys of the caller. The change of the guard does not count. */
     boolean writes(Applied applied) {
         return !KvOperations.isReadOnly(applied.isOtherwise() ? txn.otherwiseBranch() : txn.thenBranch());
     }
@@ -94,8 +94,9 @@ record OnceRequests(KvOperations view, Txn txn, LockConditions locks, Object sub
     }
 
     /**
-     * Deletes the guard for the same purpose, whatever has changed it. Without free space, etcd before 3.4.20 and 3.5.7
-     * refuses all transactions, even if they only delete (etcd pull requests 14254 and 14884).
+     * Deletes the guard, so that no copy of the write can be applied later. The deletion is unconditional, because
+     * without free space, etcd before 3.4.20 and 3.5.7 refuses all transactions, even if they only delete (etcd pull
+     * requests 14254 and 14884).
      */
     ApiCall<RequestResult> delete(String guard, long revision, long version) {
         ApiCall<Delete.Result> call = GrpcCalls.of(
@@ -128,14 +129,17 @@ record OnceRequests(KvOperations view, Txn txn, LockConditions locks, Object sub
     }
 
     /**
-     * Only the change that follows the known version can be that of this write. After a restore, a late copy of an
-     * earlier write can leave its mark, too. The guard then counts as lost, like one that was made again.
+     * Returns the guard's mark if the guard has changed exactly once since {@code version}. Otherwise returns
+     * {@code MADE}, which makes the guard count as lost: after a restore, the mark may come from an earlier write.
      */
     private static GuardMark markAfter(long version, KeyValue guard) {
         return guard.version() == version + 1 ? GuardMark.of(guard.valueBytes()) : GuardMark.MADE;
     }
 
-    /** A guard keeps its lease, also in a backup. Tools such as etcdctl make-mirror copy only keys and values. */
+    /**
+     * Returns whether a tool such as {@code etcdctl make-mirror} has copied the guard from another cluster. Such tools
+     * drop the lease, whereas a backup keeps it.
+     */
     private static boolean isCopy(KeyValue guard) {
         return guard.leaseId() == 0 && GuardMark.of(guard.valueBytes()) != GuardMark.MADE;
     }
@@ -172,7 +176,8 @@ record OnceRequests(KvOperations view, Txn txn, LockConditions locks, Object sub
         });
     }
 
-    private static GuardObservation observation(MergedTxn merged, MergedTxn.Result result, GuardMark mark, long version) {
+    private static GuardObservation observation(
+            MergedTxn merged, MergedTxn.Result result, GuardMark mark, long version) {
         long revision = result.own().header().revision();
         if (result.own().succeeded()) {
             boolean isOtherwise =

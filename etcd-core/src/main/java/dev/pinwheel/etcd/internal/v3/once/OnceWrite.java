@@ -36,7 +36,9 @@ import org.jspecify.annotations.Nullable;
  * QUEUED → SHED    → ENDED
  * </pre>
  *
- * <p>{@link #stop} ends a queued or shed write at once. A running write that is in doubt first has to be settled: it finds out whether a copy of its request was applied, and keeps late copies from being applied. A closing client stops all writes, waits for a limited time, and then ends them in any phase.
+ * <p>{@link #stop} ends a queued or shed write at once. A running write that is in doubt first has to be settled: it
+ * finds out whether a copy of its request was applied, and keeps late copies from being applied. A closing client stops
+ * all writes, waits for a limited time, and then ends them in any phase.
  */
 final class OnceWrite implements PendingWrite {
     private enum Phase {
@@ -62,16 +64,16 @@ final class OnceWrite implements PendingWrite {
     private final Mailbox mailbox = new Mailbox(this::onInternalError);
     private final CurrentWork work = new CurrentWork(mailbox);
 
-    // Only the steps use the fields below.
+    // Only the mailbox's tasks use the fields below.
     private Phase phase = Phase.QUEUED;
-private WriteState state = WriteState.begin(0);
+    private WriteState state = WriteState.begin(0);
     private WriteTask lastTask = Request.WRITE;
-    private int repetitions; // Of the last task.
+    private int repetitions; // How often lastTask was repeated.
 
-    private boolean isCopyInFlight; // Whether the state has yet to learn how a copy of the write has ended.
+    private boolean isCopyInFlight; // Whether a WRITE request was started whose result is not yet in the state.
     private long beganAt;
-private boolean isStopped; // Whether the write must send no further copy.
-private boolean isNotSent; // Whether the write has stopped because a request could not be sent.
+    private boolean isStopped; // Whether the write must send no further copy.
+    private boolean isNotSent; // Whether the write has stopped because a request could not be sent.
 
     OnceWrite(
             ExactlyOnce client,
@@ -120,11 +122,11 @@ private boolean isNotSent; // Whether the write has stopped because a request co
 
     private void begin(Optional<GuardKey> taken) {
         if (phase == Phase.ENDED) {
-            client.pool().release(taken); // The caller has not waited so long.
+            client.pool().release(taken); // The write has ended while it waited for the guard.
         } else if (limits.forWriting().filter(overload()::shouldShed).isPresent()) {
             client.pool().release(taken);
             phase = Phase.SHED;
-// A shed write stops itself, because all callers of joined puts may leave before their deadlines (F22.7).
+            // A shed write stops itself, because all callers of joined puts may leave before their deadlines (F22.7).
             work.pause(calls.timer(), limits.deadline().orElseThrow().left(), () -> stop(StopReason.DEADLINE_PASSED));
         } else {
             phase = Phase.RUNNING;
@@ -163,7 +165,9 @@ private boolean isNotSent; // Whether the write has stopped because a request co
         }
     }
 
-    /** Only the write runs on its caller's thread: the other requests have to go on when the caller leaves. */
+    /**
+     * Sends a request. Only {@code WRITE} may use the caller's thread, because other requests can outlast the caller.
+     */
     private CompletableFuture<RequestResult> send(Request request) {
         Calls limited = callsFor(request);
         return switch (request) {
@@ -173,7 +177,8 @@ private boolean isNotSent; // Whether the write has stopped because a request co
                 isCopyInFlight = true;
                 yield limited.start(options -> write.start(options.withThreads(work, caller)));
             }
-            case RESET_GUARD, FENCE -> limited.start(requests.fence(guard.name(), state.guardRevision(), guard.version()));
+            case RESET_GUARD, FENCE ->
+                limited.start(requests.fence(guard.name(), state.guardRevision(), guard.version()));
             case DELETE_GUARD -> limited.start(requests.delete(guard.name(), state.guardRevision(), guard.version()));
             case READ_HISTORY -> GuardHistory.read(limited, client.watches(), guard.name(), state.guardRevision());
         };
@@ -198,7 +203,9 @@ private boolean isNotSent; // Whether the write has stopped because a request co
         });
     }
 
-    /** Writes share the grant, so it can end before the time of this one is up. */
+    /**
+     * Returns whether to retry a failed lease grant. Writes share the grant, so it can fail while this write has time.
+     */
     private boolean mayGrantAgain(EtcdException failure) {
         boolean isWorthWaiting = failure instanceof DeadlineExceededException
                 || calls.waitsForReadyAfter(failure)
@@ -208,7 +215,7 @@ private boolean isNotSent; // Whether the write has stopped because a request co
 
     private void onRequestFailed(Throwable failure) {
         Throwable thrown = failure instanceof CallCancelledException ? failure.getCause() : null;
-        if (thrown != null && failures.recordInternalError(thrown)) { // The client has failed within the call (E14).
+        if (thrown != null && failures.recordInternalError(thrown)) { // The client's own code has thrown (E14).
             Futures.log(thrown);
             isStopped = true;
         }
@@ -230,13 +237,16 @@ private boolean isNotSent; // Whether the write has stopped because a request co
         }
     }
 
-    /** Passes a reply on to the state, unless it says nothing about the write. The request is repeated then. */
+    /**
+     * Updates the state with a response. The state stays the same if the request was not sent, or if the lease for a
+     * new guard is lost.
+     */
     private void learn(Request asked, RequestResult response) {
         response.failure().ifPresent(failure -> failures.add(asked, failure));
         if (asked == Request.MAKE_GUARD && response.isOfLostLease()) {
             guard.forgetLease();
         } else if (response.isNotSent()) {
-            isNotSent = !state.isInDoubt(); // Like other writes, it does not wait for a cluster that is down.
+            isNotSent = !state.isInDoubt(); // Fail fast if the cluster is down, unless an earlier copy is in doubt.
             isStopped |= isNotSent;
         } else {
             result.add(asked, response);
@@ -267,7 +277,7 @@ private boolean isNotSent; // Whether the write has stopped because a request co
     }
 
     private void end() {
-Phase lastPhase = phase;
+        Phase lastPhase = phase;
         boolean needsReset = state.task() instanceof NotApplied end && end.needsReset();
         release(() -> guard.release(state.guardRevision(), needsReset));
         if (state.task() instanceof Applied applied) {
@@ -283,19 +293,18 @@ Phase lastPhase = phase;
         return switch (cause) {
             case CONDITIONS -> result.failedConditions();
             case REFUSED -> failures.refused();
-            case NONE, GIVEN_UP ->
-                {
-if (isNotSent) {
-yield failures.notSent();
-}
-yield lastPhase == Phase.RUNNING ? failures.givenUp() : failures.notBegun(calls);
-}
+            case NONE, GIVEN_UP -> {
+                if (isNotSent) {
+                    yield failures.notSent();
+                }
+                yield lastPhase == Phase.RUNNING ? failures.givenUp() : failures.notBegun(calls);
+            }
         };
     }
 
-    /** A step has thrown. The write is settled as if its caller had given up, unless that throws, too. */
+    /** Handles an exception in a task. The first one stops and settles the write; a second one abandons it. */
     private void onInternalError(Throwable cause) {
-        Futures.log(cause); // The caller does not see it if the write turns out to be applied.
+        Futures.log(cause); // The caller does not see the exception if the write turns out to be applied.
         if (failures.recordInternalError(cause) && phase != Phase.ENDED) {
             isStopped = true;
             Futures.guard(this::dropWork, this::onInternalError);
@@ -306,7 +315,7 @@ yield lastPhase == Phase.RUNNING ? failures.givenUp() : failures.notBegun(calls)
         }
     }
 
-    /** Deletes the guard, which also keeps late copies from being applied. */
+    /** Ends the write without settling it. Tries to delete the guard, which keeps late copies from being applied. */
     private void abandon(Throwable cause) {
         release(guard::discard);
         Futures.guard(() -> deleteGuard(() -> result.onInternalError(cause)), thrown -> {
@@ -327,11 +336,12 @@ yield lastPhase == Phase.RUNNING ? failures.givenUp() : failures.notBegun(calls)
         }
     }
 
-    /** Ends the write, and with the given action its use of the guard. */
+    /** Moves to {@code ENDED}, and runs {@code ofGuard}, which releases or discards the guard. */
     private void release(Runnable ofGuard) {
         phase = Phase.ENDED;
         ofGuard.run();
-        Futures.whenDone(result(), (known, failure) -> client.onWriteEnded(this)); // A lost result may have to be read.
+        // The client tracks the write until its result is complete, because a lost result may still have to be read.
+        Futures.whenDone(result(), (known, failure) -> client.onWriteEnded(this));
     }
 
     @Override
@@ -342,25 +352,23 @@ yield lastPhase == Phase.RUNNING ? failures.givenUp() : failures.notBegun(calls)
         });
     }
 
-    /** The only caller leaves. {@code endOpen} ends its wait if it is not known yet whether the write was applied. */
+    /** Stops the write, because its only caller leaves. Runs {@code endInDoubt} if the outcome is not known yet. */
     void giveUp(StopReason reason, Consumer<OnceFailures> endInDoubt) {
         stop(reason);
         ifUnsettled(endInDoubt.andThen(known -> result.markUnwanted()));
         // At the deadline, the read of a lost result fails by itself, with a better message.
-if (reason instanceof StopReason.Cancelled) {
+        if (reason instanceof StopReason.Cancelled) {
             mailbox.execute(() -> work.afterInterrupt(() -> result.stopReading(calls)));
         }
     }
 
-    /**
-     * Sends no further copy of the write, and begins to settle it.
-     */
+    /** Sends no further copy of the write, and begins to settle it. */
     void stop(StopReason reason) {
         mailbox.execute(() -> {
             failures.recordStop(reason);
             isStopped = true;
             if (reason instanceof StopReason.Cancelled cancelled && work.interrupt(cancelled.text())) {
-                return; // A copy that was only waiting for etcd needs no fence.
+                return; // Wait for the cancelled request's result. If it was never sent, no fence is needed.
             }
             if (phase != Phase.ENDED && !isSettling()) {
                 dropWork();
@@ -378,7 +386,7 @@ if (reason instanceof StopReason.Cancelled) {
         next();
     }
 
-    /** Passes on what has failed so far, if it is not known yet whether the write was applied. */
+    /** Runs {@code action} with the failures so far, unless the write is settled. */
     void ifUnsettled(Consumer<OnceFailures> action) {
         mailbox.execute(() -> work.afterInterrupt(() -> {
             if (!settled().isDone()) {
@@ -387,7 +395,7 @@ if (reason instanceof StopReason.Cancelled) {
         }));
     }
 
-    /** The closing client revokes the lease of the guard. */
+    /** Records that the closing client is about to revoke the guard's lease. */
     void onRevokingLease() {
         mailbox.execute(failures::onRevokingLease);
     }
@@ -396,7 +404,7 @@ if (reason instanceof StopReason.Cancelled) {
     void onClientClosed() {
         mailbox.execute(() -> {
             if (phase == Phase.ENDED) {
-                return; // The read of its result ends with the client's other calls.
+                return; // If a lost result is being read, closing the client fails that read.
             }
             work.stop();
             if (!settled().isDone()) {

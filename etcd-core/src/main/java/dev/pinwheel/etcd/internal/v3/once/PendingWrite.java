@@ -16,7 +16,7 @@ interface PendingWrite {
     /** Ends the caller's wait. The client finds out in the background whether the write was applied. */
     void giveUp(StopReason reason);
 
-    /** What the caller gets. Completes soon after {@link #giveUp} at the latest. */
+    /** Returns the result for the caller. The future completes at the latest soon after {@link #giveUp}. */
     CompletableFuture<DeferredResult> result();
 
     /** Completes when it is known whether the caller's writes were applied. Fails if the client cannot find out. */

@@ -13,7 +13,7 @@ import java.util.Optional;
 /**
  * How a request has ended.
  *
- * @param isRepeated whether a copy of the request may have been applied, although the answer does not say so
+ * @param isRepeated whether a copy of the request may have been applied, although the observation does not say so
  * @param result what the caller's operations have returned
  * @param reads what the client's own reads have returned: the guard, and then the locks
  * @param failure why there is no result
@@ -38,20 +38,20 @@ record RequestResult(
         return new RequestResult(observation, mayBeApplied, Optional.empty(), List.of(), Optional.of(refused));
     }
 
-    /** The engine has found no answer. */
+    /** Returns the result of a request that has failed without a response of its own. */
     static RequestResult failed(EtcdException failure) {
-        return failure instanceof RefusedException refused // The login that the request needs.
+        return failure instanceof RefusedException refused // etcd has refused the login before the request.
                 ? refused(refused, refused.outcome() == Outcome.UNKNOWN)
                 : new RequestResult(
                         GuardObservation.Plain.UNANSWERED, false, Optional.empty(), List.of(), Optional.of(failure));
     }
 
-    /** A restored backup, for example, may not have the lease. */
+    /** Returns whether etcd does not know the request's lease, for example after a restore. */
     boolean isOfLostLease() {
         return failure.filter(one -> Refusals.is(one, Reason.LEASE_NOT_FOUND)).isPresent();
     }
 
-    /** Whether no copy of the request was received, although no member has answered. */
+    /** Returns whether the request has failed without a response, and is certain not to have been applied. */
     boolean isNotSent() {
         return observation == GuardObservation.Plain.UNANSWERED
                 && failure.filter(one -> one.outcome() == Outcome.NOT_APPLIED).isPresent();

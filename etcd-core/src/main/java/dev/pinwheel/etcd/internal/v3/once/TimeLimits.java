@@ -11,7 +11,7 @@ import java.util.Optional;
 /**
  * Divides the time that a write has. The last third is for finding out whether it was applied.
  *
- * @param deadline allows the time from the beginning of the write
+ * @param deadline the write's deadline, whose allowed time counts from the start of this write
  */
 record TimeLimits(Optional<Deadline> deadline) {
     private static final int SHARE_OF_THE_FENCE = 3;
@@ -50,7 +50,8 @@ record TimeLimits(Optional<Deadline> deadline) {
     }
 
     /**
-     * Returns the time for granting the guards' lease. The bounds are for other writes, which wait for the same grant.
+     * Returns the time for granting the guards' lease. It has a minimum and a maximum, because writes with other
+     * deadlines share the grant.
      */
     Duration timeToGrant() {
         return deadline.map(TimeLimits::timeToWrite)
@@ -60,7 +61,7 @@ record TimeLimits(Optional<Deadline> deadline) {
     }
 
     /**
-     * Returns the calls with a limit for one request.
+     * Returns {@code calls} with the timeout for one request.
      *
      * <p>A fence has little time at first, because later writes may wait for it: if a member is cut off from the
      * others, the next one has to be asked soon. It has more time with each repetition, because the whole cluster may
@@ -75,13 +76,17 @@ record TimeLimits(Optional<Deadline> deadline) {
         };
     }
 
-    /** A deadline of the user lets these requests wait for a leader, as other calls do. */
+    /**
+     * Limits a request to the time before the fence. If the user has set the deadline, the request waits for a leader.
+     */
     private static Calls untilTheFence(Calls calls, Deadline until) {
         Duration time = atLeastShortest(timeToWrite(until));
         return until.isChosen() ? calls.withinChosen(time, false) : calls.within(time);
     }
 
-    /** Returns the time until the caller stops waiting. Afterwards, the client reads in the background. */
+    /**
+     * Returns the timeout for reading the history: the caller's remaining time, or {@link #MAX_READ} if there is none.
+     */
     private Duration timeToRead() {
         return deadline.map(Deadline::left)
                 .filter(left -> !left.isZero())

@@ -27,7 +27,7 @@ final class WriteGuard {
         pool.take(receiver, deadline);
     }
 
-    /** Uses what the pool has given. Returns the state in which the write begins. */
+    /** Takes the guard from the pool, if there is one. Returns the state in which the write begins. */
     WriteState take(Optional<GuardKey> given) {
         isTaken = true;
         waiting = null;
@@ -43,12 +43,12 @@ final class WriteGuard {
     }
 
     /** Returns false if the write has yet to choose a name for a new guard. */
-boolean hasName() {
-return name.isPresent();
-}
+    boolean hasName() {
+        return name.isPresent();
+    }
 
-String name() {
-return name.orElseThrow();
+    String name() {
+        return name.orElseThrow();
     }
 
     /** Returns how often the guard has changed, as far as the write knows. */
@@ -56,7 +56,7 @@ return name.orElseThrow();
         return version;
     }
 
-    /** The write has learned of the guard's next change. */
+    /** Counts one more change of the guard. */
     void onChanged() {
         version++;
     }
@@ -86,10 +86,10 @@ return name.orElseThrow();
     }
 
     /**
-     * Leaves the guard to the next write, unless it was lost. That write also finishes a guard that this one has only
-     * begun to make, because etcd may have it already, and no write has used it.
+     * Returns the guard to the pool, unless it was lost. A guard whose creation is unconfirmed also goes back, because
+     * its key may exist already. The next write then finishes making it.
      *
-     * @param revision that of the guard's last change; 0 if the guard is lost or unfinished
+     * @param revision the revision of the guard's last change; 0 if the guard is lost or unfinished
      */
     void release(long revision, boolean needsReset) {
         boolean isUnfinished = hasName() && version == 0;
@@ -99,7 +99,7 @@ return name.orElseThrow();
                         : Optional.empty());
     }
 
-    /** Ends the use, and lets no other write use the name. */
+    /** Leaves the pool without returning the guard, so that no other write uses it. */
     void discard() {
         endUse(Optional.empty());
     }

@@ -12,20 +12,21 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** What the caller of a write gets, and what later writes wait for. Only the first result counts. */
+/** The two futures of a write: the result for its caller, and whether it was applied. Each completes only once. */
 final class WriteResult {
     private final OnceRequests requests;
     private final OnceFailures failures;
     private final CompletableFuture<DeferredResult> forCaller = new CompletableFuture<>();
     private final CompletableFuture<Boolean> settled = new CompletableFuture<>();
 
-    // Only the steps of the write use the fields below.
-    private Optional<Txn.Result> lastResult = Optional.empty(); // The last one to a copy of the write.
-    private List<OperationResult> lockReads = List.of(); // Of that answer.
-    private boolean isAnswered; // Whether that copy is the one that was applied.
+    // Only the tasks of the write's mailbox use the fields below.
+    // The result of the last answered WRITE request. Until there is one, another request's result supplies a header.
+    private Optional<Txn.Result> lastResult = Optional.empty();
+    private List<OperationResult> lockReads = List.of(); // The reads of the guard and locks in that response.
+    private boolean isAnswered; // Whether lastResult comes from the request that applied the write.
     private boolean isOwnDeletion; // Whether the client may have deleted the guard itself.
     private boolean isWanted = true;
-    private CompletableFuture<?> reading = CompletableFuture.completedFuture(true); // Of a lost result.
+    private CompletableFuture<?> reading = CompletableFuture.completedFuture(true); // The read of a lost result.
 
     WriteResult(OnceRequests requests, OnceFailures failures) {
         this.requests = requests;
@@ -41,7 +42,7 @@ final class WriteResult {
         return settled;
     }
 
-    /** Keeps what a reply says about the result. */
+    /** Keeps what a response says about the result. */
     void add(Request asked, RequestResult response) {
         if (asked == Request.WRITE || lastResult.isEmpty()) {
             lastResult = response.result().or(() -> lastResult);
@@ -52,7 +53,7 @@ final class WriteResult {
                 && (response.isRepeated() || response.observation() == GuardObservation.Plain.UNANSWERED);
     }
 
-    /** The transaction was applied. If its answer was lost, reads the result from the history. */
+    /** Completes an applied write. If its response was lost, reads the result from etcd's history. */
     void onApplied(Applied applied, Supplier<Calls> forHistory) {
         settled.complete(requests.writes(applied));
         Txn.Result known = lastResult.orElseThrow();
@@ -78,12 +79,12 @@ final class WriteResult {
                 this::onInternalError);
     }
 
-    /** The caller has left, so a lost result is not read. Later writes would wait for that read after a joined put. */
+    /** Skips the read of a lost result, because the caller has left. That read would delay later joined puts. */
     void markUnwanted() {
         isWanted = false;
     }
 
-    /** The caller has cancelled the write, and does not wait for a result that is being read from the history. */
+    /** Cancels the read of a lost result, if one is running, and fails the call as cancelled. */
     void stopReading(Calls calls) {
         if (!reading.isDone()) {
             endInDoubt(calls);
@@ -91,7 +92,10 @@ final class WriteResult {
         }
     }
 
-    /** Returns the ending after conditions that did not hold. With locks, only theirs can keep the guard unchanged. */
+    /**
+     * Returns the result of a write whose conditions did not hold. If the write requires locks, a lock was lost,
+     * because the caller's own conditions are then in a nested transaction.
+     */
     DeferredResult failedConditions() {
         return () -> {
             if (requests.locks().isEmpty()) {
@@ -101,23 +105,25 @@ final class WriteResult {
         };
     }
 
-    /** The write was not applied, and never will be. The caller learns why later. */
+    /** Settles the write as not applied, but does not yet complete the caller's result. */
     void settleAsNotApplied() {
         settled.complete(false);
     }
 
-    /** The write was not applied, and never will be. */
+    /** Settles the write as not applied, and gives the caller {@code why}. */
     void onNotApplied(DeferredResult why) {
         settled.complete(false);
         forCaller.complete(why);
     }
 
-    /** The caller does not wait any longer, and it is not known yet whether the write was applied. */
+    /**
+     * Fails the call with the outcome {@code UNKNOWN}. Its {@code wasApplied()} completes when the write is settled.
+     */
     void endInDoubt(Calls calls) {
         forCaller.complete(failures.unsettled(settled, calls));
     }
 
-    /** The client cannot find out whether the write was applied, because the history of its guard is missing. */
+    /** Fails both futures, because the guard's history is missing and so the outcome can never be known. */
     void onUnknown(String guard) {
         String why = failures.whyUnknown(guard, isOwnDeletion);
         settled.completeExceptionally(
@@ -125,7 +131,7 @@ final class WriteResult {
         forCaller.complete(failures.unknown(settled, why));
     }
 
-    /** The write cannot go on, for example because the client was closed. */
+    /** Fails the futures that are still incomplete, after an internal error or because the client was closed. */
     void onInternalError(Throwable cause) {
         settled.completeExceptionally(new IllegalStateException(
                 "the client cannot find out whether the write was applied: " + cause.getMessage(), cause));

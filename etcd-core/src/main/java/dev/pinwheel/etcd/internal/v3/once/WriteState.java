@@ -11,9 +11,10 @@ import dev.pinwheel.etcd.internal.v3.once.WriteTask.Unknown;
 
 /**
  * What is known about a write that takes effect once or not at all, and what to do next. Immutable, without I/O or
- * clock. A test explores all that can happen to it.
+ * clock. {@code ModelCheckTest} explores its transitions.
  *
- * @param guardRevision the revision of the guard's last change that the client knows; 0 if there is no guard to go on with
+ * @param guardRevision the revision of the guard's last change that the client knows; 0 if there is no guard to go on
+ *     with
  * @param isInDoubt whether a copy of the write is without an answer, and so may still be applied
  * @param cause why the write ends if it turns out that it was not applied
  */
@@ -21,7 +22,8 @@ record WriteState(WriteTask task, long guardRevision, boolean isInDoubt, Cause c
 
     /** A write that begins with a guard, or has to make one if {@code guardRevision} is 0. */
     static WriteState begin(long guardRevision) {
-        return new WriteState(guardRevision == 0 ? Request.MAKE_GUARD : Request.WRITE, guardRevision, false, Cause.NONE);
+        return new WriteState(
+                guardRevision == 0 ? Request.MAKE_GUARD : Request.WRITE, guardRevision, false, Cause.NONE);
     }
 
     /** A write that begins with a guard whose last write was refused or not sent. */
@@ -69,7 +71,7 @@ record WriteState(WriteTask task, long guardRevision, boolean isInDoubt, Cause c
     private WriteState found(Found found) {
         long revision = found.revision();
         if (task == Request.MAKE_GUARD && found.mark() == GuardMark.MADE) {
-            return begin(revision); // By an earlier copy of the same request.
+            return begin(revision); // An earlier copy of this request has made the guard.
         } else if (revision > guardRevision && found.mark() != GuardMark.MADE) {
             // Even the first attempt of a write can find its own mark, because a proxy may have repeated it.
             return task == Request.RESET_GUARD ? begin(revision) : settled(revision, found.mark(), revision);
@@ -94,25 +96,36 @@ record WriteState(WriteTask task, long guardRevision, boolean isInDoubt, Cause c
         };
     }
 
-    /** The write may have used the last space. A fence would need more. */
+    /**
+     * Returns the state after etcd has run out of space. etcd may have applied a write before it noticed, and would
+     * refuse a fence. So that write is settled by deleting its guard.
+     */
     private WriteState outOfSpace() {
-        return task == Request.WRITE ? new WriteState(Request.DELETE_GUARD, guardRevision, true, Cause.REFUSED) : refused();
+        return task == Request.WRITE
+                ? new WriteState(Request.DELETE_GUARD, guardRevision, true, Cause.REFUSED)
+                : refused();
     }
 
     /** Ends the write without applying it. While a copy may still be applied, a fence has to come first. */
     private WriteState without(Cause why) {
-        boolean needsReset = guardRevision > 0 && why != Cause.CONDITIONS; // Failed conditions come with a read of the guard.
-        return isInDoubt ? new WriteState(Request.FENCE, guardRevision, true, why) : end(new NotApplied(why, needsReset), guardRevision);
+        // Failed conditions need no reset, because their response shows that the guard is unchanged.
+        boolean needsReset = guardRevision > 0 && why != Cause.CONDITIONS;
+        return isInDoubt
+                ? new WriteState(Request.FENCE, guardRevision, true, why)
+                : end(new NotApplied(why, needsReset), guardRevision);
     }
 
-    /** The first change of the guard after the revision that the client knew decides about all copies. */
+    /**
+     * Returns the state after the guard's first change since the known revision. Its mark shows whether the write was
+     * applied.
+     */
     private WriteState settled(long revision, GuardMark mark, long next) {
         return mark == GuardMark.APPLIED || mark == GuardMark.APPLIED_OTHERWISE
                 ? end(new Applied(revision, mark == GuardMark.APPLIED_OTHERWISE), next)
                 : notApplied(next);
     }
 
-    /** No copy was applied, and none can be any more. If the caller still waits, the write begins again. */
+    /** Returns the state once no copy can be applied: the write starts over, unless it has a {@code cause} to end. */
     private WriteState notApplied(long next) {
         return cause == Cause.NONE ? begin(next) : end(new NotApplied(cause, false), next);
     }

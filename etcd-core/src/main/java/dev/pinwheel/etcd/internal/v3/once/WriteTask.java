@@ -7,15 +7,18 @@ sealed interface WriteTask {
     enum Request implements WriteTask {
         /** Makes a guard with a new name. */
         MAKE_GUARD,
-        /** Changes a guard whose last write was refused or not sent. If that is false, the next write is still safe. */
+        /**
+         * Changes a guard whose last write was reported as refused or unsent. If that write was applied after all, the
+         * next write then cannot mistake its mark for its own.
+         */
         RESET_GUARD,
         /** Sends the write, which also changes the guard. */
         WRITE,
         /** Changes the guard, so that no copy of the write can be applied any more. */
         FENCE,
-        /** Deletes the guard for the same purpose, which etcd allows without free space. */
+        /** Deletes the guard instead of fencing it. etcd allows a deletion even if it has no free space. */
         DELETE_GUARD,
-        /** Reads what was the first change of a guard that was lost. */
+        /** Searches etcd's history for the first change of a lost guard. */
         READ_HISTORY
     }
 
@@ -30,8 +33,8 @@ sealed interface WriteTask {
     record NotApplied(Cause cause, boolean needsReset) implements WriteTask {}
 
     /**
-     * The client cannot find out whether the write was applied, because the cluster has compacted the history that
-     * shows it, or is only a copy of the one that has that history. The write cannot be applied later in this cluster.
+     * The client cannot find out whether the write was applied, because the guard's history was compacted, or the keys
+     * were copied to another cluster. The write cannot be applied later in this cluster.
      */
     record Unknown() implements WriteTask {}
 
@@ -52,7 +55,7 @@ sealed interface WriteTask {
         return equals(last) || (isSettling(this) && isSettling(last));
     }
 
-    /** If etcd refuses both of these requests, they take turns. */
+    /** Returns whether a task fences or deletes the guard. The two alternate while etcd refuses them. */
     private static boolean isSettling(WriteTask task) {
         return task == Request.FENCE || task == Request.DELETE_GUARD;
     }

@@ -54,14 +54,14 @@ final class Backlog {
         this.bytesOfAll = bytesOfAll;
     }
 
-    /** Returns whether the watch has to pause, if its member can wait. */
+    /** Returns whether the backlog is so large that a dedicated stream should pause reading. */
     boolean isLarge() {
         return bytes.get() > LARGE || isFull();
     }
 
     /**
-     * Returns whether the watch has to pause. When the memory for all backlogs runs short, the large ones pause first,
-     * and leave the rest to consumers that keep up.
+     * Returns whether the watch has to leave its shared stream. When the memory for all backlogs runs short, watches
+     * with large backlogs leave first, which saves the remaining memory for listeners that keep up.
      */
     boolean isFull() {
         long own = bytes.get();
@@ -84,7 +84,7 @@ final class Backlog {
 
     void add(WatchEvent event) {
         count(event, 1);
-        boolean hasToWait = events.size() >= wanted; // Most events do not, and need no clock.
+        boolean hasToWait = events.size() >= wanted; // Read the clock only for the few events that have to wait.
         events.add(new Waiting(event, hasToWait ? runtime.nanoTime() : 0));
     }
 
@@ -97,16 +97,16 @@ final class Backlog {
         return events.isEmpty();
     }
 
-    /** The listener wants more events. */
+    /** Adds to the number of events that the listener has requested. */
     void request(int more) {
-        wanted = more == Integer.MAX_VALUE ? Long.MAX_VALUE / 2 : wanted + more; // More than any watch has.
+        wanted = more == Integer.MAX_VALUE ? Long.MAX_VALUE / 2 : wanted + more; // Effectively unlimited.
     }
 
     WatchPosition position() {
         return position;
     }
 
-    /** Moves the position, because no event before it is left for the listener. */
+    /** Moves the listener's position. No event before {@code reached} may still be waiting. */
     void moveTo(WatchPosition reached) {
         if (!position.equals(reached)) {
             position = reached;
@@ -132,7 +132,7 @@ final class Backlog {
         } else {
             lag.behindSince(events.element().since());
         }
-        // While an event waits, or was delivered and perhaps not taken, the position stays before it.
+        // Move the position only if the listener wants more, which shows that it has taken all delivered events.
         if (wanted > 0) {
             moveTo(received);
         }
@@ -148,7 +148,7 @@ final class Backlog {
         events.clear();
     }
 
-    /** Counts about as much memory as an event needs if the sign is 1, and forgets it if the sign is -1. */
+    /** Adds an event's estimated memory to the counts if {@code sign} is 1, and subtracts it if {@code sign} is -1. */
     private void count(WatchEvent event, int sign) {
         if (event instanceof WatchEvent.Put put) {
             count(put.entry(), sign);
@@ -157,7 +157,7 @@ final class Backlog {
             reserve(sign * (BYTES_BESIDE_TEXT + delete.keyBytes().length()));
             delete.previous().ifPresent(previous -> count(previous, sign));
         } else {
-            reserve(sign * BYTES_BESIDE_TEXT); // Only one snapshot waits at a time.
+            reserve(sign * BYTES_BESIDE_TEXT); // A snapshot's entries do not count, as only one snapshot can wait.
         }
     }
 

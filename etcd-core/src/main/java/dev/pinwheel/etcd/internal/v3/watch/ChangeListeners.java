@@ -11,8 +11,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls the listeners of a mirror after changes: one after the other, in the order in which they were added. Skips
- * entries that were replaced meanwhile. Thread-safe.
+ * Calls the listeners of a mirror after changes: one after the other, in the order in which they were added. If the
+ * mirror changes several times during a call, the listeners get only its latest entries. Thread-safe.
  */
 final class ChangeListeners {
     private final MirrorStore store;
@@ -23,7 +23,7 @@ final class ChangeListeners {
     /** The changes since the last round of calls began; 1 or more while a round is running. */
     private final AtomicInteger changes = new AtomicInteger();
 
-    /** A listener, and what it has seen last; null until its first call has ended. */
+    /** A listener, and the last state that it has seen. That state is null until the first call has returned. */
     private static final class Listener {
         private final Consumer<List<KeyValue>> consumer;
         private volatile MirrorStore.@Nullable State seen;
@@ -59,7 +59,7 @@ final class ChangeListeners {
         }
         listener.seen = first;
         if (store.latest().filter(listener::isOutdated).isPresent()) {
-            onChanged(); // That change came during the first call.
+            onChanged(); // The mirror has changed during the first call.
         }
     }
 

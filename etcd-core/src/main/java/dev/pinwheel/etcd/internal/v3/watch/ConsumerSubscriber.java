@@ -21,14 +21,14 @@ final class ConsumerSubscriber implements Flow.Subscriber<WatchEvent> {
         this.events = events;
     }
 
-    /** Fails when the watch ends. Cancelling it ends the watch. */
+    /** Returns a future that fails when the watch ends. Cancelling the future ends the watch. */
     CompletableFuture<Void> future() {
         return future;
     }
 
     private void cancel() {
         Futures.onSuccess(subscription, Flow.Subscription::cancel);
-        future.fail(new CancellationException()); // It is still open if only a derived future has ended.
+        future.fail(new CancellationException()); // Needed if the application has cancelled only a derived future.
     }
 
     @Override

@@ -5,9 +5,7 @@ import dev.pinwheel.etcd.v3.watch.KeyChange;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Compares the blocks of two {@link SortedEntries}. Skips those that both share, so it costs as much as the changes.
- */
+/** Finds the changes between two {@link SortedEntries}. Skips shared blocks, so few changes take little time. */
 final class Difference {
     private Difference() {}
 
@@ -60,7 +58,7 @@ final class Difference {
             return entry;
         }
 
-        /** The end comes after all keys. */
+        /** Compares the current keys of two cursors. A cursor at its end sorts after all keys. */
         int compareKeys(Cursor other) {
             return hasEntry() && other.hasEntry()
                     ? blocks[block][index].keyBytes().compareTo(other.blocks[other.block][other.index].keyBytes())

@@ -10,7 +10,8 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Reads the entries that {@link RestoreDetector} doubts, one at a time. No event waits for these reads. Thread-safe.
+ * Checks that etcd's history still has the entries that {@link RestoreDetector} asks for, one read at a time. Watches
+ * go on delivering events meanwhile. Thread-safe.
  */
 final class HistoryCheck {
     private final RestoreDetector restoreDetector;
@@ -20,7 +21,7 @@ final class HistoryCheck {
         this.restoreDetector = restoreDetector;
     }
 
-    /** Starts a read if an entry is in doubt. If etcd does not answer it, the next call tries again. */
+    /** Starts a read if an entry needs checking. If etcd does not answer, the next call of this method tries again. */
     void run() {
         restoreDetector.doubted().ifPresent(sample -> {
             if (!isReading.getAndSet(true)) {
@@ -43,7 +44,7 @@ final class HistoryCheck {
     private void compare(Sample sample, Get.Result found) {
         if (found.first().equals(Optional.of(sample.entry()))) {
             restoreDetector.accept(sample);
-        } else if (found.header().revision() >= sample.revision()) { // A store that is not there yet proves nothing.
+        } else if (found.header().revision() >= sample.revision()) { // A lagging member proves nothing.
             restoreDetector.onMissing(sample, found.position());
         }
     }

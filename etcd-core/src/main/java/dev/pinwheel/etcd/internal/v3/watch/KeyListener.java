@@ -23,7 +23,7 @@ final class KeyListener {
     private final Runnable storeListener = this::onChanged;
     private final CallFuture<Void> end = new CallFuture<>(this::cancel);
 
-    /** Whether a call is running or waits for a thread. The first call is that of {@link #start}. */
+    /** Whether a call is running or waits for a thread. Initially true, because {@link #start} makes the first call. */
     private final AtomicBoolean isBusy = new AtomicBoolean(true);
 
     KeyListener(
@@ -39,7 +39,7 @@ final class KeyListener {
         this.calls = Mailbox.sharing(callbacks, runtime, this::fail);
     }
 
-    /** Makes the first call on this thread. If it throws, there is no other. */
+    /** Calls the listener with all entries, on this thread. If the listener throws, it is never called again. */
     CompletableFuture<Void> start() {
         store.whenChanged(storeListener);
         try {
@@ -82,7 +82,9 @@ final class KeyListener {
         }
     }
 
-    /** The future is still open if only a derived one has ended. */
+    /**
+     * Stops the listener. Also fails {@link #end}, because the application may have cancelled only a derived future.
+     */
     private void cancel() {
         fail(new CancellationException());
     }

@@ -18,14 +18,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The faults of a member's version that its watches have to allow for.
+ * The known bugs of a member's etcd version that watches have to work around.
  *
- * @param losesDeletions whether a compaction removes the deletions of its own revision, which a watch may still start
- *     at. Releases before 3.4.34 and 3.5.16 always do (etcd issue 18089), and those before 3.4.36 and 3.5.18 still can
- *     (etcd issue 19179)
- * @param defersNotifications whether the member may compute a progress report while it creates a watch. The releases 3.4.25
- *     to 3.4.30 and 3.5.8 to 3.5.12 keep a request that they cannot answer at once, which etcd pull requests 17567 and
- *     17566 have ended. The flag is also set for earlier releases, whose reports never count
+ * @param losesDeletions whether a compaction at revision R drops the deletions of R, although a watch may still start
+ *     at R. Releases before 3.4.34 and 3.5.16 always do (etcd issue 18089), and those before 3.4.36 and 3.5.18 still
+ *     can (etcd issue 19179)
+ * @param defersNotifications whether the member may compute a progress notification while it creates a watch. The
+ *     releases 3.4.25 to 3.4.30 and 3.5.8 to 3.5.12 postpone a progress request that they cannot answer at once (fixed
+ *     by etcd pull requests 17567 and 17566). The flag is also set for earlier releases, whose notifications are never
+ *     trusted
  */
 record MemberVersion(boolean losesDeletions, boolean defersNotifications) {
     static final MemberVersion UNKNOWN = new MemberVersion(true, true);
@@ -62,7 +63,7 @@ record MemberVersion(boolean losesDeletions, boolean defersNotifications) {
             return UNKNOWN;
         }
         if (GrpcCalls.isRefusal(response, "user name is empty") || GrpcCalls.isRefusal(response, "permission denied")) {
-            return RECENT; // The versions with these faults tell their status to anyone.
+            return RECENT; // Only versions without these bugs require credentials for the status.
         }
         try {
             return STATUS.reader().read(STATUS.request(), response);

@@ -12,7 +12,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** A copy of a range, to which the events of a watch are applied: one whole revision at a time (V5). Thread-safe. */
+/** The entries of a mirror. Applies the events of a watch to them, one whole revision at a time (V5). Thread-safe. */
 final class MirrorStore implements Source.Listener<WatchEvent> {
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final Consumer<Supplier<RuntimeException>> whenEnded;
@@ -27,13 +27,13 @@ final class MirrorStore implements Source.Listener<WatchEvent> {
     /**
      * The entries at one moment.
      *
-     * @param position that of the last revision that has changed them
+     * @param position the position of the last revision that has changed the entries
      * @param isSnapshot whether they come from a read, without any change since
      */
     record State(SortedEntries entries, WatchPosition position, boolean isSnapshot) {}
 
     /**
-     * An empty copy; the first event has all entries.
+     * Creates an empty store; the first event has all entries.
      *
      * @param whenEnded gets the reason if the watch ends by itself
      */
@@ -53,41 +53,41 @@ final class MirrorStore implements Source.Listener<WatchEvent> {
         return contents;
     }
 
-    /** Returns the position of {@link #contents()}, also after the end. */
+    /** Returns the position of {@link #contents()}, even after the mirror has ended. */
     WatchPosition position() {
         return contents.position();
     }
 
-    /** The watch has delivered all events up to this position. Runs in order with them. */
+    /** Records that the entries are current up to {@code position}. Never runs concurrently with {@link #event}. */
     void onProgress(WatchPosition position) {
         contents = new Mirror.Contents(state.entries(), position);
     }
 
-    /** Throws the reason if the copy is no longer updated. */
+    /** Throws the reason if the mirror is no longer updated. */
     void requireOpen() {
         if (end.isPresent()) {
             throw end.get().get();
         }
     }
 
-    /** Returns why the copy is no longer updated; empty while it is. */
+    /** Returns why the mirror is no longer updated; empty while it is. */
     Optional<Supplier<RuntimeException>> end() {
         return end;
     }
 
-    /** Returns the entries, or nothing if the copy is no longer updated. */
+    /** Returns the entries, or nothing if the mirror is no longer updated. */
     Optional<State> latest() {
         State now = state;
         return isOpen() ? Optional.of(now) : Optional.empty();
     }
 
-    /** Returns whether nothing has changed since the copy had this state. */
+    /** Returns whether nothing has changed since the mirror had this state. */
     @SuppressWarnings("ReferenceEquality") // Each change makes another state, and comparing entries takes long.
     boolean isAt(State earlier) {
         return state == earlier;
     }
 
-    /** Runs an action after each change, and after the end. The action must not block. */
+    /** Runs an action after each change, and when the mirror ends. The action must not block. */
     void whenChanged(Runnable action) {
         listeners.add(action);
     }
@@ -129,7 +129,7 @@ final class MirrorStore implements Source.Listener<WatchEvent> {
         listeners.forEach(Runnable::run);
     }
 
-    /** The application has closed the mirror. */
+    /** Marks the mirror as closed by the application, and tells the listeners. */
     void close() {
         if (isOpen()) {
             isClosed = true;
@@ -143,7 +143,7 @@ final class MirrorStore implements Source.Listener<WatchEvent> {
         return isClosed;
     }
 
-    /** Returns whether the copy is still updated. */
+    /** Returns whether the mirror is still updated. */
     boolean isOpen() {
         return end.isEmpty();
     }

@@ -7,22 +7,23 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Decides for which watches of a stream a progress report counts. Has no I/O or clock. Thread-safe.
+ * Decides to which watches of a stream a progress notification applies. Has no I/O or clock. Thread-safe.
  *
- * <p>A report holds for the watches that the member had when it handled the request. etcd queues reports behind
- * changes, and {@code created} in another queue, so either can overtake the other. Reports name no request, and etcd
- * drops some. Two facts still show that a report was computed after a watch was created:
+ * <p>A notification holds for the watches that the member had when it handled the request. etcd sends notifications and
+ * {@code created} responses through different queues, so either can overtake the other. A notification does not say
+ * which request it answers, and etcd ignores some requests. Two facts still show that a notification was computed after
+ * a watch was created:
  *
  * <ul>
  *   <li>Its revision is higher than that of the watch's {@code created}.
- *   <li>Each request gets at most one report, in order. So the requests that were sent before the watch's are used up
- *       at some point.
+ *   <li>Each request gets at most one notification, in order. So if N requests preceded the watch, each notification
+ *       after the first N answers a later request.
  * </ul>
  *
- * <p>A report that single watches have asked for goes only to them, so that its cost does not grow with the number of
- * watches. The others get one after {@link #request()}.
+ * <p>If particular watches have asked for a notification, only they get it, which keeps it cheap on a stream with many
+ * watches. {@link #request()} asks on behalf of all watches.
  *
- * @param <W> names a watch
+ * @param <W> the type that identifies a watch
  */
 final class ProgressNotifications<W> {
     private static final long NOT_CREATED = Long.MAX_VALUE;
@@ -30,7 +31,7 @@ final class ProgressNotifications<W> {
     @GuardedBy("this")
     private final Map<W, Known> watches = new LinkedHashMap<>();
 
-    /** The watches that wait for a report which they have asked for. */
+    /** The watches that wait for a notification which they have asked for. */
     @GuardedBy("this")
     private final Map<W, Known> asking = new LinkedHashMap<>();
 
@@ -40,7 +41,7 @@ final class ProgressNotifications<W> {
     @GuardedBy("this")
     private long requests;
 
-    /** The member had handled at least so many requests when it computed the last report. */
+    /** A lower bound for the number of progress requests that the member had handled at its last notification. */
     @GuardedBy("this")
     private long handled;
 
@@ -67,12 +68,12 @@ final class ProgressNotifications<W> {
         }
     }
 
-    /** The client sends the request that creates a watch at this revision. */
+    /** Records that the client is asking the member to create a watch from revision {@code start}. */
     synchronized void onCreating(W watch, long start) {
         watches.put(watch, new Known(requests, start));
     }
 
-    /** The member has created a watch, and its store has this revision. */
+    /** Records that the member has created a watch while its store was at {@code revision}. */
     synchronized void onCreated(W watch, long revision) {
         hasCreated = true;
         onStoreRevision(revision);
@@ -87,24 +88,24 @@ final class ProgressNotifications<W> {
         asking.remove(watch);
     }
 
-    /** A response shows that the member's store has come so far. */
+    /** Records a revision that the member's store has reached. */
     synchronized void onStoreRevision(long revision) {
         highestRevision = Math.max(highestRevision, revision);
     }
 
-    /** Returns whether reports can count at all. */
+    /** Returns whether the notifications of this stream can be trusted. */
     synchronized boolean isTrusted() {
         return isTrusted;
     }
 
-    /** Lets no report count from now on. */
+    /** Ignores all notifications from now on. */
     synchronized void distrust() {
         isTrusted = false;
     }
 
     /**
-     * Returns whether the client should send a request for a report now, and counts that request. Before the first
-     * {@code created}, a report would be mistaken for that of an old member.
+     * Returns whether to send a progress request for all watches now, and if so counts it. Returns false before the
+     * first {@code created}, because such an early notification would make {@link #onNotification} distrust the stream.
      */
     synchronized boolean request() {
         isNextForAll = true;
@@ -136,11 +137,11 @@ final class ProgressNotifications<W> {
     }
 
     /**
-     * A report has arrived. Returns the watches that have received all changes up to its revision, if that is news.
+     * Returns the watches that a notification advances: they have received all changes up to {@code revision}.
      *
-     * <p>Before 3.4.25 and 3.5.8, a report can overtake earlier changes (etcd issue 15220). Only those releases also
-     * answer a request while the stream has no watch. So each stream begins with such a request, which is not counted.
-     * If a report arrives before the first {@code created}, no report of this stream counts.
+     * <p>Before 3.4.25 and 3.5.8, a notification can overtake earlier changes (etcd issue 15220). Only those releases
+     * also answer a request while the stream has no watch. So each stream begins with such a request, which is not
+     * counted. If a notification arrives before the first {@code created}, no notification of this stream is trusted.
      */
     synchronized List<W> onNotification(long revision, MemberVersion version) {
         isTrusted &= hasCreated;
@@ -160,7 +161,7 @@ final class ProgressNotifications<W> {
         }
         List<W> confirmed = new ArrayList<>();
         concerned.forEach((watch, known) -> {
-            // Until its created has arrived, the member holds back the changes of a watch.
+            // The member holds back a watch's changes until it has sent the "created" response.
             if (known.createdAt != NOT_CREATED && handled > known.requestsBefore && revision > known.reported) {
                 known.reported = revision;
                 confirmed.add(watch);
@@ -171,10 +172,10 @@ final class ProgressNotifications<W> {
     }
 
     /**
-     * Returns the watches because of which others get no report. etcd sends none while a watch starts after the
-     * revision of the store, which in a quiet cluster can last for ever.
+     * Returns the watches that block the notifications of this stream. etcd sends no notification while a watch starts
+     * after the revision of the store, which in a quiet cluster can last for ever.
      *
-     * @param request the number of a request that has had time for its report
+     * @param request the number of a progress request that should have been answered by now
      */
     synchronized List<W> obstacles(long request) {
         List<W> obstacles = new ArrayList<>();

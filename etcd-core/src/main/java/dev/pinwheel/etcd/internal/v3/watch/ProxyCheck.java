@@ -35,7 +35,7 @@ final class ProxyCheck {
         this.options = options;
     }
 
-    /** Returns whether no server has yet shown what it is. */
+    /** Returns whether no response has shown yet if the server is etcd or a proxy. */
     boolean isUnknown() {
         return !hasResponse;
     }
@@ -44,7 +44,9 @@ final class ProxyCheck {
         return isFound.get();
     }
 
-    /** A server has created a watch, or has refused one or a ping. The refusals of a proxy name no cluster. */
+    /**
+     * Detects a proxy from a {@code created} response: a proxy chooses low ids, and its refusals have no cluster id.
+     */
     void onResponse(URI endpoint, WatchResponse created) {
         boolean isProxy = created.isCanceled() ? created.header().clusterId().equals("0") : created.id() < FIRST_ID;
         if (isProxy && !isFound.getAndSet(true)) {

@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** The mirror that users get. If the application forgets to close one that has no listener, the client does. */
+/** The mirror that users get. If the application forgets to close a mirror without listeners, the client closes it. */
 final class RangeMirror implements Mirror {
     private final MirrorWatch watch;
     private final MirrorStore store;
@@ -27,9 +27,9 @@ final class RangeMirror implements Mirror {
     private final UnclosedResources.Tracking tracking;
 
     /**
-     * A mirror whose copy is complete.
+     * Creates a mirror whose entries are loaded.
      *
-     * @param calls limit {@link #await}
+     * @param calls supplies the deadline of {@link #await}
      */
     RangeMirror(MirrorWatch watch, Calls calls, UnclosedResources unclosed, Throwable openedHere) {
         this.watch = watch;

@@ -11,12 +11,14 @@ public interface RangeReader {
     /** Returns the steps of a read. */
     Steps<RangeRead> read(boolean withEntries);
 
-    /** Starts these steps for the client itself. */
+    /** Starts the same read as {@link #read}, as background work of the client. */
     CompletableFuture<RangeRead> start(boolean withEntries);
 
-    /** Counts the entries, and reads the key of one that was written after a revision, if there is any. */
+    /**
+     * Counts the entries of the range, and returns one key that was written after {@code revision}, if there is any.
+     */
     CompletableFuture<Get.Result> modifiedAfter(long revision);
 
-    /** Reads the key of an entry as it was at the revision that has written this entry. */
+    /** Reads an entry's key at the entry's {@code modRevision}. */
     CompletableFuture<Get.Result> atItsRevision(KeyValue entry);
 }

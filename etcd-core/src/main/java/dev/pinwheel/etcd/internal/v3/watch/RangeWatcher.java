@@ -43,7 +43,7 @@ final class RangeWatcher implements Watcher {
         return events.position();
     }
 
-    /** Refers to this watcher, which stays reachable as long as the iterator is. */
+    /** Returns an iterator that keeps this watcher reachable, so that the client does not close it as forgotten. */
     @Override
     public Iterator<WatchEvent> iterator() {
         Iterator<WatchEvent> all = events.iterator();

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  *
  * <p>A cluster that was restored, or has started again empty, keeps its id and soon passes its old revision. So the
- * client remembers the newest entry that a watch has received. Each new stream puts that entry in doubt, until a read
- * at the entry's revision has been answered. If the read finds something else, the history is lost.
+ * client remembers the newest entry that a watch has received. For each new stream, {@link HistoryCheck} reads that
+ * entry's key again at the entry's revision. If the read finds something else, the history is lost.
  */
 final class RestoreDetector {
     private final Runnable whenLost;
@@ -23,10 +23,7 @@ final class RestoreDetector {
     @GuardedBy("this")
     private @Nullable Sample newest;
 
-    /**
-     * The newest entry from before the last stream. If an earlier entry is still in doubt, this one is checked after
-     * it.
-     */
+    /** The newest entry at the time when the latest stream began. It is checked after {@link #doubted}. */
     @GuardedBy("this")
     private @Nullable Sample beforeLastStream;
 
@@ -39,7 +36,7 @@ final class RestoreDetector {
     /**
      * An entry that a watch has received.
      *
-     * @param reader that of the watch, which has the namespace of the key and the right to read it
+     * @param reader the watch's reader, which has the key's namespace and the permission to read the key
      */
     record Sample(KeyValue entry, String clusterId, RangeReader reader) {
         long revision() {
@@ -48,7 +45,7 @@ final class RestoreDetector {
     }
 
     /**
-     * Knows no entry yet.
+     * Creates a detector that has seen no entry.
      *
      * @param whenLost runs after {@link #losses()} has grown, without the lock
      */
@@ -62,7 +59,7 @@ final class RestoreDetector {
     }
 
     /**
-     * A watch has received events.
+     * Remembers the newest entry among a watch's events, for later checks.
      *
      * @param hasDeletes whether the watch receives deletions
      * @param lossesAtStart the {@link #losses()} at the start of the watch
@@ -79,7 +76,8 @@ final class RestoreDetector {
     }
 
     /**
-     * A transaction can delete the key that it has put. So a put counts only if it is the last change of its revision.
+     * Returns an entry of the event that a read at its revision must find. A put qualifies only if it is the last
+     * change of its revision, because the same transaction could delete the key again.
      */
     private static Optional<KeyValue> storedEntry(WatchEvent event, boolean hasDeletes) {
         if (event instanceof WatchEvent.Snapshot snapshot) {
@@ -99,7 +97,7 @@ final class RestoreDetector {
         }
     }
 
-    /** A stream begins, and may lead to another history. */
+    /** Marks the newest entry for a check, because a new stream may lead to a restored cluster. */
     synchronized void onNewStream() {
         beforeLastStream = newest;
         if (doubted == null) {
@@ -107,19 +105,21 @@ final class RestoreDetector {
         }
     }
 
-    /** Returns the entry to read. */
+    /** Returns the entry that needs checking, if any. */
     synchronized Optional<Sample> doubted() {
         return Optional.ofNullable(doubted);
     }
 
-    /** The cluster has this entry, or has compacted its revision, which proves nothing. */
+    /** Ends the check of an entry without a loss: etcd has the entry, or has compacted its revision. */
     synchronized void accept(Sample sample) {
         if (sample.equals(doubted)) {
             doubted = sample.equals(beforeLastStream) ? null : beforeLastStream;
         }
     }
 
-    /** A read of the cluster at this position has not found the entry. */
+    /**
+     * Reports the history as lost, because the cluster lacks the entry. Reports nothing if the cluster id has changed.
+     */
     void onMissing(Sample sample, WatchPosition present) {
         if (countLoss(sample, present)) {
             whenLost.run();
@@ -139,8 +139,8 @@ final class RestoreDetector {
     }
 
     /**
-     * A watch has found that the cluster has gone back to this position, or is another one. A read cannot show that,
-     * because a member that only lags also refuses a revision that it has not reached.
+     * Treats the entry under check as missing if a watch has found the cluster before that entry's revision, or has
+     * found another cluster. {@link HistoryCheck} cannot tell a cluster that has gone back from a lagging member.
      */
     void onWentBack(WatchPosition present) {
         doubted()

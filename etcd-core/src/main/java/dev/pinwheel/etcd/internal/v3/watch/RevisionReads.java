@@ -21,15 +21,15 @@ final class RevisionReads {
             return shared.exceptionallyCompose(failure -> afterFailure(failure, reader));
         }
         Futures.whenDone(CompletableFuture.completedFuture(false).thenCompose(reader::start), (found, failure) -> {
-            running.set(null); // Also if the read has not started, or else all later ones would wait for it.
+            running.set(null); // Also runs if starting the read has thrown, or later reads would wait for ever.
             Futures.complete(mine, found, failure);
         });
         return mine.copy();
     }
 
     /**
-     * The shared read has used the range of another watch. If etcd has refused it, this watch reads its own range,
-     * because the user may have the right to read that one.
+     * Retries a refused shared read with this watch's own range. The shared read has used another watch's range, which
+     * the user may have no permission to read.
      */
     private static CompletableFuture<RangeRead> afterFailure(Throwable failure, RangeReader reader) {
         return failure instanceof RefusedException ? reader.start(false) : CompletableFuture.failedFuture(failure);

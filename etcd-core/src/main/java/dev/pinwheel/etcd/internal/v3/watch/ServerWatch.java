@@ -3,9 +3,12 @@ package dev.pinwheel.etcd.internal.v3.watch;
 import dev.pinwheel.etcd.internal.v3.wire.WatchRequests;
 import dev.pinwheel.etcd.v3.watch.WatchOptions;
 
-/** What a watch requests of a member, on one stream. Not final, so that a test can count steps. Thread-safe. */
+/**
+ * The server-side watch that feeds a {@link Watch} on one stream. Not final, so that a test can count its calls.
+ * Thread-safe.
+ */
 class ServerWatch {
-    /** A member sends the changes of at most so many revisions at a time. */
+    /** A member sends the changes of at most this many revisions in one response. */
     private static final int REVISIONS_OF_A_RESPONSE = 1000;
 
     private final Watch watch;
@@ -13,17 +16,17 @@ class ServerWatch {
     private final long next;
     private final boolean allowsFragments;
     private final boolean skipsPast;
-private volatile boolean isEarly;
+    private volatile boolean isEarly;
     private volatile long id;
     private volatile boolean isCancelled;
 
     /**
-     * Nothing has been sent yet.
+     * Creates a watch that has not been requested yet.
      *
      * @param options say which changes the member should send
-     * @param id the one that the request asks for
+     * @param id the watch id to ask for
      * @param next the first revision whose changes the watch needs
-     * @param allowsFragments whether the member has to cut long responses
+     * @param allowsFragments whether the member should split long responses into fragments
      */
     ServerWatch(Watch watch, WatchOptions options, long id, long next, RequestMode mode, boolean allowsFragments) {
         this.watch = watch;
@@ -31,7 +34,7 @@ private volatile boolean isEarly;
         this.id = id;
         this.next = next;
         this.isEarly = mode.startsEarly();
-this.skipsPast = mode.skipsPast();
+        this.skipsPast = mode.skipsPast();
         this.allowsFragments = allowsFragments;
     }
 
@@ -47,15 +50,14 @@ this.skipsPast = mode.skipsPast();
 
     /**
      * Returns the request that creates the watch. On a member that loses deletions, the watch starts one revision
-     * early: a compaction at the first revision that it needs is then a gap.
+     * early. A compaction that may have dropped a needed deletion is then reported as a gap.
      */
     byte[] request(MemberVersion version) {
         isEarly |= version.losesDeletions();
         WatchedRange range = watch.range();
-        return WatchRequests.create(id, range.namespace(), range.keys(), options, skipsPast ? 0 : start(), allowsFragments);
+        return WatchRequests.create(
+                id, range.namespace(), range.keys(), options, skipsPast ? 0 : start(), allowsFragments);
     }
-
-    
 
     /** Returns whether changes may have been skipped, if the member has created the watch at this revision. */
     boolean mayHaveSkipped(long revision) {
@@ -79,7 +81,7 @@ this.skipsPast = mode.skipsPast();
                 start());
     }
 
-    /** Returns whether the member leaves out a kind of changes. */
+    /** Returns whether the member leaves out puts or deletions. */
     boolean isFiltered() {
         return !options.hasPuts() || !options.hasDeletes();
     }
@@ -93,12 +95,17 @@ this.skipsPast = mode.skipsPast();
         return start(next, isEarly);
     }
 
-    /** Returns whether the member may have had more changes up to its revision than fitted into a response. */
+    /**
+     * Returns whether a response may have hit the limit of revisions, so that changes up to {@code revision} are still
+     * to come.
+     */
     boolean mayHaveMore(long lastChange, long revision) {
         return lastChange >= next && lastChange < revision && revision - start() >= REVISIONS_OF_A_RESPONSE;
     }
 
-    /** The responses for the watch have this id from now on: one that a proxy has chosen, or that of a group. */
+    /**
+     * Sets the id under which responses arrive, after a proxy has chosen its own id or the watch has joined a group.
+     */
     void changeId(long withId) {
         id = withId;
     }

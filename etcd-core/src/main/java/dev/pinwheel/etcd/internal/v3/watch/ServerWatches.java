@@ -14,8 +14,8 @@ import java.util.Queue;
  * The watches of a stream, and how far their creation has come.
  *
  * <p>etcd responds in the order of the requests, with the ids that the client has chosen. {@code etcd grpc-proxy}
- * chooses ids itself, and responds in any order. So the first request goes alone. If the response has another id, all
- * others go alone, too. Thread-safe.
+ * chooses ids itself, and responds in any order. So the client waits for the first response before it sends more
+ * requests. If that response has another id, the client goes on sending one request at a time. Thread-safe.
  */
 final class ServerWatches {
     private final ProgressNotifications<Long> notifications;
@@ -24,7 +24,7 @@ final class ServerWatches {
     @GuardedBy("this")
     private final Queue<ServerWatch> waiting = new ArrayDeque<>();
 
-    /** Those that the member was asked to create, in this order, by the ids that the client has chosen. */
+    /** The watches that wait for their {@code created} response, by requested id, in the order of the requests. */
     @GuardedBy("this")
     private final Map<Long, ServerWatch> requested = new LinkedHashMap<>();
 
@@ -41,7 +41,7 @@ final class ServerWatches {
     }
 
     /**
-     * No watches yet. Tells the reports which ones the member has.
+     * Starts without watches, and keeps {@code notifications} informed of the watches that the member creates.
      *
      * @param created gets the watches that the member has created
      */
@@ -57,7 +57,7 @@ final class ServerWatches {
     /** Returns the watches that the member should create now. */
     synchronized List<ServerWatch> next() {
         if (isPinged) {
-            return List.of(); // A refusal does not say which request it is for.
+            return List.of(); // Wait for the ping's response, which looks like the refusal of a watch.
         }
         List<ServerWatch> next = new ArrayList<>();
         while ((server == Server.ETCD || requested.isEmpty()) && isAnyWaiting()) {
@@ -68,7 +68,7 @@ final class ServerWatches {
         return next;
     }
 
-    /** Drops cancelled watches only from the head of the queue, because this runs for each watch that is added. */
+    /** Returns whether a watch waits to be requested. Drops cancelled watches only from the head, to stay cheap. */
     @GuardedBy("this")
     private boolean isAnyWaiting() {
         while (!waiting.isEmpty() && waiting.element().isCancelled()) {
@@ -89,14 +89,17 @@ final class ServerWatches {
         return isNeeded;
     }
 
-    /** A response to a request for a watch has arrived. Returns whether that request was a ping. */
+    /** Ends the pending ping, if any. Returns true if there was one, which the current response then answers. */
     synchronized boolean endPing() {
         boolean wasPinged = isPinged;
         isPinged = false;
         return wasPinged;
     }
 
-    /** The member has created a watch, or has refused to. A refusal may have any id. */
+    /**
+     * Records a {@code created} response, and returns its watch. A refusal with an unknown id is for the oldest
+     * request.
+     */
     synchronized ServerWatch onCreated(WatchResponse response) throws MalformedMessageException {
         long id = response.id();
         boolean isRefused = response.isCanceled();
@@ -111,26 +114,26 @@ final class ServerWatches {
             throw new MalformedMessageException("the response creates a watch that was not requested");
         }
         if (server == Server.PROXY) {
-            notifications.distrust(); // Proxies report progress only by themselves.
+            notifications.distrust(); // A proxy does not answer progress requests.
         }
         if (isRefused || id != one.id()) {
             notifications.remove(one.id());
         }
         if (!isRefused) {
             one.changeId(id);
-            // A proxy merges watches itself, and whether it may skip changes depends on the start of each.
+            // Do not group watches behind a proxy: WatchResponses.proxyMaySkip needs each watch's own start.
             created.add(one, server == Server.ETCD && one.hasKnownStart());
             notifications.onCreated(id, response.header().revision());
         }
         return one;
     }
 
-    /** Whether etcd itself is known to respond. Otherwise the requests go one at a time. */
+    /** Returns whether the server is known to be etcd itself, and not a proxy. */
     synchronized boolean isEtcd() {
         return server == Server.ETCD;
     }
 
-    /** Whether a proxy responds that does not pass everything on. */
+    /** Returns whether the server is known to be {@code etcd grpc-proxy}. */
     synchronized boolean isProxy() {
         return server == Server.PROXY;
     }

@@ -6,15 +6,15 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when a mirror gives up its watch: reads show later changes, but the copy does not move (V5.5). The time
- * doubles while no watch delivers anything, because each attempt reads the whole range. Has no I/O or clock.
+ * Decides when a mirror reloads its range, because reads show changes that its watch does not deliver (V5.5). The
+ * timeout doubles with each reload until a change arrives, because a reload reads the whole range. Has no I/O or clock.
  * Thread-safe.
  */
 final class StallDetector {
     private static final long FIRST_LIMIT = Duration.ofSeconds(30).toNanos();
     private static final long MAX_LIMIT = Duration.ofMinutes(8).toNanos();
 
-    /** A longer time between two reads is an outage, in which no watch could have delivered. */
+    /** The most time that counts between two reads. A longer interval means an outage, not a stalled watch. */
     private static final long MAX_STEP = Duration.ofSeconds(5).toNanos();
 
     @GuardedBy("this")
@@ -29,7 +29,7 @@ final class StallDetector {
     @GuardedBy("this")
     private long limit = FIRST_LIMIT;
 
-    /** A read has found that this copy is outdated. Returns whether to load the range again. */
+    /** Records that a read has found the mirror outdated. Returns whether to load the range again. */
     synchronized boolean isTooLong(MirrorStore.State outdated, long now) {
         if (outdated.position().equals(position)) {
             length += Math.min(now - lastRead, MAX_STEP);

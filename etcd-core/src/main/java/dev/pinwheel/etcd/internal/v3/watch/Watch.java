@@ -32,9 +32,11 @@ import java.util.function.Supplier;
  *        ReportGap
  * </pre>
  *
- * <p>These states are the {@link WatchTask}s. A watch from a given position starts in {@code Receive}. In every state, the watch ends when it is cancelled or the client closes.
+ * <p>These states are the {@link WatchTask}s. A watch from a given position starts in {@code Receive}. In every state,
+ * the watch ends when it is cancelled or the client closes.
  *
- * <p>If too many events wait for the listener, the watch leaves its shared stream. When the listener has taken them, the watch resumes on a stream for slow watches.
+ * <p>If too many events wait for the listener, the watch leaves its shared stream. When the listener has taken them,
+ * the watch resumes on a stream for slow watches.
  */
 final class Watch implements EventSource {
     private final Watches watches;
@@ -45,18 +47,18 @@ final class Watch implements EventSource {
     private final WatchLag withoutStream;
     private final SourceSteps steps = new SourceSteps(this::endWithInternalError);
 
-    /** Ends when the watch has read where it starts, or has ended. */
+    /** Completes when the watch has read its start revision, or has ended. */
     private final CompletableFuture<Void> firstRead = new CompletableFuture<>();
 
     private volatile LongPredicate progressRequests = revision -> true;
 
-    // Only steps use the fields below.
+    // Only the tasks that run in "steps" use the fields below.
     private WatchState state;
     private WatchOptions optionsOfMember;
     private int lossesAtStart; // See RestoreDetector.losses.
     private RequestMode nextRequest = RequestMode.NORMAL;
-private boolean hasBegun;
-private boolean isReloading; // Whether a stalled mirror, not a gap, has caused the current Resync.
+    private boolean hasBegun;
+    private boolean isReloading; // Whether a stalled mirror, not a gap, has caused the current Resync.
     private Runnable whenSkipped = () -> {};
 
     /**
@@ -80,7 +82,7 @@ private boolean isReloading; // Whether a stalled mirror, not a gap, has caused 
         this.backlog = watches.newBacklog(listener, state.position(), whenMoved);
     }
 
-    /** Returns steps that start the watch. If it begins with a read, they end after it, or with its failure. */
+    /** Returns steps that start the watch. If the watch begins with a read, the steps wait for that read. */
     Steps<EventSource> opening() {
         Steps<Runnable> first = state.task() instanceof WatchTask.Read read
                 ? range.reader().read(read.withEntries()).map(found -> () -> onRead(found))
@@ -91,7 +93,10 @@ private boolean isReloading; // Whether a stalled mirror, not a gap, has caused 
         });
     }
 
-    /** A watch from now on delivers every write that the client begins after this method has returned. */
+    /**
+     * Starts the watch. A watch "from now" delays the client's new writes until it has its start revision, so that it
+     * sees them.
+     */
     @Override
     public void start() {
         if (options.start().isEmpty() && !options.hasSnapshotAtStart()) {
@@ -142,7 +147,9 @@ private boolean isReloading; // Whether a stalled mirror, not a gap, has caused 
         return progressRequests.test(revision);
     }
 
-    /** Skips the changes up to a position, if the listener's copy of the range is still the one of that position. */
+    /**
+     * Skips the changes up to {@code present}, if {@code isSame} confirms that the mirror has not changed meanwhile.
+     */
     void skipTo(WatchPosition present, BooleanSupplier isSame) {
         steps.add(() -> {
             if (isSame.getAsBoolean()) {
@@ -151,9 +158,7 @@ private boolean isReloading; // Whether a stalled mirror, not a gap, has caused 
         });
     }
 
-    /**
-     * Continues with a snapshot, as after a compaction, if the listener's copy of the range has not moved meanwhile.
-     */
+    /** Loads a new snapshot, if {@code isSame} confirms that the mirror has not changed meanwhile. */
     void reload(BooleanSupplier isSame) {
         steps.add(() -> {
             if (isSame.getAsBoolean() && state.task() instanceof WatchTask.Receive) {
@@ -163,10 +168,11 @@ private boolean isReloading; // Whether a stalled mirror, not a gap, has caused 
         });
     }
 
-    /** Continues with a gap if the client has lost the history that this watch follows. */
+    /** Handles a gap if {@link RestoreDetector} has found a restore since this watch began. */
     void checkHistory() {
         steps.add(() -> {
-            if (state.followsHistory() && lossesAtStart != watches.restoreDetector().losses()) {
+            if (state.followsHistory()
+                    && lossesAtStart != watches.restoreDetector().losses()) {
                 leaveMember();
                 advance(state.wentBack());
             }
@@ -212,16 +218,16 @@ private boolean isReloading; // Whether a stalled mirror, not a gap, has caused 
             endNow(() -> WatchExceptions.gap(range, gap));
         } else {
             createAtMember();
-}
-}
+        }
+    }
 
-private void createAtMember() {
-ServerWatch created = watches.request(this, optionsOfMember, state.next(), nextRequest);
-WatchStream stream = watches.stream(nextRequest.isSlow());
-nextRequest = RequestMode.NORMAL;
-progressRequests = revision -> stream.requestProgress(created, revision);
-steps.doing(created, () -> stream.cancel(created));
-stream.create(created);
+    private void createAtMember() {
+        ServerWatch created = watches.request(this, optionsOfMember, state.next(), nextRequest);
+        WatchStream stream = watches.stream(nextRequest.isSlow());
+        nextRequest = RequestMode.NORMAL;
+        progressRequests = revision -> stream.requestProgress(created, revision);
+        steps.doing(created, () -> stream.cancel(created));
+        stream.create(created);
     }
 
     private void read(WatchTask.Read task) {
@@ -257,7 +263,7 @@ stream.create(created);
         advance(step);
     }
 
-    /** A watch that has begun waits for the cluster as long as it takes. */
+    /** Retries a failed read. Ends the watch instead if the failure is final, or if this was the read of its start. */
     private void onReadFailed(Throwable failure) {
         if (!(failure instanceof EtcdException reason)) {
             endWithInternalError(failure);
@@ -336,9 +342,9 @@ stream.create(created);
     }
 
     /**
-     * Changes have arrived.
+     * Turns changes into events, and queues them for the listener.
      *
-     * @param size how many bytes they take until they are events
+     * @param size the size of the response, which counts towards the backlog until the events are queued
      */
     void onChanges(ServerWatch by, List<WatchedChange> changes, boolean isFragment, int size) {
         backlog.reserve(size);
@@ -350,14 +356,14 @@ stream.create(created);
         return range.hides(change) || !(change.isDelete() ? options.hasDeletes() : options.hasPuts());
     }
 
-    /** All changes up to the revision were sent before. */
+    /** Advances the watch, because the member has sent all changes up to {@code revision}. */
     void onProgress(ServerWatch by, long revision) {
         steps.addIfCurrent(by, () -> advance(state.progressed(revision)));
     }
 
     /**
-     * The member has ended the watch, because it no longer has all changes before {@code firstKept}. The watch may not
-     * need them: it may have started early, or the member was about to repeat a change.
+     * Handles a watch that the member has cancelled after a compaction. There is a gap only if the watch still needs a
+     * revision before {@code firstKept}. Otherwise, as after an early start, the watch is just created again.
      */
     void onCompacted(ServerWatch by, long firstKept) {
         steps.addIfCurrent(by, () -> {
@@ -366,20 +372,22 @@ stream.create(created);
         });
     }
 
-    /** The watch has to start at a revision that the member has reached, so that other watches get reports. */
+    /** Creates the watch again one revision earlier, because a start in the future blocks progress notifications. */
     void reopenEarly(ServerWatch by) {
         steps.addIfCurrent(by, () -> nextRequest = nextRequest.withEarlyStart());
         onInterrupted(by);
     }
 
-    /** The watch has to get changes of all kinds, and drop those that its listener does not want. */
+    /**
+     * Creates the watch again without the member's filter for puts or deletions. The client then filters them itself.
+     */
     void reopenUnfiltered(ServerWatch by) {
         WatchOptions all = WatchOptions.fromNow();
         steps.addIfCurrent(by, () -> optionsOfMember = options.hasPrevious() ? all.withPrevious() : all);
         onInterrupted(by);
     }
 
-    /** The watch has to be created again, perhaps on another stream. */
+    /** Creates the watch again, perhaps on another stream. */
     void onInterrupted(ServerWatch by) {
         steps.addIfCurrent(by, () -> {
             nextRequest = nextRequest.withSlow(backlog.isLarge());
@@ -389,17 +397,17 @@ stream.create(created);
     }
 
     /**
-     * A server has ended the stream because of a response that is too large, and does not say for which watch. So each
-     * watch tries a stream of its own.
+     * Retries the watch on a stream for slow watches, after an oversized response has ended its stream. The server does
+     * not say whose response it was, but a dedicated stream shows that.
      *
-     * @param isFinal whether the response was for this watch, and the member had cut it as far as it can
+     * @param isFinal whether to end the watch instead, because it already had a dedicated stream and allowed fragments
      */
     void onTooLarge(ServerWatch by, boolean isFinal, GrpcStream.End how) {
         steps.addIfCurrent(by, () -> nextRequest = nextRequest.withSlow(true));
         onEnded(by, new GrpcStream.End(isFinal ? Kind.REFUSED : Kind.LOST, how.exception()));
     }
 
-    /** The member has ended this watch, or has not created it. */
+    /** Ends the watch if the member has refused it for good. Otherwise creates it again, with a back-off. */
     void onEnded(ServerWatch by, GrpcStream.End how) {
         steps.addIfCurrent(by, () -> {
             if (how.kind() == Kind.REFUSED) {

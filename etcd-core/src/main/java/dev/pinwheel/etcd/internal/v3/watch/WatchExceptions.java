@@ -14,9 +14,8 @@ final class WatchExceptions {
     private WatchExceptions() {}
 
     /**
-     * Returns whether a failure ends the watch: a fault of the client, or a refusal that concerns the watch, such as
-     * that of its user. Proxies refuse requests for reasons of their own, for example while they restart. A compaction
-     * between two pages ends only that read.
+     * Returns whether a failure ends the watch. Internal errors and refusals do, with two exceptions. A refusal for an
+     * unknown reason may come from a restarting proxy. A compaction during a paged read fails only that read.
      */
     static boolean isFinal(RuntimeException failure) {
         return isInternalError(failure)
@@ -35,7 +34,6 @@ final class WatchExceptions {
                 "the watch of " + range + " was cancelled, because the client was closed", Outcome.NOT_APPLIED);
     }
 
-    /** The client itself has a fault. */
     static RuntimeException internalError(WatchedRange range, Throwable cause) {
         return new CallCancelledException(
                 "the watch of " + range + " was cancelled, because the client threw " + cause,

@@ -17,15 +17,16 @@ import java.util.random.RandomGenerator;
 /**
  * How far a watch has come, and what it has to do next. Immutable, without I/O or clock.
  *
- * @param clusterId the cluster that the revisions belong to; empty for whichever responds
+ * @param clusterId the cluster that the revisions belong to; empty if it is not known yet
  * @param next the first revision of which a change may not have been delivered
  * @param delivered how many changes of that revision were delivered, if a stream has ended between them
  * @param failures how many attempts have failed in a row
  */
 record WatchState(WatchOptions options, String clusterId, long next, int delivered, WatchTask task, int failures) {
     /**
-     * A restore needs two reads that find a lower revision. Before 3.4.42, 3.5.28 and 3.6.9, a quorum read can be stale
-     * after a pause of the process (etcd issue 20418) or a change of the leader (etcd pull request 21378).
+     * How many reads must find a lower revision before the cluster counts as restored. Before 3.4.42, 3.5.28 and 3.6.9,
+     * a quorum read can be stale after a pause of the process (etcd issue 20418) or a change of the leader (etcd pull
+     * request 21378).
      */
     private static final int DENIALS_OF_A_RESTORED_CLUSTER = 2;
 
@@ -44,7 +45,7 @@ record WatchState(WatchOptions options, String clusterId, long next, int deliver
         return position(Math.max(0, next - 1));
     }
 
-    /** The last revision of which a change was delivered, or is known not to exist. */
+    /** Returns the highest revision that the watch has seen, completely or in part. */
     private long seen() {
         return delivered > 0 ? next : next - 1;
     }
@@ -61,9 +62,9 @@ record WatchState(WatchOptions options, String clusterId, long next, int deliver
     }
 
     /**
-     * A member has created the watch.
+     * Returns the state after a member has created the watch.
      *
-     * @param revision how far the member's store has come
+     * @param revision the revision of the member's store
      */
     WatchState created(String byCluster, long revision) {
         if (isAnother(byCluster)) {
@@ -95,11 +96,12 @@ record WatchState(WatchOptions options, String clusterId, long next, int deliver
     }
 
     /**
-     * Changes have arrived. Those before {@link #next} are dropped. The last visible change completes a revision.
+     * Returns the events and the state after changes have arrived. Drops hidden changes, and those before
+     * {@link #next}.
      *
-     * <p>A watch that starts early gets such changes. A member that has caught up from a snapshot can also send them:
-     * it repeats changes before 3.4.25 and 3.5.8 (etcd issue 15271), and sends old changes to a watch that is ahead of
-     * it before 3.4.38, 3.5.22 and 3.6.2 (etcd issue 20221).
+     * <p>A watch that starts early gets changes before {@code next}. A member that has caught up from a snapshot can
+     * also send them: it repeats changes before 3.4.25 and 3.5.8 (etcd issue 15271), and sends old changes to a watch
+     * that is ahead of it before 3.4.38, 3.5.22 and 3.6.2 (etcd issue 20221).
      *
      * @param isFragment whether more changes of the same response follow
      */
@@ -141,7 +143,7 @@ record WatchState(WatchOptions options, String clusterId, long next, int deliver
         }
         WatchedChange last = changes.get(changes.size() - 1);
         if (isFragment) {
-            boolean isNext = last.revision() > at; // Then the revision before it is complete.
+            boolean isNext = last.revision() > at; // If so, all earlier revisions are complete.
             WatchTask then = new WatchTask.Receive(false, isNext ? 0 : toSkip, Optional.of(last));
             return new WatchStep(
                     new WatchState(
@@ -157,19 +159,19 @@ record WatchState(WatchOptions options, String clusterId, long next, int deliver
                 : new WatchEvent.Put(change.entry(), change.previous(), position);
     }
 
-    /** All changes up to this revision were received. */
+    /** Returns the state after all changes up to {@code revision} were received. */
     WatchState progressed(long revision) {
         boolean isNews = revision + 1 > next && receiving().held().isEmpty();
         return isNews ? after(revision + 1) : this;
     }
 
-    /** The listener needs no change up to this position. Does nothing while it has only a part of a revision. */
+    /** Returns the state after skipping to {@code present}. Skips nothing while a revision is only partly delivered. */
     WatchState skippedTo(WatchPosition present) {
         boolean canSkip = task instanceof WatchTask.Receive && delivered == 0 && !isAnother(present.clusterId());
         return canSkip ? progressed(present.revision()) : this;
     }
 
-    /** Everything before this revision was delivered, and the watch goes on receiving. */
+    /** Returns the receiving state in which all changes before {@code reached} are delivered. */
     private WatchState after(long reached) {
         int left = reached == next ? delivered : 0;
         int toSkip = reached == next ? receiving().toSkip() : 0;
@@ -177,27 +179,27 @@ record WatchState(WatchOptions options, String clusterId, long next, int deliver
                 options, clusterId, reached, left, new WatchTask.Receive(false, toSkip, Optional.empty()), 0);
     }
 
-    /** The stream has ended, or the watch has to leave it. The next one continues at the same revision. */
+    /** Returns the state after the watch has left its stream. The watch resumes at the same revision. */
     WatchState interrupted() {
         return task instanceof WatchTask.Receive ? then(WatchTask.Receive.FIRST) : this;
     }
 
-    /** An attempt has failed for a reason that concerns only this watch. */
+    /** Returns the state after a failed attempt, which lengthens the pause before the next one. */
     WatchState failed() {
         return new WatchState(options, clusterId, next, delivered, interrupted().task(), failures + 1);
     }
 
-    /** The cluster no longer has the changes that the watch needs. */
+    /** Returns the state after etcd has compacted changes that the watch needs. */
     WatchState compacted() {
         return lost(GapReason.HISTORY_CLEARED);
     }
 
-    /** The cluster has another history than the one that the watch has followed. */
+    /** Returns the state after the cluster has lost the history that the watch has followed, as in a restore. */
     WatchState wentBack() {
         return lost(GapReason.WENT_BACK);
     }
 
-    /** Returns whether the watch goes on at its revision, and is not about to begin at another one. */
+    /** Returns whether the watch continues at {@link #next}. False before its first read, and after a gap. */
     boolean followsHistory() {
         return task instanceof WatchTask.Receive || task instanceof WatchTask.Verify;
     }
@@ -214,7 +216,7 @@ record WatchState(WatchOptions options, String clusterId, long next, int deliver
                 failures + 1);
     }
 
-    /** A read has ended. */
+    /** Returns the state after a successful read, with a snapshot event if the task has asked for the entries. */
     WatchStep read(RangeRead found) {
         long revision = found.position().revision();
         if (task instanceof WatchTask.Verify verify) {

@@ -17,9 +17,9 @@ sealed interface WatchTask {
     record Begin(boolean withEntries) implements Read {}
 
     /**
-     * Find out whether the cluster has reached the revision of the watch, because a member has not.
+     * Read the cluster's revision, because a member is behind the watch. Either it lags, or the cluster was restored.
      *
-     * @param denials how many reads have found that the cluster has not
+     * @param denials how many reads have found the whole cluster behind the watch
      */
     record Verify(int denials) implements Read {
         @Override
@@ -40,7 +40,8 @@ sealed interface WatchTask {
      *
      * @param isVerified whether the cluster is known to have reached the revision of the watch
      * @param toSkip how many changes of the first revision were delivered before, by another stream
-     * @param held the last change of a fragment. The next one may have more of the same revision
+     * @param held the last change of a fragment, held back until the next fragment shows whether its revision is
+     *     complete
      */
     record Receive(boolean isVerified, int toSkip, Optional<WatchedChange> held) implements WatchTask {
         /** Nothing was received yet. */

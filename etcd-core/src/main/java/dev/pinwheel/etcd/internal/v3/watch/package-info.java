@@ -23,9 +23,10 @@
  *       revision of the store, also if older changes are still to come.
  *   <li>A fragment of a response moves it to the revision of its last change, which may have more.
  *   <li>The end of a stream and the creation of a watch move nothing.
- *   <li>A progress report moves it past its revision, but only if the member had the watch when it computed the report;
- *       see {@link ProgressNotifications}.
- *   <li>A mirror ({@link MirrorWatch}) moves it past a revision at which a read has found the range equal to its copy.
+ *   <li>A progress notification moves it past the notified revision, but only if the member had the watch when it
+ *       computed the notification; see {@link ProgressNotifications}.
+ *   <li>A mirror ({@link MirrorWatch}) moves it past a revision at which a read has found the range equal to its
+ *       entries.
  * </ul>
  *
  * <p><b>Gaps.</b> A watch has a gap if etcd has compacted the revision {@code next}, if another cluster responds, or if
@@ -36,14 +37,14 @@
  * releases of etcd can also lose events without a sign; see {@code docs/programming/guarantees.md}.
  *
  * <p><b>Slow listeners.</b> A shared stream never waits for a listener. A watch whose backlog is full leaves the
- * stream, and resumes at {@code next} when the backlog is empty. It then gets a stream of its own, which the client
+ * stream, and resumes at {@code next} when the backlog is empty. It then gets a dedicated stream, which the client
  * reads only as fast as the listener. If eight watches have such a stream, further slow ones share a second stream that
  * never waits.
  *
- * <p><b>Threads.</b> The transport's threads read the responses. Each watch runs its steps in order on the thread that
- * delivers them. Its listener is part of the client, and never blocks: it requests events as the application takes
- * them, on the application's thread or on the callback executor. The steps of all streams run on the timer
- * {@code etcd-watches}, so that many watches cannot delay the renewal of a lease.
+ * <p><b>Threads.</b> The transport's threads read the responses. Each watch handles its responses in order on the
+ * thread that delivers them. Its listener is part of the client, and never blocks: it requests events as the
+ * application takes them, on the application's thread or on the callback executor. The tasks of all streams run on the
+ * timer {@code etcd-watches}, so that many watches cannot delay the renewal of a lease.
  *
  * <p><b>Example: the member freezes, and the next one lags.</b>
  *
@@ -53,7 +54,7 @@
  *   <li>Each watch keeps its backlog and its {@code next}, and is created again on a new stream to another member.
  *   <li>That member's {@code created} has a revision below the last that the watch has seen. Either the member lags, or
  *       the cluster was restored. So the watch leaves the member, and reads the revision with a quorum.
- *   <li>If the cluster has reached the one that was seen, the watch is created again, and waits until the member has
+ *   <li>If the cluster has reached the watch's revision, the watch is created again, and waits until the member has
  *       caught up. If two reads, a second apart, find a lower revision, the watch has a gap.
  * </ol>
  */

@@ -120,8 +120,8 @@ record ModelWorld(
     private void request(Setup setup, BiConsumer<Step, ModelWorld> steps) {
         Request request = (Request) client.task();
         int write = told.size();
-        Copy copy =
-                new Copy(request, name, client.guardRevision(), write, setup.writes().get(write));
+        Copy copy = new Copy(
+                request, name, client.guardRevision(), write, setup.writes().get(write));
         ModelStore.Processed processed = store.process(copy, setup.rules());
         steps.accept(
                 new Step(copy, processed.answer()),
@@ -193,8 +193,11 @@ record ModelWorld(
         boolean needsReset = next.task() instanceof NotApplied end
                 && end.needsReset()
                 && setup.rules() != Rules.NO_RESET_AFTER_A_REFUSAL;
-        WriteState following = needsReset ? WriteState.beginAfterRefusal(next.guardRevision()) : WriteState.begin(next.guardRevision());
-        boolean isLost = next.guardRevision() == 0 && client.task() != Request.MAKE_GUARD; // An unfinished guard is passed on.
+        WriteState following = needsReset
+                ? WriteState.beginAfterRefusal(next.guardRevision())
+                : WriteState.begin(next.guardRevision());
+        boolean isLost =
+                next.guardRevision() == 0 && client.task() != Request.MAKE_GUARD; // An unfinished guard is passed on.
         return with(following, isLost ? newName(setup) : name, 0, more);
     }
 

@@ -72,7 +72,8 @@ class MirrorStoreTest {
                 .mapToObj(i -> KeyValue.of("" + i, ""))
                 .toList();
         store.event(new WatchEvent.Snapshot(entries, true, position(6)));
-        entries.forEach(entry -> store.event(new WatchEvent.Delete(entry.keyBytes(), 7, Optional.empty(), position(6))));
+        entries.forEach(
+                entry -> store.event(new WatchEvent.Delete(entry.keyBytes(), 7, Optional.empty(), position(6))));
         ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
         long before = threads.getCurrentThreadAllocatedBytes();
 

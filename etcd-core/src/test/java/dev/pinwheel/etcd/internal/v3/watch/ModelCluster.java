@@ -38,7 +38,7 @@ final class ModelCluster {
         FALL_BEHIND,
         /** The member's queue is full. */
         OVERFLOW,
-        /** The client asks for a progress report, and the member handles the requests that it has. */
+        /** The client asks for a progress notification, and the member handles the requests that it has. */
         PROGRESS,
         /** The member reports the progress of each watch by itself. */
         NOTIFY,

@@ -35,7 +35,7 @@ final class ModelStream {
         }
     }
 
-    /** What the member sends. The id of a report for all watches is -1. */
+    /** What the member sends. The id of a notification for all watches is -1. */
     record Message(Kind kind, int id, int revision, List<WatchedChange> changes) {
         enum Kind {
             CREATED,
@@ -197,7 +197,7 @@ final class ModelStream {
         });
     }
 
-    /** Returns whether a report for all watches waits in the queue of the changes. */
+    /** Returns whether a notification for all watches waits in the queue of the changes. */
     boolean hasQueuedReport() {
         return data.stream().anyMatch(message -> message.id() == -1);
     }

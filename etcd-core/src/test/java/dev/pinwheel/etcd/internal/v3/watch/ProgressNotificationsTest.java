@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** When reports count again. {@link WatchRecoveryProperties} checks that they never count too early. */
+/** When notifications count again. {@link WatchRecoveryProperties} checks that they never count too early. */
 class ProgressNotificationsTest {
     private final ProgressNotifications<String> notifications = new ProgressNotifications<>();
 

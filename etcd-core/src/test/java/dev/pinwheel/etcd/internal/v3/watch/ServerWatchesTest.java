@@ -51,7 +51,8 @@ class ServerWatchesTest {
         assertThat(requested).as("before the first response").hasSize(1);
 
         for (int answered = 0; answered < requested.size(); answered++) {
-            serverWatches.onCreated(WatchResponse.read(FakeWatches.created(isProxy ? answered : requested.get(answered), 1)));
+            serverWatches.onCreated(
+                    WatchResponse.read(FakeWatches.created(isProxy ? answered : requested.get(answered), 1)));
             assertThat(serverWatches.isEmpty()).isFalse();
             serverWatches.next().forEach(one -> requested.add(one.id()));
         }

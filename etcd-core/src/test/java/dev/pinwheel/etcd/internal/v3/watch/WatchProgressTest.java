@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Progress reports and compactions on members that a test plays. */
+/** Progress notifications and compactions on members that a test plays. */
 class WatchProgressTest {
     private static final long SECOND = FIRST + 1;
     private static final Duration SOON = Duration.ofSeconds(10);
