@@ -19,14 +19,20 @@ import java.util.Set;
  * Decides which calls share a request, and when it is sent. A call only joins a request that has not been sent, so a
  * read sees all writes that had ended before it began. Without I/O, and not thread-safe.
  *
- * <p>The owner passes each call to {@link #add} and {@link #ready}, and sends what {@link #next} returns. After the
- * request it calls {@link #ended}, and {@link #remove} or {@link #again} for each call.
+ * <p>The owner passes each call to {@link #add} and {@link #markReady}, and sends what {@link #next} returns. After the
+ * request it calls {@link #onRequestEnded}, and {@link #remove} or {@link #requeue} for each call.
  */
 public final class Joiner<C extends Joinable> {
-    /** The callers of one transaction return together. Until they call again, they seem to be few. */
+    /**
+     * After a busy period, joining goes on for this many calls. The callers of a transaction all return at once, so a
+     * moment with few open calls does not mean that the load is over.
+     */
     private static final int CALLS_UNTIL_CALM = 256;
 
-    /** The limit of requests for calls that are sent again. The halves of a refused transaction run side by side. */
+    /**
+     * Retries may have this many requests in flight, even if the rules allow fewer. The halves of a refused transaction
+     * then run in parallel.
+     */
     private static final int MAX_REPETITIONS = 32;
 
     private final JoinRules rules;
@@ -64,18 +70,18 @@ public final class Joiner<C extends Joinable> {
         this.size = new BatchSize(rules.maxCalls(), bodyLimit);
     }
 
-    /** Gives a call its place among those of its key. */
+    /** Queues a call behind earlier calls for the same key. The call is not sent before {@link #markReady}. */
     public void add(C call) {
-        call.state = State.HELD;
+        call.state = State.NOT_READY;
         untilCalm = ++open > rules.fewCalls() ? CALLS_UNTIL_CALM : Math.max(0, untilCalm - 1);
         if (call.key != null) {
             byKey.computeIfAbsent(call.key, key -> new LinkedHashSet<>(2)).add(call);
         }
     }
 
-    /** The call can be sent, because its lease exists. Does nothing after its removal. */
-    public void ready(C call) {
-        if (call.state == State.HELD) {
+    /** Allows a call to be sent. Does nothing if the call was removed. */
+    public void markReady(C call) {
+        if (call.state == State.NOT_READY) {
             if (call.key == null || firstOf(call.key).equals(call)) {
                 laneFor(call).fresh.add(call);
             }
@@ -124,7 +130,7 @@ public final class Joiner<C extends Joinable> {
         return calls;
     }
 
-    /** Returns when to ask again if nothing else happens, after {@link #next} has returned no calls. */
+    /** Returns when to call {@link #next} again at the latest. Valid only after {@code next} has returned no calls. */
     OptionalLong due() {
         OptionalLong first = OptionalLong.empty();
         for (Lane lane : withCalls) {
@@ -135,38 +141,38 @@ public final class Joiner<C extends Joinable> {
         return first;
     }
 
-    /** The request of these calls has ended. They keep their keys. */
-    public void ended(List<C> calls) {
+    /** Makes room for another request. Until these calls are removed, later calls for their keys still wait. */
+    public void onRequestEnded(List<C> calls) {
         Lane lane = requireNonNull(lanes.get(calls.get(0).scope), "a lane stays while it has requests");
         lane.requests--;
-        size.ended();
+        size.onRequestEnded();
         tidy(lane);
     }
 
-    /** A response had so many bytes for each result. */
-    void answered(long bytes) {
-        size.answered(bytes);
+    /** Records the average size of the results in a response. */
+    void onResponse(long bytes) {
+        size.onResponse(bytes);
     }
 
     /**
-     * Returns how many of the calls may share a request again. etcd does not say which operation it refuses, and halves
-     * find that one with few requests.
+     * Returns the size of the groups in which to retry refused calls. etcd does not say which operation it has refused,
+     * so the joiner halves the group until that operation is alone.
      */
-    public int refused(List<C> calls, RefusedException refusal) {
+    public int onRefused(List<C> calls, RefusedException refusal) {
         if (refusal.reason() == Reason.TOO_LARGE) {
-            size.refused(calls.size());
+            size.onTooLarge(calls.size());
         }
         return (calls.size() + 1) / 2;
     }
 
-    /** Sends a call again before all new ones, in a request of at most so many calls. */
-    public void again(C call, int maxTogether) {
+    /** Queues a call for a retry, ahead of new calls, in a request of at most {@code maxTogether} calls. */
+    public void requeue(C call, int maxTogether) {
         call.state = State.WAITING;
         call.maxTogether = maxTogether;
         laneFor(call).repeated.add(call);
     }
 
-    /** Forgets a call, and lets the next one of its key go. Returns false if the joiner does not have the call. */
+    /** Forgets a call, and unblocks the next call for its key. Returns false if the joiner does not have the call. */
     public boolean remove(C call) {
         if (call.state == State.OUTSIDE) {
             return false;

@@ -6,6 +6,7 @@ import dev.pinwheel.etcd.internal.runtime.Caller;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.v3.join.Joinable;
+import dev.pinwheel.etcd.internal.v3.join.StopReason;
 import dev.pinwheel.etcd.internal.v3.kv.Guard;
 import dev.pinwheel.etcd.internal.v3.wire.Namespace;
 import dev.pinwheel.etcd.v3.kv.Put;
@@ -28,8 +29,8 @@ final class JoinedPut extends Joinable implements PendingWrite {
     private final CompletableFuture<DeferredResult> result = new CompletableFuture<>();
     private final CompletableFuture<Boolean> settled = new CompletableFuture<>();
 
-    // Only the steps of the queue use the field below.
-    private Optional<String> whyGivenUp = Optional.empty();
+    // Only the mailbox of JoinedPuts uses the field below.
+    private Optional<StopReason> stopReason = Optional.empty();
 
     JoinedPut(JoinedPuts queue, OnceRequests requests, Put put, CallOptions options) {
         this(queue, requests, put, options, requests.view().namespace().outside(put.keyBytes()));
@@ -37,7 +38,7 @@ final class JoinedPut extends Joinable implements PendingWrite {
 
     private JoinedPut(JoinedPuts queue, OnceRequests requests, Put put, CallOptions options, Bytes key) {
         super(
-                put.returnsPrevious() // Many previous entries could make a response too large.
+                put.returnsPrevious() // Never joined: previous values could make the response too large.
                         ? new Object()
                         : new Scope(requests.view().namespace(), requests.view().locks()),
                 key,
@@ -55,8 +56,8 @@ final class JoinedPut extends Joinable implements PendingWrite {
     }
 
     @Override
-    public void giveUp(String why) {
-        queue.giveUp(this, why);
+    public void giveUp(StopReason reason) {
+        queue.giveUp(this, reason);
     }
 
     @Override
@@ -69,17 +70,17 @@ final class JoinedPut extends Joinable implements PendingWrite {
         return settled;
     }
 
-    /** Returns whether there is no time left to send it. */
+    /** Returns whether there is no time left to send the put. */
     boolean isLate() {
         return limits.isTimeForTheFence();
     }
 
-    Optional<String> whyGivenUp() {
-        return whyGivenUp;
+    Optional<StopReason> stopReason() {
+        return stopReason;
     }
 
-    void markGivenUp(String why) {
-        whyGivenUp = whyGivenUp.or(() -> Optional.of(why));
+    void markGivenUp(StopReason reason) {
+        stopReason = stopReason.or(() -> Optional.of(reason));
     }
 
     Optional<Deadline> deadline() {
@@ -106,8 +107,8 @@ final class JoinedPut extends Joinable implements PendingWrite {
                         Txn.when().then(group.stream().map(member -> member.put).toArray(Put[]::new)));
     }
 
-    /** Its transaction has ended. */
-    void ended(OnceWrite transaction, DeferredResult ending, int index) {
+    /** Completes the put with the result at {@code index} of its transaction, or with the transaction's failure. */
+    void onTransactionEnded(OnceWrite transaction, DeferredResult ending, int index) {
         Futures.forward(transaction.settled(), settled);
         result.complete(() -> {
             Txn.Result all = ending.result();
@@ -116,15 +117,15 @@ final class JoinedPut extends Joinable implements PendingWrite {
         });
     }
 
-    /** The put was not applied, and is not sent any more. */
+    /** Fails a put that was not applied and will not be sent again. */
     void endUnsent(DeferredResult why) {
         settled.complete(false);
         result.complete(why);
     }
 
-    /** The caller gives up while it is not known whether the put was applied. */
-    void endOpen(OnceFailures failures, ExactlyOnce client) {
-        client.order().givenUp(this);
+    /** Fails the put with the outcome {@code UNKNOWN}, and makes later writes wait until it is settled. */
+    void endInDoubt(OnceFailures failures, ExactlyOnce client) {
+        client.order().onGivenUp(this);
         result.complete(failures.unsettled(settled, client.calls()));
     }
 

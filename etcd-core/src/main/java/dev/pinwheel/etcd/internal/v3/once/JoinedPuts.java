@@ -11,6 +11,7 @@ import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Mailbox;
 import dev.pinwheel.etcd.internal.v3.join.JoinRules;
 import dev.pinwheel.etcd.internal.v3.join.Joiner;
+import dev.pinwheel.etcd.internal.v3.join.StopReason;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -28,12 +29,10 @@ import java.util.function.Consumer;
  * by itself.
  */
 final class JoinedPuts {
-    static final String CLOSED = "the client was closed";
-
     private final ExactlyOnce client;
-    private final Mailbox steps = new Mailbox(this::onInternalError);
+    private final Mailbox mailbox = new Mailbox(this::onInternalError);
 
-    // Only the steps use the fields below.
+    // Only the mailbox's tasks use the fields below.
     private final Joiner<JoinedPut> joiner;
     private final Set<JoinedPut> unsent = new LinkedHashSet<>();
     private final Map<JoinedPut, Transaction> sent = new LinkedHashMap<>();
@@ -52,11 +51,11 @@ final class JoinedPuts {
         this.client = client;
     }
 
-    /** Gives a put its place at once, so that later puts of its key also wait while its lease is being granted. */
+    /** Queues a put even before its lease is granted, so that later puts of the same key cannot overtake it. */
     void add(JoinedPut put, CompletableFuture<?> granted) {
-        steps.execute(() -> {
+        mailbox.execute(() -> {
             if (isClosed) {
-                endUnsent(put, CLOSED);
+                endUnsent(put, StopReason.CLIENT_CLOSED);
             } else if (!put.result().isDone()) { // Otherwise, its caller has given up already.
                 unsent.add(put);
                 joiner.add(put);
@@ -64,9 +63,9 @@ final class JoinedPuts {
         });
         Futures.whenDone(
                 granted,
-                (done, failure) -> steps.execute(() -> {
+                (done, failure) -> mailbox.execute(() -> {
                     if (failure == null) {
-                        joiner.ready(put);
+                        joiner.markReady(put);
                     } else {
                         endUnsent(put, failures(put).notGranted(failure));
                     }
@@ -80,13 +79,13 @@ final class JoinedPuts {
             List<JoinedPut> inTime = new ArrayList<>(next.size());
             for (JoinedPut put : next) {
                 if (put.isLate()) {
-                    endUnsent(put, "");
+                    endUnsent(put, StopReason.DEADLINE_PASSED);
                 } else {
                     inTime.add(put);
                 }
             }
             if (inTime.isEmpty()) {
-                joiner.ended(next);
+                joiner.onRequestEnded(next);
             } else {
                 send(inTime);
             }
@@ -98,44 +97,46 @@ final class JoinedPuts {
         try {
             transaction = new Transaction(newWrite(puts), puts);
         } catch (Throwable thrown) {
-            joiner.ended(puts);
+            joiner.onRequestEnded(puts);
             throw thrown;
         }
         for (JoinedPut put : puts) {
             unsent.remove(put);
             sent.put(put, transaction);
         }
-        Futures.onSuccess(transaction.write().result(), ending -> steps.execute(() -> ended(transaction, ending)));
+        Futures.onSuccess(
+                transaction.write().result(), ending -> mailbox.execute(() -> onTransactionEnded(transaction, ending)));
         transaction.write().start(CompletableFuture.completedFuture(true));
     }
 
     private OnceWrite newWrite(List<JoinedPut> puts) {
         JoinedPut first = puts.get(0);
-        Optional<Caller> caller = puts.size() == 1 ? first.caller() : Optional.empty(); // Its interrupt would hit all.
+        // A shared transaction uses no caller's thread, because an interrupt would cancel all its puts.
+        Optional<Caller> caller = puts.size() == 1 ? first.caller() : Optional.empty();
         List<CallOptions> served = puts.stream().map(JoinedPut::options).toList();
         return client.newWrite(first.requestsFor(puts), served, firstDeadline(puts), caller);
     }
 
-    /** A transaction has to be settled in time for the first of its callers. */
+    /** Returns the most urgent deadline of the puts, because their transaction has to be settled in time for all. */
     private static Optional<Deadline> firstDeadline(List<JoinedPut> puts) {
         return puts.stream().flatMap(put -> put.limits().deadline().stream()).min(comparing(TimeLimits::timeToWrite));
     }
 
-    private void ended(Transaction transaction, DeferredResult ending) {
+    private void onTransactionEnded(Transaction transaction, DeferredResult ending) {
         List<JoinedPut> puts = transaction.puts();
-        joiner.ended(puts);
+        joiner.onRequestEnded(puts);
         int together = puts.size() > 1 && transaction.isNotApplied() ? togetherAfter(puts, ending) : 0;
         for (int i = 0; i < puts.size(); i++) {
             JoinedPut put = puts.get(i);
-            if (together == 0 || !sent.containsKey(put)) { // A broken step may have ended the put.
+            if (together == 0 || !sent.containsKey(put)) { // onInternalError may have ended the put already.
                 joiner.remove(put);
-                put.ended(transaction.write(), ending, i);
-            } else if (put.whyGivenUp().isPresent()) {
+                put.onTransactionEnded(transaction.write(), ending, i);
+            } else if (put.stopReason().isPresent()) {
                 joiner.remove(put);
-                put.endUnsent(failures(put).cancelled(put.whyGivenUp().get()).givenUp());
+                put.endUnsent(failures(put).recordStop(put.stopReason().get()).givenUp());
             } else {
                 unsent.add(put);
-                joiner.again(put, together);
+                joiner.requeue(put, together);
             }
             sent.remove(put);
         }
@@ -151,41 +152,42 @@ final class JoinedPuts {
             ending.result();
             return 1;
         } catch (EtcdException failure) {
-            return failure instanceof RefusedException refused ? joiner.refused(puts, refused) : 1;
+            return failure instanceof RefusedException refused ? joiner.onRefused(puts, refused) : 1;
         }
     }
 
-    /** The caller of a put does not wait any longer. The others of its transaction do. */
-    void giveUp(JoinedPut put, String why) {
-        steps.execute(() -> {
-            put.markGivenUp(why);
+    /** Ends the wait for a put that was cancelled or has reached its deadline. Other callers keep waiting. */
+    void giveUp(JoinedPut put, StopReason reason) {
+        mailbox.execute(() -> {
+            put.markGivenUp(reason);
             Transaction transaction = sent.get(put);
             if (transaction == null) {
-                endUnsent(put, why);
+                endUnsent(put, reason);
                 sendNext();
                 return;
             }
-            Consumer<OnceFailures> endOpen = known -> put.endOpen(known.of(put, put.deadline(), why), client);
-            if (transaction.puts().size() == 1) { // A put that has a result to read shares no transaction.
-                transaction.write().giveUp(why, endOpen);
+            Consumer<OnceFailures> endInDoubt = known -> put.endInDoubt(known.of(put, put.deadline(), reason), client);
+            if (transaction.puts().size() == 1) { // No other caller needs this write or its result.
+                transaction.write().giveUp(reason, endInDoubt);
                 return;
             }
-            if (why.isEmpty()) {
-                transaction.write().stop(why); // After a deadline, it is time to settle the transaction in any case.
+            if (reason instanceof StopReason.DeadlinePassed) {
+                // The transaction has the most urgent deadline of its puts, so it has to be settled now.
+                transaction.write().stop(reason);
             }
-            transaction.write().ifOpen(endOpen);
+            transaction.write().ifUnsettled(endInDoubt);
         });
     }
 
-    private void endUnsent(JoinedPut put, String why) {
-        endUnsent(put, failures(put).cancelled(why).notBegun(client.calls()));
+    private void endUnsent(JoinedPut put, StopReason reason) {
+        endUnsent(put, failures(put).recordStop(reason).notBegun(client.calls()));
     }
 
-    private void endUnsent(JoinedPut put, DeferredResult why) {
+    private void endUnsent(JoinedPut put, DeferredResult ending) {
         unsent.remove(put);
         joiner.remove(put);
         if (!put.result().isDone()) {
-            put.endUnsent(why);
+            put.endUnsent(ending);
         }
     }
 
@@ -193,7 +195,10 @@ final class JoinedPuts {
         return new OnceFailures(put, client.guards(), put.deadline());
     }
 
-    /** A step has thrown. Ends the puts that wait for a further step. The transactions that are under way go on. */
+    /**
+     * Fails the unsent puts after a task has thrown, and completes those whose transaction has ended. Running
+     * transactions go on.
+     */
     private void onInternalError(Throwable cause) {
         Futures.log(cause);
         List.copyOf(unsent).forEach(put -> endUnsent(put, failures(put).notApplied(cause)));
@@ -201,7 +206,7 @@ final class JoinedPuts {
             if (transaction.write().result().isDone()) {
                 sent.remove(put);
                 joiner.remove(put);
-                put.ended(
+                put.onTransactionEnded(
                         transaction.write(),
                         transaction.write().result().join(),
                         transaction.puts().indexOf(put));
@@ -211,13 +216,13 @@ final class JoinedPuts {
 
     /** Sends no more puts. The client settles the transactions that are under way. */
     void close() {
-        steps.execute(() -> {
+        mailbox.execute(() -> {
             isClosed = true;
             endWaiting();
         });
     }
 
     private void endWaiting() {
-        List.copyOf(unsent).forEach(put -> endUnsent(put, CLOSED));
+        List.copyOf(unsent).forEach(put -> endUnsent(put, StopReason.CLIENT_CLOSED));
     }
 }

@@ -13,6 +13,7 @@ import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Mailbox;
 import dev.pinwheel.etcd.internal.v3.Retries;
+import dev.pinwheel.etcd.internal.v3.join.StopReason;
 import dev.pinwheel.etcd.internal.v3.lease.ManagedLease;
 import dev.pinwheel.etcd.internal.v3.once.GuardObservation.Plain;
 import dev.pinwheel.etcd.internal.v3.once.WriteTask.Applied;
@@ -29,8 +30,28 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs one write: does what its {@link WriteState} decides until it is known whether the write was applied. If that
  * takes longer than the caller waits, goes on in the background. Thread-safe.
+ *
+ * <pre>
+ * QUEUED → RUNNING → ENDED
+ * QUEUED → SHED    → ENDED
+ * </pre>
+ *
+ * <p>{@link #stop} ends a queued or shed write at once. A running write that is in doubt first has to be settled: it
+ * finds out whether a copy of its request was applied, and keeps late copies from being applied. A closing client stops
+ * all writes, waits for a limited time, and then ends them in any phase.
  */
 final class OnceWrite implements PendingWrite {
+    private enum Phase {
+        /** The write waits for earlier writes to be settled, for the leases of its keys, or for the pool of guards. */
+        QUEUED,
+        /** The client is overloaded and will not send the write. The write stops itself at its deadline. */
+        SHED,
+        /** The write sends the requests that its {@link WriteState} asks for. */
+        RUNNING,
+        /** The write has left the pool of guards. It may still be reading a lost result from etcd's history. */
+        ENDED
+    }
+
     private final ExactlyOnce client;
     private final Calls calls;
     private final OnceRequests requests;
@@ -40,20 +61,19 @@ final class OnceWrite implements PendingWrite {
     private final OnceFailures failures;
     private final WriteGuard guard;
     private final WriteResult result;
-    private final Mailbox steps = new Mailbox(this::onInternalError);
-    private final CurrentWork work = new CurrentWork(steps);
+    private final Mailbox mailbox = new Mailbox(this::onInternalError);
+    private final CurrentWork work = new CurrentWork(mailbox);
 
-    // Only the steps use the fields below.
+    // Only the mailbox's tasks use the fields below.
+    private Phase phase = Phase.QUEUED;
     private WriteState state = WriteState.begin(0);
     private WriteTask lastTask = Request.WRITE;
-    private int repetitions; // Of the last task.
+    private int repetitions; // How often lastTask was repeated.
 
-    private boolean isUnderWay; // Whether the state has yet to learn how a copy of the write has ended.
-    private boolean hasBegun;
+    private boolean isCopyInFlight; // Whether a WRITE request was started whose result is not yet in the state.
     private long beganAt;
-    private boolean hasEnded;
-    private boolean isStopped;
-    private boolean isNotSent;
+    private boolean isStopped; // Whether the write must send no further copy.
+    private boolean isNotSent; // Whether the write has stopped because a request could not be sent.
 
     OnceWrite(
             ExactlyOnce client,
@@ -85,30 +105,31 @@ final class OnceWrite implements PendingWrite {
 
     @Override
     public void start(CompletableFuture<?> granted) {
-        Futures.whenDone(granted, (done, failure) -> steps.execute(() -> takeGuard(failure)));
+        Futures.whenDone(granted, (done, failure) -> mailbox.execute(() -> takeGuard(failure)));
     }
 
     private void takeGuard(@Nullable Throwable notGranted) {
-        if (hasEnded) {
+        if (phase == Phase.ENDED) {
             return;
         }
         if (notGranted == null) {
-            guard.request(limits.forWriting(), taken -> steps.execute(() -> begin(taken)));
+            guard.request(limits.forWriting(), taken -> mailbox.execute(() -> begin(taken)));
         } else {
             release(guard::discard);
-            result.notApplied(failures.notGranted(notGranted));
+            result.onNotApplied(failures.notGranted(notGranted));
         }
     }
 
     private void begin(Optional<GuardKey> taken) {
-        if (hasEnded) {
-            client.pool().release(taken); // The caller has not waited so long.
+        if (phase == Phase.ENDED) {
+            client.pool().release(taken); // The write has ended while it waited for the guard.
         } else if (limits.forWriting().filter(overload()::shouldShed).isPresent()) {
             client.pool().release(taken);
+            phase = Phase.SHED;
             // A shed write stops itself, because all callers of joined puts may leave before their deadlines (F22.7).
-            work.pause(calls.timer(), limits.deadline().orElseThrow().left(), () -> stop(""));
+            work.pause(calls.timer(), limits.deadline().orElseThrow().left(), () -> stop(StopReason.DEADLINE_PASSED));
         } else {
-            hasBegun = true;
+            phase = Phase.RUNNING;
             beganAt = calls.runtime().nanoTime();
             state = guard.take(taken);
             next();
@@ -120,7 +141,7 @@ final class OnceWrite implements PendingWrite {
     }
 
     private void next() {
-        if (state.isOpen() && !isSettling() && limits.isTimeForTheFence()) {
+        if (state.isInDoubt() && !isSettling() && limits.isTimeForTheFence()) {
             overload().missed(limits.forWriting().orElseThrow(), beganAt);
         }
         if (isStopped || limits.isTimeForTheFence()) {
@@ -130,33 +151,36 @@ final class OnceWrite implements PendingWrite {
         lastTask = state.task();
         if (!(state.task() instanceof Request request)) {
             end();
-        } else if (request == Request.MAKE_GUARD && guard.name().isEmpty()) {
+        } else if (request == Request.MAKE_GUARD && !guard.hasName()) {
             findLease();
         } else {
             CompletableFuture<RequestResult> call = send(request);
-            work.follow(call, () -> call.cancel(true), (reply, failure) -> {
+            work.follow(call, () -> call.cancel(true), (response, failure) -> {
                 if (failure == null) {
-                    replied(reply);
+                    onRequestEnded(response);
                 } else {
-                    failed(failure);
+                    onRequestFailed(failure);
                 }
             });
         }
     }
 
-    /** Only the write runs on its caller's thread: the other requests have to go on when the caller leaves. */
+    /**
+     * Sends a request. Only {@code WRITE} may use the caller's thread, because other requests can outlast the caller.
+     */
     private CompletableFuture<RequestResult> send(Request request) {
         Calls limited = callsFor(request);
         return switch (request) {
             case MAKE_GUARD -> limited.start(requests.make(guard.name(), guard.leaseId()));
             case WRITE -> {
-                Steps<RequestResult> write = requests.write(guard.name(), state.guard(), guard.version());
-                isUnderWay = true;
+                Steps<RequestResult> write = requests.write(guard.name(), state.guardRevision(), guard.version());
+                isCopyInFlight = true;
                 yield limited.start(options -> write.start(options.withThreads(work, caller)));
             }
-            case RESET_GUARD, FENCE -> limited.start(requests.fence(guard.name(), state.guard(), guard.version()));
-            case DELETE_GUARD -> limited.start(requests.delete(guard.name(), state.guard(), guard.version()));
-            case READ_HISTORY -> GuardHistory.read(limited, client.watches(), guard.name(), state.guard());
+            case RESET_GUARD, FENCE ->
+                limited.start(requests.fence(guard.name(), state.guardRevision(), guard.version()));
+            case DELETE_GUARD -> limited.start(requests.delete(guard.name(), state.guardRevision(), guard.version()));
+            case READ_HISTORY -> GuardHistory.read(limited, client.watches(), guard.name(), state.guardRevision());
         };
     }
 
@@ -174,12 +198,14 @@ final class OnceWrite implements PendingWrite {
                 failures.add(Request.MAKE_GUARD, known);
                 next();
             } else {
-                failed(failure);
+                onRequestFailed(failure);
             }
         });
     }
 
-    /** Writes share the grant, so it can end before the time of this one is up. */
+    /**
+     * Returns whether to retry a failed lease grant. Writes share the grant, so it can fail while this write has time.
+     */
     private boolean mayGrantAgain(EtcdException failure) {
         boolean isWorthWaiting = failure instanceof DeadlineExceededException
                 || calls.waitsForReadyAfter(failure)
@@ -187,23 +213,23 @@ final class OnceWrite implements PendingWrite {
         return isWorthWaiting && !limits.isTimeForTheFence();
     }
 
-    private void failed(Throwable failure) {
+    private void onRequestFailed(Throwable failure) {
         Throwable thrown = failure instanceof CallCancelledException ? failure.getCause() : null;
-        if (thrown != null && failures.recordInternalError(thrown)) { // The client has failed within the call (E14).
+        if (thrown != null && failures.recordInternalError(thrown)) { // The client's own code has thrown (E14).
             Futures.log(thrown);
             isStopped = true;
         }
         if (failure instanceof EtcdException known) {
-            replied(RequestResult.failed(known));
+            onRequestEnded(RequestResult.failed(known));
         } else {
             onInternalError(failure);
         }
     }
 
-    private void replied(RequestResult reply) {
+    private void onRequestEnded(RequestResult response) {
         Request asked = (Request) state.task();
-        learn(asked, reply);
-        isUnderWay = false;
+        learn(asked, response);
+        isCopyInFlight = false;
         if (state.task() == asked || (asked == Request.DELETE_GUARD && state.task() == Request.FENCE)) {
             pause();
         } else {
@@ -211,20 +237,23 @@ final class OnceWrite implements PendingWrite {
         }
     }
 
-    /** Passes a reply on to the state, unless it says nothing about the write. The request is repeated then. */
-    private void learn(Request asked, RequestResult reply) {
-        reply.failure().ifPresent(failure -> failures.add(asked, failure));
-        if (asked == Request.MAKE_GUARD && reply.isOfLostLease()) {
+    /**
+     * Updates the state with a response. The state stays the same if the request was not sent, or if the lease for a
+     * new guard is lost.
+     */
+    private void learn(Request asked, RequestResult response) {
+        response.failure().ifPresent(failure -> failures.add(asked, failure));
+        if (asked == Request.MAKE_GUARD && response.isOfLostLease()) {
             guard.forgetLease();
-        } else if (reply.isNotSent()) {
-            isNotSent = !state.isOpen(); // Like other writes, it does not wait for a cluster that is down.
+        } else if (response.isNotSent()) {
+            isNotSent = !state.isInDoubt(); // Fail fast if the cluster is down, unless an earlier copy is in doubt.
             isStopped |= isNotSent;
         } else {
-            result.add(asked, reply);
-            long known = state.guard();
-            state = (reply.isRepeated() ? state.after(Plain.UNANSWERED) : state).after(reply.answer());
-            if (state.guard() > known) {
-                guard.changed();
+            result.add(asked, response);
+            long known = state.guardRevision();
+            state = (response.isRepeated() ? state.after(Plain.UNANSWERED) : state).after(response.observation());
+            if (state.guardRevision() > known) {
+                guard.onChanged();
             }
             if (state.task() == Request.MAKE_GUARD && asked != Request.MAKE_GUARD) {
                 guard.forgetName();
@@ -244,44 +273,49 @@ final class OnceWrite implements PendingWrite {
 
     /** Returns whether the write is finding out if a copy was applied. Stopping the write does not end that. */
     private boolean isSettling() {
-        return state.isOpen() && state.task() != Request.WRITE;
+        return state.isInDoubt() && state.task() != Request.WRITE;
     }
 
     private void end() {
+        Phase lastPhase = phase;
         boolean needsReset = state.task() instanceof NotApplied end && end.needsReset();
-        release(() -> guard.release(state.guard(), needsReset));
+        release(() -> guard.release(state.guardRevision(), needsReset));
         if (state.task() instanceof Applied applied) {
-            result.applied(applied, () -> callsFor(Request.READ_HISTORY));
+            result.onApplied(applied, () -> callsFor(Request.READ_HISTORY));
         } else if (state.task() instanceof NotApplied notApplied) {
-            result.notApplied(endingFor(notApplied.cause()));
+            result.onNotApplied(endingFor(notApplied.cause(), lastPhase));
         } else {
-            result.unknown(guard.name());
+            result.onUnknown(guard.name());
         }
     }
 
-    private DeferredResult endingFor(Cause cause) {
+    private DeferredResult endingFor(Cause cause, Phase lastPhase) {
         return switch (cause) {
             case CONDITIONS -> result.failedConditions();
             case REFUSED -> failures.refused();
-            case NONE, GIVEN_UP ->
-                isNotSent ? failures.notSent() : hasBegun ? failures.givenUp() : failures.notBegun(calls);
+            case NONE, GIVEN_UP -> {
+                if (isNotSent) {
+                    yield failures.notSent();
+                }
+                yield lastPhase == Phase.RUNNING ? failures.givenUp() : failures.notBegun(calls);
+            }
         };
     }
 
-    /** A step has thrown. The write is settled as if its caller had given up, unless that throws, too. */
+    /** Handles an exception in a task. The first one stops and settles the write; a second one abandons it. */
     private void onInternalError(Throwable cause) {
-        Futures.log(cause); // The caller does not see it if the write turns out to be applied.
-        if (failures.recordInternalError(cause) && !hasEnded) {
+        Futures.log(cause); // The caller does not see the exception if the write turns out to be applied.
+        if (failures.recordInternalError(cause) && phase != Phase.ENDED) {
             isStopped = true;
             Futures.guard(this::dropWork, this::onInternalError);
-        } else if (hasEnded) {
+        } else if (phase == Phase.ENDED) {
             result.onInternalError(cause);
         } else {
             abandon(cause);
         }
     }
 
-    /** Deletes the guard, which also keeps late copies from being applied. */
+    /** Ends the write without settling it. Tries to delete the guard, which keeps late copies from being applied. */
     private void abandon(Throwable cause) {
         release(guard::discard);
         Futures.guard(() -> deleteGuard(() -> result.onInternalError(cause)), thrown -> {
@@ -292,53 +326,51 @@ final class OnceWrite implements PendingWrite {
 
     private void deleteGuard(Runnable then) {
         work.stop();
-        if (state.task() instanceof Request && !state.isOpen() && !isUnderWay) {
+        if (state.task() instanceof Request && !state.isInDoubt() && !isCopyInFlight) {
             result.settleAsNotApplied();
         }
-        if (guard.name().isEmpty()) {
+        if (!guard.hasName()) {
             then.run();
         } else {
             Futures.whenDone(send(Request.DELETE_GUARD), (deleted, failure) -> then.run());
         }
     }
 
-    /** Ends the write, and with the given action its use of the guard. */
+    /** Moves to {@code ENDED}, and runs {@code ofGuard}, which releases or discards the guard. */
     private void release(Runnable ofGuard) {
-        hasEnded = true;
+        phase = Phase.ENDED;
         ofGuard.run();
-        Futures.whenDone(result(), (known, failure) -> client.ended(this)); // A lost result may have to be read.
+        // The client tracks the write until its result is complete, because a lost result may still have to be read.
+        Futures.whenDone(result(), (known, failure) -> client.onWriteEnded(this));
     }
 
     @Override
-    public void giveUp(String why) {
-        giveUp(why, known -> {
-            client.order().givenUp(this);
-            result.stillOpen(calls);
+    public void giveUp(StopReason reason) {
+        giveUp(reason, known -> {
+            client.order().onGivenUp(this);
+            result.endInDoubt(calls);
         });
     }
 
-    /** The only caller leaves. {@code endOpen} ends its wait if it is not known yet whether the write was applied. */
-    void giveUp(String why, Consumer<OnceFailures> endOpen) {
-        stop(why);
-        ifOpen(endOpen.andThen(known -> result.markUnwanted()));
-        if (!why.isEmpty()) { // At the deadline, the read ends by itself, with a better message.
-            steps.execute(() -> work.afterInterrupt(() -> result.stopReading(calls)));
+    /** Stops the write, because its only caller leaves. Runs {@code endInDoubt} if the outcome is not known yet. */
+    void giveUp(StopReason reason, Consumer<OnceFailures> endInDoubt) {
+        stop(reason);
+        ifUnsettled(endInDoubt.andThen(known -> result.markUnwanted()));
+        // At the deadline, the read of a lost result fails by itself, with a better message.
+        if (reason instanceof StopReason.Cancelled) {
+            mailbox.execute(() -> work.afterInterrupt(() -> result.stopReading(calls)));
         }
     }
 
-    /**
-     * Sends no further copy of the write, and begins to settle it.
-     *
-     * @param why see {@link #giveUp}
-     */
-    void stop(String why) {
-        steps.execute(() -> {
-            failures.cancelled(why);
+    /** Sends no further copy of the write, and begins to settle it. */
+    void stop(StopReason reason) {
+        mailbox.execute(() -> {
+            failures.recordStop(reason);
             isStopped = true;
-            if (!why.isEmpty() && work.interrupt(why)) {
-                return; // A copy that was only waiting for etcd needs no fence.
+            if (reason instanceof StopReason.Cancelled cancelled && work.interrupt(cancelled.text())) {
+                return; // Wait for the cancelled request's result. If it was never sent, no fence is needed.
             }
-            if (!hasEnded && !isSettling()) {
+            if (phase != Phase.ENDED && !isSettling()) {
                 dropWork();
             }
         });
@@ -346,37 +378,37 @@ final class OnceWrite implements PendingWrite {
 
     /** Goes on without the result of the current work. */
     private void dropWork() {
-        if (isUnderWay && state.task() == Request.WRITE) {
+        if (isCopyInFlight && state.task() == Request.WRITE) {
             state = state.after(Plain.UNANSWERED);
         }
-        isUnderWay = false;
+        isCopyInFlight = false;
         work.stop();
         next();
     }
 
-    /** Passes on what has failed so far, if it is not known yet whether the write was applied. */
-    void ifOpen(Consumer<OnceFailures> action) {
-        steps.execute(() -> work.afterInterrupt(() -> {
+    /** Runs {@code action} with the failures so far, unless the write is settled. */
+    void ifUnsettled(Consumer<OnceFailures> action) {
+        mailbox.execute(() -> work.afterInterrupt(() -> {
             if (!settled().isDone()) {
                 action.accept(failures);
             }
         }));
     }
 
-    /** The closing client revokes the lease of the guard. */
-    void leaseIsRevoked() {
-        steps.execute(failures::leaseIsRevoked);
+    /** Records that the closing client is about to revoke the guard's lease. */
+    void onRevokingLease() {
+        mailbox.execute(failures::onRevokingLease);
     }
 
     /** Ends the write without its outcome, because the client is closed. */
-    void clientClosed() {
-        steps.execute(() -> {
-            if (hasEnded) {
-                return; // The read of its result ends with the client's other calls.
+    void onClientClosed() {
+        mailbox.execute(() -> {
+            if (phase == Phase.ENDED) {
+                return; // If a lost result is being read, closing the client fails that read.
             }
             work.stop();
             if (!settled().isDone()) {
-                result.stillOpen(calls);
+                result.endInDoubt(calls);
             }
             release(guard::discard);
             result.onInternalError(ClientClosed.exception());

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 final class WriteGuard {
     private final GuardPool pool;
     private final GuardLease leases;
-    private String name = "";
+    private Optional<String> name = Optional.empty();
     private long version;
     private @Nullable ManagedLease lease;
     private boolean isTaken;
@@ -27,12 +27,12 @@ final class WriteGuard {
         pool.take(receiver, deadline);
     }
 
-    /** Uses what the pool has given. Returns the state in which the write begins. */
+    /** Takes the guard from the pool, if there is one. Returns the state in which the write begins. */
     WriteState take(Optional<GuardKey> given) {
         isTaken = true;
         waiting = null;
         given.ifPresent(guard -> {
-            name = guard.name();
+            name = Optional.of(guard.name());
             version = guard.version();
             lease = guard.lease();
         });
@@ -42,9 +42,13 @@ final class WriteGuard {
                 : WriteState.begin(revision);
     }
 
-    /** Returns the name; empty if the write has yet to choose one. */
+    /** Returns false if the write has yet to choose a name for a new guard. */
+    boolean hasName() {
+        return name.isPresent();
+    }
+
     String name() {
-        return name;
+        return name.orElseThrow();
     }
 
     /** Returns how often the guard has changed, as far as the write knows. */
@@ -52,8 +56,8 @@ final class WriteGuard {
         return version;
     }
 
-    /** The write has learned of the guard's next change. */
-    void changed() {
+    /** Counts one more change of the guard. */
+    void onChanged() {
         version++;
     }
 
@@ -64,38 +68,38 @@ final class WriteGuard {
     /** Chooses a name that was never used. */
     void nameOn(ManagedLease granted) {
         lease = granted;
-        name = leases.newName();
+        name = Optional.of(leases.newName());
         version = 0;
     }
 
     /** Forgets the name of a lost guard, which is never used again. */
     void forgetName() {
-        name = "";
+        name = Optional.empty();
     }
 
     /** Forgets a lease that etcd does not know. */
     void forgetLease() {
         if (lease != null) {
             leases.forget(lease);
-            name = "";
+            name = Optional.empty();
         }
     }
 
     /**
-     * Leaves the guard to the next write, unless it was lost. That write also finishes a guard that this one has only
-     * begun to make, because etcd may have it already, and no write has used it.
+     * Returns the guard to the pool, unless it was lost. A guard whose creation is unconfirmed also goes back, because
+     * its key may exist already. The next write then finishes making it.
      *
-     * @param revision that of the guard's last change; 0 if the guard is lost or unfinished
+     * @param revision the revision of the guard's last change; 0 if the guard is lost or unfinished
      */
     void release(long revision, boolean needsReset) {
-        boolean isUnfinished = !name.isEmpty() && version == 0;
+        boolean isUnfinished = hasName() && version == 0;
         endUse(
                 (revision > 0 || isUnfinished) && lease != null
-                        ? Optional.of(new GuardKey(name, revision, version, lease, needsReset))
+                        ? Optional.of(new GuardKey(name(), revision, version, lease, needsReset))
                         : Optional.empty());
     }
 
-    /** Ends the use, and lets no other write use the name. */
+    /** Leaves the pool without returning the guard, so that no other write uses it. */
     void discard() {
         endUse(Optional.empty());
     }

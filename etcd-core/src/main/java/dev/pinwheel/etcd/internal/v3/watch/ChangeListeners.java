@@ -11,11 +11,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls the listeners of a mirror after changes: one after the other, in the order in which they were added. Skips
- * entries that were replaced meanwhile. Thread-safe.
+ * Calls the listeners of a mirror after changes: one after the other, in the order in which they were added. If the
+ * mirror changes several times during a call, the listeners get only its latest entries. Thread-safe.
  */
 final class ChangeListeners {
-    private final MirrorStore copy;
+    private final MirrorStore store;
     private final Executor callbacks;
     private final ClientEvents events;
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
@@ -23,7 +23,7 @@ final class ChangeListeners {
     /** The changes since the last round of calls began; 1 or more while a round is running. */
     private final AtomicInteger changes = new AtomicInteger();
 
-    /** A listener, and what it has seen last; null until its first call has ended. */
+    /** A listener, and the last state that it has seen. That state is null until the first call has returned. */
     private static final class Listener {
         private final Consumer<List<KeyValue>> consumer;
         private volatile MirrorStore.@Nullable State seen;
@@ -39,16 +39,16 @@ final class ChangeListeners {
         }
     }
 
-    ChangeListeners(MirrorStore copy, Executor callbacks, ClientEvents events) {
-        this.copy = copy;
+    ChangeListeners(MirrorStore store, Executor callbacks, ClientEvents events) {
+        this.store = store;
         this.callbacks = callbacks;
         this.events = events;
-        copy.whenChanged(this::changed);
+        store.whenChanged(this::onChanged);
     }
 
     /** Calls a listener on this thread, and later after each change. If it throws now, it is not called again. */
     void add(Consumer<List<KeyValue>> consumer) {
-        MirrorStore.State first = copy.state();
+        MirrorStore.State first = store.state();
         Listener listener = new Listener(consumer);
         listeners.add(listener);
         try {
@@ -58,13 +58,13 @@ final class ChangeListeners {
             throw refused;
         }
         listener.seen = first;
-        if (copy.latest().filter(listener::isOutdated).isPresent()) {
-            changed(); // That change came during the first call.
+        if (store.latest().filter(listener::isOutdated).isPresent()) {
+            onChanged(); // The mirror has changed during the first call.
         }
     }
 
-    private void changed() {
-        if (!listeners.isEmpty() && copy.isOpen() && changes.getAndIncrement() == 0) {
+    private void onChanged() {
+        if (!listeners.isEmpty() && store.isOpen() && changes.getAndIncrement() == 0) {
             callbacks.execute(this::callUntilCurrent);
         }
     }
@@ -73,7 +73,7 @@ final class ChangeListeners {
         int before;
         do {
             before = changes.get();
-            copy.latest().ifPresent(this::callAll);
+            store.latest().ifPresent(this::callAll);
         } while (!changes.compareAndSet(before, 0));
     }
 

@@ -3,36 +3,39 @@ package dev.pinwheel.etcd.internal.v3.watch;
 import dev.pinwheel.etcd.internal.v3.wire.WatchRequests;
 import dev.pinwheel.etcd.v3.watch.WatchOptions;
 
-/** What a watch requests of a member, on one stream. Not final, so that a test can count steps. Thread-safe. */
+/**
+ * The server-side watch that feeds a {@link Watch} on one stream. Not final, so that a test can count its calls.
+ * Thread-safe.
+ */
 class ServerWatch {
-    /** A member sends the changes of at most so many revisions at a time. */
+    /** A member sends the changes of at most this many revisions in one response. */
     private static final int REVISIONS_OF_A_RESPONSE = 1000;
 
     private final Watch watch;
     private final WatchOptions options;
     private final long next;
-    private final boolean isCut;
+    private final boolean allowsFragments;
+    private final boolean skipsPast;
     private volatile boolean isEarly;
-    private volatile boolean skipsPast;
     private volatile long id;
     private volatile boolean isCancelled;
 
     /**
-     * Nothing has been sent yet.
+     * Creates a watch that has not been requested yet.
      *
      * @param options say which changes the member should send
-     * @param id the one that the request asks for
+     * @param id the watch id to ask for
      * @param next the first revision whose changes the watch needs
-     * @param isEarly whether to start one revision before that on any member
-     * @param isCut whether the member has to cut long responses
+     * @param allowsFragments whether the member should split long responses into fragments
      */
-    ServerWatch(Watch watch, WatchOptions options, long id, long next, boolean isEarly, boolean isCut) {
+    ServerWatch(Watch watch, WatchOptions options, long id, long next, RequestMode mode, boolean allowsFragments) {
         this.watch = watch;
         this.options = options;
         this.id = id;
         this.next = next;
-        this.isEarly = isEarly;
-        this.isCut = isCut;
+        this.isEarly = mode.startsEarly();
+        this.skipsPast = mode.skipsPast();
+        this.allowsFragments = allowsFragments;
     }
 
     /** Returns where a watch starts at the member. Never 0, which means "now". */
@@ -47,17 +50,13 @@ class ServerWatch {
 
     /**
      * Returns the request that creates the watch. On a member that loses deletions, the watch starts one revision
-     * early: a compaction at the first revision that it needs is then a gap.
+     * early. A compaction that may have dropped a needed deletion is then reported as a gap.
      */
     byte[] request(MemberVersion version) {
         isEarly |= version.losesDeletions();
         WatchedRange range = watch.range();
-        return WatchRequests.create(id, range.namespace(), range.keys(), options, skipsPast ? 0 : start(), isCut);
-    }
-
-    /** Lets the member start the watch at its present revision. */
-    void skipPast() {
-        skipsPast = true;
+        return WatchRequests.create(
+                id, range.namespace(), range.keys(), options, skipsPast ? 0 : start(), allowsFragments);
     }
 
     /** Returns whether changes may have been skipped, if the member has created the watch at this revision. */
@@ -82,13 +81,13 @@ class ServerWatch {
                 start());
     }
 
-    /** Returns whether the member leaves out a kind of changes. */
+    /** Returns whether the member leaves out puts or deletions. */
     boolean isFiltered() {
         return !options.hasPuts() || !options.hasDeletes();
     }
 
-    boolean isCut() {
-        return isCut;
+    boolean allowsFragments() {
+        return allowsFragments;
     }
 
     /** Returns the first revision that the request has asked for. */
@@ -96,13 +95,18 @@ class ServerWatch {
         return start(next, isEarly);
     }
 
-    /** Returns whether the member may have had more changes up to its revision than fitted into a response. */
+    /**
+     * Returns whether a response may have hit the limit of revisions, so that changes up to {@code revision} are still
+     * to come.
+     */
     boolean mayHaveMore(long lastChange, long revision) {
         return lastChange >= next && lastChange < revision && revision - start() >= REVISIONS_OF_A_RESPONSE;
     }
 
-    /** The responses for the watch have this id from now on: one that a proxy has chosen, or that of a group. */
-    void servedBy(long withId) {
+    /**
+     * Sets the id under which responses arrive, after a proxy has chosen its own id or the watch has joined a group.
+     */
+    void changeId(long withId) {
         id = withId;
     }
 
@@ -110,7 +114,7 @@ class ServerWatch {
         return id;
     }
 
-    void cancelled() {
+    void markCancelled() {
         isCancelled = true;
     }
 

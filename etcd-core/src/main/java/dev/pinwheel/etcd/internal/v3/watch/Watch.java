@@ -22,10 +22,21 @@ import java.util.function.Supplier;
 
 /**
  * Runs one watch: does what its {@link WatchState} decides, and delivers its events as its listener requests them. Has
- * no thread of its own. If too many events wait for the listener, the watch leaves the stream that it shares with
- * others. When they are taken, it goes on with one that can wait for it.
+ * no thread of its own, and handles its inputs one at a time. Thread-safe.
  *
- * <p>Handles everything that happens in one order. Thread-safe.
+ * <pre>
+ * Begin → Receive ⇄ Verify
+ *           ↓ ↑       │
+ *          Resync ←───┘
+ *           ↓
+ *        ReportGap
+ * </pre>
+ *
+ * <p>These states are the {@link WatchTask}s. A watch from a given position starts in {@code Receive}. In every state,
+ * the watch ends when it is cancelled or the client closes.
+ *
+ * <p>If too many events wait for the listener, the watch leaves its shared stream. When the listener has taken them,
+ * the watch resumes on a stream for slow watches.
  */
 final class Watch implements EventSource {
     private final Watches watches;
@@ -36,20 +47,18 @@ final class Watch implements EventSource {
     private final WatchLag withoutStream;
     private final SourceSteps steps = new SourceSteps(this::endWithInternalError);
 
-    /** Ends when the watch has read where it starts, or has ended. */
+    /** Completes when the watch has read its start revision, or has ended. */
     private final CompletableFuture<Void> firstRead = new CompletableFuture<>();
 
     private volatile LongPredicate progressRequests = revision -> true;
 
-    // Only steps use the fields below.
+    // Only the tasks that run in "steps" use the fields below.
     private WatchState state;
     private WatchOptions optionsOfMember;
     private int lossesAtStart; // See RestoreDetector.losses.
+    private RequestMode nextRequest = RequestMode.NORMAL;
     private boolean hasBegun;
-    private boolean isBehind;
-    private boolean isReloading;
-    private boolean opensEarly;
-    private boolean skipsPast;
+    private boolean isReloading; // Whether a stalled mirror, not a gap, has caused the current Resync.
     private Runnable whenSkipped = () -> {};
 
     /**
@@ -73,10 +82,10 @@ final class Watch implements EventSource {
         this.backlog = watches.newBacklog(listener, state.position(), whenMoved);
     }
 
-    /** Returns steps that start the watch. If it begins with a read, they end after it, or with its failure. */
+    /** Returns steps that start the watch. If the watch begins with a read, the steps wait for that read. */
     Steps<EventSource> opening() {
         Steps<Runnable> first = state.task() instanceof WatchTask.Read read
-                ? range.reader().read(read.withEntries()).map(found -> () -> found(found))
+                ? range.reader().read(read.withEntries()).map(found -> () -> onRead(found))
                 : Steps.done(this::act);
         return first.then(step -> {
             begin(step);
@@ -84,7 +93,10 @@ final class Watch implements EventSource {
         });
     }
 
-    /** A watch from now on delivers every write that the client begins after this method has returned. */
+    /**
+     * Starts the watch. A watch "from now" delays the client's new writes until it has its start revision, so that it
+     * sees them.
+     */
     @Override
     public void start() {
         if (options.start().isEmpty() && !options.hasSnapshotAtStart()) {
@@ -96,7 +108,7 @@ final class Watch implements EventSource {
     /** Starts the watch as {@link Watches#openSkippingPast} describes. */
     void startSkippingPast(Runnable ifSkipped) {
         begin(() -> {
-            skipsPast = true;
+            nextRequest = RequestMode.SKIPPING_PAST;
             whenSkipped = ifSkipped;
             act();
         });
@@ -105,7 +117,7 @@ final class Watch implements EventSource {
     private void begin(Runnable firstStep) {
         steps.add(() -> {
             withoutStream.behind();
-            lossesAtStart = watches.history().losses();
+            lossesAtStart = watches.restoreDetector().losses();
             watches.add(this);
             hasBegun = true;
             firstStep.run();
@@ -135,7 +147,9 @@ final class Watch implements EventSource {
         return progressRequests.test(revision);
     }
 
-    /** Skips the changes up to a position, if the listener's copy of the range is still the one of that position. */
+    /**
+     * Skips the changes up to {@code present}, if {@code isSame} confirms that the mirror has not changed meanwhile.
+     */
     void skipTo(WatchPosition present, BooleanSupplier isSame) {
         steps.add(() -> {
             if (isSame.getAsBoolean()) {
@@ -144,9 +158,7 @@ final class Watch implements EventSource {
         });
     }
 
-    /**
-     * Continues with a snapshot, as after a compaction, if the listener's copy of the range has not moved meanwhile.
-     */
+    /** Loads a new snapshot, if {@code isSame} confirms that the mirror has not changed meanwhile. */
     void reload(BooleanSupplier isSame) {
         steps.add(() -> {
             if (isSame.getAsBoolean() && state.task() instanceof WatchTask.Receive) {
@@ -156,10 +168,11 @@ final class Watch implements EventSource {
         });
     }
 
-    /** Continues with a gap if the client has lost the history that this watch follows. */
+    /** Handles a gap if {@link RestoreDetector} has found a restore since this watch began. */
     void checkHistory() {
         steps.add(() -> {
-            if (state.followsHistory() && lossesAtStart != watches.history().losses()) {
+            if (state.followsHistory()
+                    && lossesAtStart != watches.restoreDetector().losses()) {
                 leaveMember();
                 advance(state.wentBack());
             }
@@ -191,7 +204,7 @@ final class Watch implements EventSource {
 
     /** Does the next task, unless the watch is busy or its listener has to catch up. */
     private void act() {
-        boolean canWait = isBehind || !(state.task() instanceof WatchTask.Receive);
+        boolean canWait = nextRequest.isSlow() || !(state.task() instanceof WatchTask.Receive);
         if (!hasBegun || !steps.isIdle() || (canWait && !backlog.isEmpty())) {
             return;
         }
@@ -204,25 +217,24 @@ final class Watch implements EventSource {
         } else if (task instanceof WatchTask.ReportGap gap) {
             endNow(() -> WatchExceptions.gap(range, gap));
         } else {
-            ServerWatch created = watches.request(this, optionsOfMember, state.next(), opensEarly);
-            if (skipsPast) {
-                created.skipPast();
-            }
-            WatchStream stream = watches.stream(isBehind);
-            skipsPast = false;
-            isBehind = false;
-            opensEarly = false;
-            progressRequests = revision -> stream.requestProgress(created, revision);
-            steps.doing(created, () -> stream.cancel(created));
-            stream.create(created);
+            createAtMember();
         }
+    }
+
+    private void createAtMember() {
+        ServerWatch created = watches.request(this, optionsOfMember, state.next(), nextRequest);
+        WatchStream stream = watches.stream(nextRequest.isSlow());
+        nextRequest = RequestMode.NORMAL;
+        progressRequests = revision -> stream.requestProgress(created, revision);
+        steps.doing(created, () -> stream.cancel(created));
+        stream.create(created);
     }
 
     private void read(WatchTask.Read task) {
         CompletableFuture<RangeRead> read = task instanceof WatchTask.Verify
                 ? watches.readRevision(range.reader())
                 : range.reader().start(task.withEntries());
-        steps.follow(read, this::found, this::readFailed);
+        steps.follow(read, this::onRead, this::onReadFailed);
     }
 
     private void reportGap() {
@@ -235,13 +247,13 @@ final class Watch implements EventSource {
         isReloading = false;
     }
 
-    private void found(RangeRead found) {
+    private void onRead(RangeRead found) {
         reportGap();
         if (state.task() instanceof WatchTask.Resync gap && gap.reason() != GapReason.HISTORY_CLEARED) {
-            watches.history().wentBackTo(found.position());
+            watches.restoreDetector().onWentBack(found.position());
         }
         if (!state.followsHistory()) {
-            lossesAtStart = watches.history().losses();
+            lossesAtStart = watches.restoreDetector().losses();
         }
         WatchStep step = state.read(found);
         if (state.task() instanceof WatchTask.Begin && step.events().isEmpty()) {
@@ -251,8 +263,8 @@ final class Watch implements EventSource {
         advance(step);
     }
 
-    /** A watch that has begun waits for the cluster as long as it takes. */
-    private void readFailed(Throwable failure) {
+    /** Retries a failed read. Ends the watch instead if the failure is final, or if this was the read of its start. */
+    private void onReadFailed(Throwable failure) {
         if (!(failure instanceof EtcdException reason)) {
             endWithInternalError(failure);
         } else if (WatchExceptions.isFinal(reason) || state.task() instanceof WatchTask.Begin) {
@@ -263,7 +275,7 @@ final class Watch implements EventSource {
     }
 
     private void advance(WatchStep step) {
-        watches.history().received(step.events(), options.hasDeletes(), range.reader(), lossesAtStart);
+        watches.restoreDetector().onEvents(step.events(), options.hasDeletes(), range.reader(), lossesAtStart);
         step.events().forEach(backlog::add);
         advance(step.state());
     }
@@ -302,7 +314,7 @@ final class Watch implements EventSource {
 
     // The stream that carries the watch calls the methods below, on any thread.
 
-    void created(ServerWatch by, Header header) {
+    void onCreated(ServerWatch by, Header header) {
         steps.addIfCurrent(by, () -> {
             withoutStream.caughtUp();
             advance(state.created(header.clusterId(), header.revision()));
@@ -316,7 +328,7 @@ final class Watch implements EventSource {
     boolean hasRoom(ServerWatch by) {
         boolean isFull = backlog.isFull();
         if (isFull) {
-            interrupted(by);
+            onInterrupted(by);
         }
         return !isFull;
     }
@@ -330,11 +342,11 @@ final class Watch implements EventSource {
     }
 
     /**
-     * Changes have arrived.
+     * Turns changes into events, and queues them for the listener.
      *
-     * @param size how many bytes they take until they are events
+     * @param size the size of the response, which counts towards the backlog until the events are queued
      */
-    void received(ServerWatch by, List<WatchedChange> changes, boolean isFragment, int size) {
+    void onChanges(ServerWatch by, List<WatchedChange> changes, boolean isFragment, int size) {
         backlog.reserve(size);
         steps.addIfCurrent(by, () -> advance(state.received(changes, isFragment, this::hides)));
         steps.addCleanUp(() -> backlog.release(size));
@@ -344,57 +356,59 @@ final class Watch implements EventSource {
         return range.hides(change) || !(change.isDelete() ? options.hasDeletes() : options.hasPuts());
     }
 
-    /** All changes up to the revision were sent before. */
-    void progressed(ServerWatch by, long revision) {
+    /** Advances the watch, because the member has sent all changes up to {@code revision}. */
+    void onProgress(ServerWatch by, long revision) {
         steps.addIfCurrent(by, () -> advance(state.progressed(revision)));
     }
 
     /**
-     * The member has ended the watch, because it no longer has all changes before {@code firstKept}. The watch may not
-     * need them: it may have started early, or the member was about to repeat a change.
+     * Handles a watch that the member has cancelled after a compaction. There is a gap only if the watch still needs a
+     * revision before {@code firstKept}. Otherwise, as after an early start, the watch is just created again.
      */
-    void compacted(ServerWatch by, long firstKept) {
+    void onCompacted(ServerWatch by, long firstKept) {
         steps.addIfCurrent(by, () -> {
             leaveMember();
             advance(state.next() < firstKept ? state.compacted() : state.failed());
         });
     }
 
-    /** The watch has to start at a revision that the member has reached, so that other watches get reports. */
+    /** Creates the watch again one revision earlier, because a start in the future blocks progress notifications. */
     void reopenEarly(ServerWatch by) {
-        steps.addIfCurrent(by, () -> opensEarly = true);
-        interrupted(by);
+        steps.addIfCurrent(by, () -> nextRequest = nextRequest.withEarlyStart());
+        onInterrupted(by);
     }
 
-    /** The watch has to get changes of all kinds, and drop those that its listener does not want. */
+    /**
+     * Creates the watch again without the member's filter for puts or deletions. The client then filters them itself.
+     */
     void reopenUnfiltered(ServerWatch by) {
         WatchOptions all = WatchOptions.fromNow();
         steps.addIfCurrent(by, () -> optionsOfMember = options.hasPrevious() ? all.withPrevious() : all);
-        interrupted(by);
+        onInterrupted(by);
     }
 
-    /** The watch has to be created again, perhaps on another stream. */
-    void interrupted(ServerWatch by) {
+    /** Creates the watch again, perhaps on another stream. */
+    void onInterrupted(ServerWatch by) {
         steps.addIfCurrent(by, () -> {
-            isBehind = backlog.isLarge();
+            nextRequest = nextRequest.withSlow(backlog.isLarge());
             leaveMember();
             advance(state.interrupted());
         });
     }
 
     /**
-     * A server has ended the stream because of a response that is too large, and does not say for which watch. So each
-     * watch tries a stream of its own.
+     * Retries the watch on a stream for slow watches, after an oversized response has ended its stream. The server does
+     * not say whose response it was, but a dedicated stream shows that.
      *
-     * @param isFinal whether the response was for this watch, and the member had cut it as far as it can
+     * @param isFinal whether to end the watch instead, because it already had a dedicated stream and allowed fragments
      */
-    void tooLarge(ServerWatch by, boolean isFinal, GrpcStream.End how) {
-        steps.addIfCurrent(by, () -> isBehind = true);
-        ended(by, new GrpcStream.End(isFinal ? Kind.REFUSED : Kind.LOST, how.exception()));
+    void onTooLarge(ServerWatch by, boolean isFinal, GrpcStream.End how) {
+        steps.addIfCurrent(by, () -> nextRequest = nextRequest.withSlow(true));
+        onEnded(by, new GrpcStream.End(isFinal ? Kind.REFUSED : Kind.LOST, how.exception()));
     }
 
-    /** The member has ended this watch, or has not created it. */
-    void ended(ServerWatch by, GrpcStream.End how) {
+    /** Ends the watch if the member has refused it for good. Otherwise creates it again, with a back-off. */
+    void onEnded(ServerWatch by, GrpcStream.End how) {
         steps.addIfCurrent(by, () -> {
             if (how.kind() == Kind.REFUSED) {
                 endNow(how.exception());

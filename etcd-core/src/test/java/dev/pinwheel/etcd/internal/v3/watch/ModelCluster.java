@@ -38,7 +38,7 @@ final class ModelCluster {
         FALL_BEHIND,
         /** The member's queue is full. */
         OVERFLOW,
-        /** The client asks for a progress report, and the member handles the requests that it has. */
+        /** The client asks for a progress notification, and the member handles the requests that it has. */
         PROGRESS,
         /** The member reports the progress of each watch by itself. */
         NOTIFY,
@@ -160,7 +160,7 @@ final class ModelCluster {
         stream = new ModelStream(release, this::changes, applied);
         reports = new ProgressNotifications<>();
         stream.requestReport();
-        reports.creating(ModelStream.NEIGHBOR, applied);
+        reports.onCreating(ModelStream.NEIGHBOR, applied);
         stream.create(ModelStream.NEIGHBOR, applied);
         for (int i = 0; i < 3; i++) {
             stream.handle();
@@ -289,17 +289,17 @@ final class ModelCluster {
     private void create() {
         int start = (int) ServerWatch.start(state.next(), release.version().losesDeletions());
         current = ++lastId;
-        reports.creating(current, start);
+        reports.onCreating(current, start);
         stream.create(current, start);
     }
 
     private void receive(Message message) {
         if (message.kind() == Message.Kind.CREATED) {
-            reports.created(message.id(), message.revision());
+            reports.onCreated(message.id(), message.revision());
         }
         if (message.id() == -1) {
             see(Seen.REPORT_BEFORE_CREATED, current != NONE && !isCreated);
-            if (reports.received(message.revision(), release.version()).contains(current)) {
+            if (reports.onNotification(message.revision(), release.version()).contains(current)) {
                 seen.add(Seen.REPORT_COUNTED);
                 accept(state.progressed(message.revision()));
             }
