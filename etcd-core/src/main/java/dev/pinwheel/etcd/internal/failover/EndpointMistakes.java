@@ -16,10 +16,7 @@ final class EndpointMistakes {
                     "unixs?:.*",
                     "is a Unix socket, and HTTP stacks need a host",
                     "give a URL of etcd's --listen-client-urls"),
-            mistake(
-                    "dns\\+srv:/+(?:_[^./]+\\._tcp\\.)?([^:/]+).*",
-                    "names SRV records",
-                    "call discover(SrvDiscovery.under(\"PART\")) in the builder"),
+            mistake("dns\\+srv:.*", "names SRV records", "call discover(SrvDiscovery.under(domain)) in the builder"),
             mistake("https?://(https?://.*)", "has two schemes", "did you mean PART ?"),
             mistake(
                     "https?(?!:\\d+(?:/|$))(?::/?|//)([^/].*)",
