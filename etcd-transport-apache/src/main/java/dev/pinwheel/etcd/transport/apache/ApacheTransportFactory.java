@@ -64,6 +64,10 @@ public final class ApacheTransportFactory implements TransportFactory {
      * repetition, and the outcome of a write is unknown. It is not safe to replace a request's context or its response,
      * to throw from the callback of an exec interceptor, or to send the request with another client.
      *
+     * <p>The transport ignores the JVM's proxy settings. To use them, call
+     * {@code setProxySelector(ProxySelector.getDefault())}, because {@code useSystemProperties()} does nothing since
+     * HttpClient 5.7.
+     *
      * <p>A connection manager is safe only for the v2 API over http. It ignores the client's {@code tls(…)}: unless you
      * configure TLS in the manager itself, it trusts the CAs of the platform, and lacks your client certificate.
      *
