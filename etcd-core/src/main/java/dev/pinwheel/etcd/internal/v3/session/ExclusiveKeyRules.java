@@ -23,12 +23,12 @@ final class ExclusiveKeyRules implements KeyRules {
     }
 
     @Override
-    public boolean begin(KeyState state, @Nullable ManagedLease lease, Runnable whenLost) {
+    public boolean begin(KeyState state, Optional<ManagedLease> lease, Runnable whenLost) {
         KeyValue entry = state.seen().orElseThrow();
-        if (lease == null || !state.has(state.value())) {
+        if (lease.isEmpty() || !state.has(state.value())) {
             return false;
         }
-        Hold begun = new Hold(toString(), state.key(), entry.createRevision(), lease);
+        Hold begun = new Hold(toString(), state.key(), entry.createRevision(), lease.get());
         hold = begun;
         Futures.onSuccess(begun.loss(), reason -> whenLost.run());
         return true;

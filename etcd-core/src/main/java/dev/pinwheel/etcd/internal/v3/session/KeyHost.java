@@ -6,7 +6,6 @@ import dev.pinwheel.etcd.internal.v3.session.KeyRequests.Answer;
 import dev.pinwheel.etcd.v3.kv.Put;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Gives a {@link ManagedKey} its leases, and sends its requests: {@link StandaloneKeyHost} with leases of its own, and
@@ -57,5 +56,5 @@ interface KeyHost {
      *
      * @param mayArriveLate whether a delayed write could still create the key, or attach it to the lease
      */
-    CompletableFuture<Boolean> release(@Nullable ManagedLease lease, KeyState state, boolean mayArriveLate);
+    CompletableFuture<Boolean> release(Optional<ManagedLease> lease, KeyState state, boolean mayArriveLate);
 }

@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.session;
 
 import dev.pinwheel.etcd.internal.v3.lease.ManagedLease;
-import org.jspecify.annotations.Nullable;
+import java.util.Optional;
 
 /**
  * Decides what a {@link ManagedKey} does when its key is lost. A registration ({@link RegistrationRules}) stays open
@@ -15,7 +15,7 @@ interface KeyRules {
      *
      * @param whenLost runs if the key is later lost for good
      */
-    default boolean begin(KeyState state, @Nullable ManagedLease lease, Runnable whenLost) {
+    default boolean begin(KeyState state, Optional<ManagedLease> lease, Runnable whenLost) {
         return true;
     }
 

@@ -29,7 +29,6 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a key in etcd, with one request at a time. It sends the <i>updates</i> for which callers wait, and
@@ -69,9 +68,9 @@ final class ManagedKey {
     private final Retries retries;
     private final KeyWatch watch;
     private final ObservedKey key;
-    private @Nullable ManagedLease lease;
+    private Optional<ManagedLease> lease = Optional.empty();
     private Runnable removeLossListener = () -> {};
-    private @Nullable CompletableFuture<?> request;
+    private Optional<CompletableFuture<?>> request = Optional.empty();
     private Timer.Task next = Timer.Task.NEVER;
     private Phase phase = Phase.CREATING;
 
@@ -155,10 +154,10 @@ final class ManagedKey {
         if (!isOpen()) {
             return;
         }
-        if (lease != null && !key.state().needsWrite()) {
-            host.onSettled(lease);
+        if (lease.isPresent() && !key.state().needsWrite()) {
+            host.onSettled(lease.get());
         }
-        if (request != null) {
+        if (request.isPresent()) {
             return;
         }
         while (!updates.isEmpty() && updates.element().done().isDone()) {
@@ -176,18 +175,18 @@ final class ManagedKey {
             key.onUpdateBegins();
         }
         Optional<Calls> caller = Optional.of(update.begin());
-        if (lease == null) {
+        if (lease.isEmpty()) {
             send(host.lease(caller), this::onLeaseGranted, failure -> retryOrFail(update, failure));
         } else {
-            sendUpdate(update, lease, caller);
+            sendUpdate(update, lease.get(), caller);
         }
     }
 
     private void advanceInBackground() {
-        if (lease == null) {
+        if (lease.isEmpty()) {
             send(host.lease(Optional.empty()), this::onLeaseGranted, this::retryInBackground);
         } else if (key.state().needsWrite()) {
-            sendRewrite(lease);
+            sendRewrite(lease.get());
         } else if (watch.beginRead()) {
             send(host.read(), key::onReadResponse, failure -> {
                 key.onReadFailed(failure);
@@ -197,11 +196,11 @@ final class ManagedKey {
     }
 
     private <T> void send(CompletableFuture<T> sent, Consumer<T> onAnswer, Consumer<Throwable> onFailure) {
-        request = sent;
+        request = Optional.of(sent);
         Futures.whenDone(
                 sent,
                 (answer, failure) -> mailbox.execute(() -> {
-                    request = null;
+                    request = Optional.empty();
                     if (phase == Phase.CLOSED) {
                         if (answer instanceof ManagedLease lateGrant) {
                             host.discard(lateGrant);
@@ -216,7 +215,7 @@ final class ManagedKey {
     }
 
     private void onLeaseGranted(ManagedLease granted) {
-        lease = granted;
+        lease = Optional.of(granted);
         key.onLeaseGranted(granted.id());
         removeLossListener = granted.addLossListener(reason -> mailbox.execute(() -> onLeaseLost(granted, reason)));
     }
@@ -226,8 +225,8 @@ final class ManagedKey {
      * a write in flight may have prevented the request for a new lease until now.
      */
     private void onLeaseLost(ManagedLease which, String reason) {
-        if (lease == which) {
-            lease = null;
+        if (lease.equals(Optional.of(which))) {
+            lease = Optional.empty();
             key.onLeaseLost(reason);
         }
         advance();
@@ -250,7 +249,7 @@ final class ManagedKey {
             endAsBlocked(update, answer);
         } else if (!hasValue) {
             update.onRequestEnded(answer.isRepeated());
-        } else if (phase == Phase.CREATING && lease == null) {
+        } else if (phase == Phase.CREATING && lease.isEmpty()) {
             update.onRequestEnded(true); // The key will end with the lost lease, so write it again with a new lease.
         } else {
             phase = Phase.MAINTAINING;
@@ -352,8 +351,8 @@ final class ManagedKey {
     }
 
     private void failToStart(PendingUpdate update, Throwable failure) {
-        if (lease != null && update.outcome() == Outcome.UNKNOWN && key.mayHaveReplaced()) {
-            host.letExpire(lease);
+        if (lease.isPresent() && update.outcome() == Outcome.UNKNOWN && key.mayHaveReplaced()) {
+            host.letExpire(lease.get());
         }
         end(waiting -> failure);
     }
@@ -399,15 +398,15 @@ final class ManagedKey {
     private void end(Function<PendingUpdate, Throwable> reason) {
         giveUp();
         phase = Phase.CLOSED;
-        ManagedLease last = lease;
-        lease = null;
-        boolean isAwaited = host.isShared() && last != null && request != null && key.isAttaching();
+        Optional<ManagedLease> last = lease;
+        lease = Optional.empty();
+        boolean isAwaited = host.isShared() && last.isPresent() && request.isPresent() && key.isAttaching();
         try {
             next.cancel();
             removeLossListener.run();
             watch.stop();
-            if (request != null && !isAwaited) {
-                request.cancel(false);
+            if (request.isPresent() && !isAwaited) {
+                request.get().cancel(false);
             }
         } finally {
             if (isAwaited) {
@@ -422,7 +421,7 @@ final class ManagedKey {
         }
     }
 
-    private void release(@Nullable ManagedLease last) {
+    private void release(Optional<ManagedLease> last) {
         Futures.whenDone(
                 host.release(last, key.state(), key.mayArriveLate()),
                 (wasThere, failure) -> ended.complete(failure != null || wasThere));

@@ -15,7 +15,6 @@ import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.kv.Txn;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The host of one key of a session. Thread-safe.
@@ -150,17 +149,17 @@ final class SessionKeyHost implements KeyHost {
     }
 
     @Override
-    public CompletableFuture<Boolean> release(@Nullable ManagedLease lease, KeyState state, boolean mayArriveLate) {
+    public CompletableFuture<Boolean> release(Optional<ManagedLease> lease, KeyState state, boolean mayArriveLate) {
         session.onKeyClosed(this);
-        if (lease == null || session.isClosed()) {
+        if (lease.isEmpty() || session.isClosed()) {
             onRemoved();
             return CompletableFuture.completedFuture(true);
         }
         if (mayArriveLate && !isFenced) {
-            lease.lose(KeyRemoval.withoutFence(name));
+            lease.get().lose(KeyRemoval.withoutFence(name));
         }
         Optional<String> needed = mayArriveLate ? Optional.of(fence) : Optional.empty();
-        return new KeyRemoval(session, requests, lease, needed, this::onRemoved).start(state);
+        return new KeyRemoval(session, requests, lease.get(), needed, this::onRemoved).start(state);
     }
 
     private void onRemoved() {

@@ -8,7 +8,6 @@ import dev.pinwheel.etcd.v3.kv.Put;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /** The host of a registration that belongs to no session, and so has its own lease. Thread-safe. */
 record StandaloneKeyHost(LeaseManager leases, Calls calls, KeyRequests requests, Duration ttl) implements KeyHost {
@@ -48,9 +47,9 @@ record StandaloneKeyHost(LeaseManager leases, Calls calls, KeyRequests requests,
 
     /** Deletes the key by revoking its lease. etcd then refuses any delayed write, because that names the lease. */
     @Override
-    public CompletableFuture<Boolean> release(@Nullable ManagedLease lease, KeyState state, boolean mayArriveLate) {
-        return lease == null
+    public CompletableFuture<Boolean> release(Optional<ManagedLease> lease, KeyState state, boolean mayArriveLate) {
+        return lease.isEmpty()
                 ? CompletableFuture.completedFuture(true)
-                : leases.end(lease, calls).thenApply(isGone -> true);
+                : leases.end(lease.get(), calls).thenApply(isGone -> true);
     }
 }
