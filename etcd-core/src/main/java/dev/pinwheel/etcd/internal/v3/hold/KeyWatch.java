@@ -36,7 +36,10 @@ public final class KeyWatch {
     private @Nullable Changes watch;
     private Timer.Task next = Timer.Task.NEVER;
     private long responseRevision;
-    private long eventRevision; // A read is due if the last event is newer than the last response.
+
+    /** A read is due if this exceeds {@link #responseRevision}. A write's event can arrive before its response. */
+    private long eventRevision;
+
     private boolean isDue;
     private boolean isReadDenied; // Reset when the next read begins, or a response shows the key.
     private int failures;
@@ -106,7 +109,8 @@ public final class KeyWatch {
 
     /**
      * Returns whether the caller may test the permission to read now, with a conditional write. After
-     * {@link #onReadDenied}, the result is false until the next periodic read is due.
+     * {@link #onReadDenied}, the result is false until the next periodic read is due. That read stays due, unless the
+     * caller reports another denial.
      */
     public boolean beginCheck() {
         isReadDenied &= !isDue;

@@ -40,7 +40,10 @@ public final class LeaseManager implements KeyLeases {
     private final LostLeases losses = new LostLeases();
     private final GrantTraces traces = new GrantTraces();
 
-    /** A lease is removed only after {@link Revocations} has its id, so that {@link #close} cannot miss the lease. */
+    /**
+     * A lease that has to be revoked stays here until {@link Revocations} has its id, so that {@link #close} cannot
+     * miss the lease.
+     */
     private final LeasesById managed = new LeasesById();
 
     /**
@@ -58,7 +61,8 @@ public final class LeaseManager implements KeyLeases {
     /**
      * A call of {@code keepAlive} that waits for its first renewal.
      *
-     * @param isRevoked whether this client has revoked the lease during that wait
+     * @param isRevoked whether this client has revoked the lease during that wait. A successful response can still
+     *     arrive after the revocation
      */
     private record TakeOver(long id, AtomicBoolean isRevoked) {}
 

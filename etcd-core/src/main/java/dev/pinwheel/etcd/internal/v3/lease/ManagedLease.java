@@ -193,7 +193,7 @@ public final class ManagedLease {
      * Adds a listener that gets the reason if the lease is lost, or was lost already. The listener must not block,
      * because it runs on the thread that notices the loss.
      *
-     * @return an action that removes the listener
+     * @return an action that removes the listener, which a long-lived lease would otherwise keep in memory
      */
     public Runnable addLossListener(Consumer<String> listener) {
         addListenerUnlessLost(listener).ifPresent(listener);
@@ -211,7 +211,10 @@ public final class ManagedLease {
         lossListeners.remove(listener);
     }
 
-    /** Returns why the lease was lost; empty if it was not. The reason is set before the loss listeners run. */
+    /**
+     * Returns why the lease was lost; empty if it was not. The reason is present as soon as a loss makes
+     * {@link #isAlive} false, and before the loss listeners run.
+     */
     public synchronized Optional<String> lossReason() {
         return state instanceof Lost lost ? Optional.of(lost.reason()) : Optional.empty();
     }

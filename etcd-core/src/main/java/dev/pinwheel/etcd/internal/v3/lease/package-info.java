@@ -9,8 +9,8 @@
  *
  * <p><b>States.</b> A lease is <i>alive</i> until it is <i>ended</i> on purpose, <i>detached</i> to let it expire, or
  * <i>lost</i>. It is lost, for example, when no renewal is answered in time, when etcd says that it is gone, or when
- * the client follows another cluster. All three states are final, even if etcd still has the lease. Code that goes on,
- * such as a session, asks for a new one.
+ * the client follows another cluster. The last three states are final, even if etcd still has the lease. Code that goes
+ * on, such as a session, asks for a new one.
  *
  * <p><b>Invariants.</b>
  *

@@ -59,7 +59,7 @@ final class KeyPermissions {
         if (hadCondition) {
             onReadDenied();
         } else {
-            // The user may neither read nor write. Both permissions may be granted again, so start from the beginning.
+            // The user may not write. The role may come back with both permissions, so start from the beginning.
             assumeReadAllowed();
             forgetWriteCheck();
         }
