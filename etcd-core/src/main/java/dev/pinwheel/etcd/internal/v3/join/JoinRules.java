@@ -8,7 +8,8 @@ import java.time.Duration;
  * @param fewCalls as long as the load stays within this many open calls, each is sent at once, which is faster than
  *     joining them
  * @param normalRequests new calls wait while this many requests are in flight
- * @param maxRequests the limit of requests in flight, even if calls have waited too long or fill a transaction
+ * @param maxRequests the limit of requests in flight, even if calls have waited too long or fill a transaction. Only
+ *     retries may exceed it
  * @param firstWait how long calls wait behind one slow request. The time doubles with each further request
  * @param maxCalls the most calls in one transaction. Servers accept 128 operations by default
  */

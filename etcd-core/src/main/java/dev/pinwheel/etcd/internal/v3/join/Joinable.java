@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.join;
 
 import dev.pinwheel.etcd.Bytes;
-import org.jspecify.annotations.Nullable;
+import java.util.Optional;
 
 /** A call that may share a transaction. Only its {@link Joiner} uses the fields. */
 public abstract class Joinable {
@@ -16,7 +16,7 @@ public abstract class Joinable {
     }
 
     final Object scope;
-    final @Nullable Bytes key;
+    final Optional<Bytes> key;
     final long size;
     State state = State.OUTSIDE;
     int maxTogether = Integer.MAX_VALUE;
@@ -25,11 +25,11 @@ public abstract class Joinable {
      * Creates a call that has not been added to a joiner.
      *
      * @param scope only calls with equal scopes can share a transaction
-     * @param key the key, including its namespace. Calls of one key are sent one after the other; null if the order
+     * @param key the key, including its namespace. Calls of one key are sent one after the other; empty if the order
      *     does not matter
      * @param size the bytes that the call adds to a request
      */
-    protected Joinable(Object scope, @Nullable Bytes key, long size) {
+    protected Joinable(Object scope, Optional<Bytes> key, long size) {
         this.scope = scope;
         this.key = key;
         this.size = size;

@@ -74,15 +74,15 @@ public final class Joiner<C extends Joinable> {
     public void add(C call) {
         call.state = State.NOT_READY;
         untilCalm = ++open > rules.fewCalls() ? CALLS_UNTIL_CALM : Math.max(0, untilCalm - 1);
-        if (call.key != null) {
-            byKey.computeIfAbsent(call.key, key -> new LinkedHashSet<>(2)).add(call);
+        if (call.key.isPresent()) {
+            byKey.computeIfAbsent(call.key.get(), key -> new LinkedHashSet<>(2)).add(call);
         }
     }
 
     /** Allows a call to be sent. Does nothing if the call was removed. */
     public void markReady(C call) {
         if (call.state == State.NOT_READY) {
-            if (call.key == null || firstOf(call.key).equals(call)) {
+            if (call.key.isEmpty() || firstOf(call.key.get()).equals(call)) {
                 laneFor(call).fresh.add(call);
             }
             call.state = State.WAITING;
@@ -183,8 +183,8 @@ public final class Joiner<C extends Joinable> {
         }
         call.state = State.OUTSIDE;
         open--;
-        if (call.key != null) {
-            release(call.key, call);
+        if (call.key.isPresent()) {
+            release(call.key.get(), call);
         }
         return true;
     }

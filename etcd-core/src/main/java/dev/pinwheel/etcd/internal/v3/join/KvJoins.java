@@ -51,7 +51,7 @@ public final class KvJoins implements Joins {
                 (long) view.namespace().prefix().length() + get.range().start().length();
         return options -> {
             Scope scope = new Scope(view.namespace(), List.of(), get.isSerializable(), magnitude(options));
-            return gets.start(new JoinedCall<>(gets, work, options, scope, null, size), Optional.empty());
+            return gets.start(new JoinedCall<>(gets, work, options, scope, Optional.empty(), size), Optional.empty());
         };
     }
 
@@ -64,7 +64,7 @@ public final class KvJoins implements Joins {
             Object scope = put.returnsPrevious() // Never joined: previous values could make the response too large.
                     ? new Object()
                     : new Scope(view.namespace(), view.locks(), false, magnitude(options));
-            return puts.start(new JoinedCall<>(puts, work, options, scope, key, size), grants);
+            return puts.start(new JoinedCall<>(puts, work, options, scope, Optional.of(key), size), grants);
         };
     }
 

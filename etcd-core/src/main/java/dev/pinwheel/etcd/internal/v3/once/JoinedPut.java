@@ -41,7 +41,7 @@ final class JoinedPut extends Joinable implements PendingWrite {
                 put.returnsPrevious() // Never joined: previous values could make the response too large.
                         ? new Object()
                         : new Scope(requests.view().namespace(), requests.view().locks()),
-                key,
+                Optional.of(key),
                 (long) key.length() + put.valueBytes().length());
         this.queue = queue;
         this.requests = requests;

@@ -167,7 +167,8 @@ final class JoinedPuts {
                 return;
             }
             Consumer<OnceFailures> endInDoubt = known -> put.endInDoubt(known.of(put, put.deadline(), reason), client);
-            if (transaction.puts().size() == 1) { // No other caller needs this write or its result.
+            // Only a put that is sent alone can have a lost result to read, which giveUp also stops.
+            if (transaction.puts().size() == 1) {
                 transaction.write().giveUp(reason, endInDoubt);
                 return;
             }

@@ -25,7 +25,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Runs one write: does what its {@link WriteState} decides until it is known whether the write was applied. If that
@@ -105,18 +104,22 @@ final class OnceWrite implements PendingWrite {
 
     @Override
     public void start(CompletableFuture<?> granted) {
-        Futures.whenDone(granted, (done, failure) -> mailbox.execute(() -> takeGuard(failure)));
+        Futures.whenDone(
+                granted,
+                (done, failure) ->
+                        mailbox.execute(failure == null ? this::requestGuard : () -> onGrantFailed(failure)));
     }
 
-    private void takeGuard(@Nullable Throwable notGranted) {
-        if (phase == Phase.ENDED) {
-            return;
-        }
-        if (notGranted == null) {
+    private void requestGuard() {
+        if (phase != Phase.ENDED) {
             guard.request(limits.forWriting(), taken -> mailbox.execute(() -> begin(taken)));
-        } else {
+        }
+    }
+
+    private void onGrantFailed(Throwable failure) {
+        if (phase != Phase.ENDED) {
             release(guard::discard);
-            result.onNotApplied(failures.notGranted(notGranted));
+            result.onNotApplied(failures.notGranted(failure));
         }
     }
 
@@ -214,8 +217,9 @@ final class OnceWrite implements PendingWrite {
     }
 
     private void onRequestFailed(Throwable failure) {
-        Throwable thrown = failure instanceof CallCancelledException ? failure.getCause() : null;
-        if (thrown != null && failures.recordInternalError(thrown)) { // The client's own code has thrown (E14).
+        Throwable thrown = failure.getCause();
+        // A cancellation with a cause means that the client's own code has thrown (E14).
+        if (failure instanceof CallCancelledException && thrown != null && failures.recordInternalError(thrown)) {
             Futures.log(thrown);
             isStopped = true;
         }

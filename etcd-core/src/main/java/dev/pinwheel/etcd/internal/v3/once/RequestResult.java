@@ -40,7 +40,7 @@ record RequestResult(
 
     /** Returns the result of a request that has failed without a response of its own. */
     static RequestResult failed(EtcdException failure) {
-        return failure instanceof RefusedException refused // etcd has refused the login before the request.
+        return failure instanceof RefusedException refused // etcd has refused the login, or the guard's lease.
                 ? refused(refused, refused.outcome() == Outcome.UNKNOWN)
                 : new RequestResult(
                         GuardObservation.Plain.UNANSWERED, false, Optional.empty(), List.of(), Optional.of(failure));

@@ -87,7 +87,7 @@ final class WriteGuard {
 
     /**
      * Returns the guard to the pool, unless it was lost. A guard whose creation is unconfirmed also goes back, because
-     * its key may exist already. The next write then finishes making it.
+     * its key may exist already. No write has used that guard, so the next write can safely finish making it.
      *
      * @param revision the revision of the guard's last change; 0 if the guard is lost or unfinished
      */

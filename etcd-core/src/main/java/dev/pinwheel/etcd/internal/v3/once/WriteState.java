@@ -125,7 +125,10 @@ record WriteState(WriteTask task, long guardRevision, boolean isInDoubt, Cause c
                 : notApplied(next);
     }
 
-    /** Returns the state once no copy can be applied: the write starts over, unless it has a {@code cause} to end. */
+    /**
+     * Returns the state once no copy was applied and none can be: the write starts over, unless it has a {@code cause}
+     * to end.
+     */
     private WriteState notApplied(long next) {
         return cause == Cause.NONE ? begin(next) : end(new NotApplied(cause, false), next);
     }

@@ -97,7 +97,7 @@ record WatchState(WatchOptions options, String clusterId, long next, int deliver
 
     /**
      * Returns the events and the state after changes have arrived. Drops hidden changes, and those before
-     * {@link #next}.
+     * {@link #next}. The last visible change of a revision gets the position that completes this revision.
      *
      * <p>A watch that starts early gets changes before {@code next}. A member that has caught up from a snapshot can
      * also send them: it repeats changes before 3.4.25 and 3.5.8 (etcd issue 15271), and sends old changes to a watch
@@ -199,7 +199,7 @@ record WatchState(WatchOptions options, String clusterId, long next, int deliver
         return lost(GapReason.WENT_BACK);
     }
 
-    /** Returns whether the watch continues at {@link #next}. False before its first read, and after a gap. */
+    /** Returns whether the watch continues at {@link #next}. False while it has to read its start, or handles a gap. */
     boolean followsHistory() {
         return task instanceof WatchTask.Receive || task instanceof WatchTask.Verify;
     }

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
 import net.jqwik.api.ForAll;
@@ -22,7 +23,7 @@ class JoinerProperties {
 
     private static final class Call extends Joinable {
         Call(Object scope, int key, long size) {
-            super(scope, Bytes.utf8("k" + key), size);
+            super(scope, Optional.of(Bytes.utf8("k" + key)), size);
         }
     }
 
