@@ -39,6 +39,10 @@ final class JoinedPuts {
     private boolean isClosed;
 
     private record Transaction(OnceWrite write, List<JoinedPut> puts) {
+        private boolean haveAllCallersLeft() {
+            return puts.stream().allMatch(put -> put.stopReason().isPresent());
+        }
+
         private boolean isNotApplied() {
             return write.settled()
                     .handle((wasApplied, unknown) -> unknown == null && !wasApplied)
@@ -172,8 +176,8 @@ final class JoinedPuts {
                 transaction.write().giveUp(reason, endInDoubt);
                 return;
             }
-            if (reason instanceof StopReason.DeadlinePassed) {
-                // The transaction has the most urgent deadline of its puts, so it has to be settled now.
+            // The transaction has the most urgent deadline of its puts, so it has to be settled once any has passed.
+            if (reason instanceof StopReason.DeadlinePassed || transaction.haveAllCallersLeft()) {
                 transaction.write().stop(reason);
             }
             transaction.write().ifUnsettled(endInDoubt);

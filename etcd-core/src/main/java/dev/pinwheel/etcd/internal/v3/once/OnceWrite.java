@@ -129,7 +129,7 @@ final class OnceWrite implements PendingWrite {
         } else if (limits.forWriting().filter(overload()::shouldShed).isPresent()) {
             client.pool().release(taken);
             phase = Phase.SHED;
-            // A shed write stops itself, because all callers of joined puts may leave before their deadlines (F22.7).
+            // A shed write stops itself, because the joined put whose deadline it has may be cancelled (F22.7).
             work.pause(calls.timer(), limits.deadline().orElseThrow().left(), () -> stop(StopReason.DEADLINE_PASSED));
         } else {
             phase = Phase.RUNNING;

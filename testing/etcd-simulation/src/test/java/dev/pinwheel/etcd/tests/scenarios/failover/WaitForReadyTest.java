@@ -241,6 +241,30 @@ class WaitForReadyTest {
         });
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, 0", "1, 17"})
+    void sharedOnceWrite_stopsWhenItsLastCallerCancels(int staying, int applied) {
+        World.run(ONE, world -> {
+            EtcdClient client = connect(world, Past.CALLS);
+            AsyncKv kv = client.async().kv().joined().exactlyOnce();
+            world.cluster().stop(0);
+            world.sleep(ofSeconds(1));
+            List<CompletableFuture<Put.Result>> puts = IntStream.range(0, 20)
+                    .mapToObj(i -> kv.put("key" + i, "value"))
+                    .toList();
+            // The first three puts are sent alone. When they have ended, the others share a transaction.
+            puts.subList(0, 3).forEach(put -> put.cancel(true));
+            world.sleep(ofSeconds(1));
+
+            puts.subList(3 + staying, 20).forEach(put -> put.cancel(true));
+            world.sleep(ofSeconds(5));
+            world.cluster().start(0);
+            client.kv().joined().exactlyOnce().put("later", "value");
+
+            assertThat(client.kv().get(Get.prefix("key")).count()).isEqualTo(applied);
+        });
+    }
+
     @Test
     void firstExactlyOnceWrites_beforeEtcdStarts_pauseBetweenAttempts() {
         AtomicInteger attempts = new AtomicInteger();
