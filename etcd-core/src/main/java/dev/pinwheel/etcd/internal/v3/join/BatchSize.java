@@ -1,6 +1,9 @@
 package dev.pinwheel.etcd.internal.v3.join;
 
-/** Learns how many calls fit into a transaction. etcd tells neither its limits nor the size of a value beforehand. */
+/**
+ * Learns how many calls fit into a transaction. The client knows neither etcd's limits nor the size of the results in
+ * advance.
+ */
 final class BatchSize {
     /**
      * The limit for the keys and values of one transaction. By default, etcd accepts requests of up to 1.5 MiB, and
@@ -32,13 +35,19 @@ final class BatchSize {
         resultBytes = Math.max(bytes, resultBytes * 7 / 8);
     }
 
-    /** Limits transactions to half of {@code calls}, after etcd has refused that many calls as too large. */
+    /**
+     * Limits transactions to half of {@code calls}, after etcd has refused a transaction of that many calls as too
+     * large.
+     */
     void onTooLarge(int calls) {
         accepted = Math.min(accepted, Math.max(1, calls / 2));
         untilNextTry = REQUESTS_UNTIL_NEXT_TRY;
     }
 
-    /** Gradually raises a lowered limit again, because a single large value may have caused the refusal. */
+    /**
+     * Gradually raises the limit that {@link #onTooLarge} has lowered, because a single large value may have made that
+     * transaction too large.
+     */
     void onRequestEnded() {
         if (accepted < max && --untilNextTry <= 0) {
             accepted = Math.min(max, 2 * accepted);

@@ -7,9 +7,9 @@ import java.util.Optional;
 public abstract class Joinable {
 
     enum State {
-        /** Not added yet, or removed. */
+        /** The call has not been added to its joiner yet, or was removed. */
         OUTSIDE,
-        /** Keeps its place among the calls of its key, but cannot be sent yet. */
+        /** The call has its place in the queue for its key, but cannot be sent yet. */
         NOT_READY,
         WAITING,
         SENT

@@ -24,8 +24,8 @@ import java.util.Set;
  */
 public final class Joiner<C extends Joinable> {
     /**
-     * After a busy period, joining goes on for this many calls. The callers of a transaction all return at once, so a
-     * moment with few open calls does not mean that the load is over.
+     * How many more calls may be held back for joining after the number of open calls has become small. The callers of
+     * a transaction all return at once, so a moment with few open calls does not mean that the load is over.
      */
     private static final int CALLS_UNTIL_CALM = 256;
 
@@ -39,11 +39,12 @@ public final class Joiner<C extends Joinable> {
     private final BatchSize size;
     private final Map<Object, Lane> lanes = new HashMap<>();
     private final Set<Lane> withCalls = new LinkedHashSet<>();
-    private final Map<Bytes, Set<C>> byKey = new HashMap<>(); // Only the first call of a key can be in a lane.
+    // The open calls for each key, in order. Only the first call for a key can be sent.
+    private final Map<Bytes, Set<C>> byKey = new HashMap<>();
     private int open;
     private int untilCalm;
 
-    /** The requests of one scope, and the calls that can be sent next. */
+    /** The queue of calls that may share a transaction with each other, and the number of their requests in flight. */
     private final class Lane {
         private final Object scope;
         private final Set<C> fresh = new LinkedHashSet<>();
@@ -64,7 +65,7 @@ public final class Joiner<C extends Joinable> {
         }
     }
 
-    /** {@code bodyLimit} is the longest response that the client accepts. */
+    /** Creates an empty joiner. {@code bodyLimit} is the size of the largest response that the client accepts. */
     public Joiner(JoinRules rules, int bodyLimit) {
         this.rules = rules;
         this.size = new BatchSize(rules.maxCalls(), bodyLimit);
@@ -89,7 +90,7 @@ public final class Joiner<C extends Joinable> {
         }
     }
 
-    /** Returns the calls of the next request; none if it is not time for one. */
+    /** Returns the calls of the next request; an empty list if no request is due. */
     public List<C> next(long now) {
         for (Lane lane : withCalls) {
             if (lane.hasRoom() && isTimeFor(lane, now)) {
@@ -141,7 +142,10 @@ public final class Joiner<C extends Joinable> {
         return first;
     }
 
-    /** Makes room for another request. Until these calls are removed, later calls for their keys still wait. */
+    /**
+     * Records that the request of {@code calls} has ended, which makes room for another. Later calls for the same keys
+     * still wait until {@link #remove} is called.
+     */
     public void onRequestEnded(List<C> calls) {
         Lane lane = requireNonNull(lanes.get(calls.get(0).scope), "a lane stays while it has requests");
         lane.requests--;

@@ -16,7 +16,10 @@ import java.util.Optional;
 
 /** The joined gets and plain puts of a client. Says which of them can share a transaction. Thread-safe. */
 public final class KvJoins implements Joins {
-    /** Keeps the first responses small, until the size of the values is known. */
+    /**
+     * The assumed size of a get's result until real sizes are known. It is high, so that the first transactions have
+     * few gets and their responses stay small.
+     */
     private static final long FIRST_RESULT_BYTES = 64 * 1024;
 
     private final JoinedCalls gets;

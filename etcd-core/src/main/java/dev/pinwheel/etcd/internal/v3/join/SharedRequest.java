@@ -16,7 +16,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** The transaction of several calls. It runs on the engine's threads, and has the latest of their deadlines. */
+/**
+ * The transaction that several calls share. It runs on the engine's threads, and uses the latest deadline of these
+ * calls.
+ */
 final class SharedRequest {
     private static final long SAME_DEADLINE = Duration.ofMillis(10).toNanos();
 
@@ -33,7 +36,7 @@ final class SharedRequest {
     private final CompletableFuture<Boolean> abandoned = new CompletableFuture<>();
     private int left; // How many callers have given up. Guarded by the lock of JoinedCalls.
 
-    /** Creates a request for calls of one scope, which means that all or none of them have a deadline. */
+    /** Creates a request for {@code calls}. Either all of them or none must have a deadline. */
     SharedRequest(List<JoinedCall<?>> calls) {
         Optional<Deadline> last = calls.get(0).options.deadline();
         for (JoinedCall<?> call : calls) {

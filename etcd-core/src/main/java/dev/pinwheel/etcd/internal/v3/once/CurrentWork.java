@@ -11,8 +11,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one request or pause that a write is waiting for. Stopping that work drops its result. Only the tasks of the
- * write's mailbox may use this class.
+ * The one request or pause that a write is waiting for. After {@link #stop}, the result of that request or pause is
+ * ignored. Only the tasks of the write's mailbox may use this class.
  */
 final class CurrentWork implements Interruptible {
     private final Executor mailbox;
@@ -61,8 +61,8 @@ final class CurrentWork implements Interruptible {
     }
 
     /**
-     * Cancels the current {@code WRITE} request, but still delivers its result, which says whether it was sent. Returns
-     * false if no such request is running.
+     * Cancels the current {@code WRITE} request, but still delivers its result, which says whether the request was
+     * sent. Returns false if no such request is running.
      */
     boolean interrupt(String why) {
         if (interrupt == null) {

@@ -3,7 +3,10 @@ package dev.pinwheel.etcd.internal.v3.once;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.v3.kv.Txn;
 
-/** The result or failure of a write. It is evaluated late, so that an exception gets the caller's stack trace. */
+/**
+ * The result or failure of a write. The exception is created or thrown only in {@link #result()}, so that it gets the
+ * caller's stack trace.
+ */
 @FunctionalInterface
 interface DeferredResult {
 

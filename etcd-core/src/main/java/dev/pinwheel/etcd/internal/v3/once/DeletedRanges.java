@@ -15,7 +15,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Leaves the guards out of the ranges that a transaction deletes: etcd refuses to write and delete a key at once.
+ * Excludes the guard keys from the ranges that a transaction deletes. An exactly-once write also puts its guard, and
+ * etcd refuses a transaction that puts and deletes the same key.
  *
  * @param namespace the namespace of the transaction's ranges
  */

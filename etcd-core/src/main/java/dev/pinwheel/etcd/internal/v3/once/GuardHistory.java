@@ -23,13 +23,16 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Searches etcd's history for the first change of a lost guard after its last known revision. That change shows whether
- * the write was applied.
+ * Finds out whether a write was applied, after its guard key has disappeared. Searches etcd's history for the guard's
+ * first change after the last revision that the client knows.
  */
 final class GuardHistory implements Source.Listener<WatchEvent> {
     private static final KvOperations OPERATIONS = KvOperations.of("");
 
-    /** How often to check for a restore, which can erase the awaited change without the watch noticing. */
+    /**
+     * How often to check whether the cluster was restored from a backup. A restore can erase the guard's change from
+     * the history, and the watch that waits for this change may not notice.
+     */
     private static final Duration NEXT_CHECK = Duration.ofSeconds(2);
 
     private final Calls calls;
@@ -136,8 +139,9 @@ final class GuardHistory implements Source.Listener<WatchEvent> {
     }
 
     /**
-     * Interprets a gap in the watch. A restore causes a gap even if the backup contains the write. So if the restored
-     * cluster has reached the guard's revision, returns {@code UNANSWERED}, which repeats the search.
+     * Returns what a gap in the guard's watch says about the write. A restore causes a gap even if the backup contains
+     * the write. So if the restored cluster has reached the guard's revision, the result is {@code UNANSWERED}, which
+     * makes the write search the history again.
      */
     private Plain afterGap(WatchGapException gap) {
         return switch (gap.reason()) {

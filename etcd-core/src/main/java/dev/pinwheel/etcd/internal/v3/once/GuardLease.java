@@ -30,13 +30,13 @@ final class GuardLease {
         this.prefix = prefix.utf8();
     }
 
-    /** Returns a name that was never used. */
+    /** Returns a key name for a new guard. No name is returned twice. */
     String newName() {
         long own = id.updateAndGet(drawn -> drawn == 0 ? leases.newId() : drawn);
         return prefix + Long.toHexString(own) + "/" + names.incrementAndGet();
     }
 
-    /** Returns the lease, or grants one with these calls if there is none or it was lost. */
+    /** Returns the guards' lease. If there is none yet or it was lost, uses {@code calls} to grant a new one. */
     CompletableFuture<ManagedLease> get(Calls calls) {
         while (true) {
             CompletableFuture<ManagedLease> now = current.get();
@@ -52,8 +52,8 @@ final class GuardLease {
     }
 
     /**
-     * Grants the lease. With {@code waitForReady}, reports an outage only after a pause, because the waiting writes
-     * retry at once.
+     * Grants the lease. If an outage fails the grant and {@code waitForReady} is set, fails {@code result} only after a
+     * pause. Otherwise the writes that need the lease would retry in a tight loop.
      */
     private void grant(Calls calls, CompletableFuture<ManagedLease> result) {
         Futures.whenDone(
@@ -75,7 +75,7 @@ final class GuardLease {
                 || (!lease.isCompletedExceptionally() && lease.join().isAlive());
     }
 
-    /** Ends a lease that etcd does not know. */
+    /** Discards a lease that etcd has reported as not found. */
     void forget(ManagedLease lease) {
         leases.discard(lease);
     }

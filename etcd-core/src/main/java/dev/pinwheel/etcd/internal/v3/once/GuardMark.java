@@ -5,13 +5,16 @@ import java.util.Arrays;
 
 /** The value of a guard, which says what kind of request has changed the guard last. */
 enum GuardMark {
-    /** The guard was created. A late request can create a deleted guard again, which must not look like a write. */
+    /**
+     * The guard was created. Creation has its own value, because a delayed request can create a deleted guard again,
+     * and that must not look like an applied write.
+     */
     MADE("c"),
     /** A write was applied. */
     APPLIED(""),
     /** A write's conditions did not hold, and its {@code otherwise} branch was applied. */
     APPLIED_OTHERWISE("0"),
-    /** A fence, which keeps late copies of a write from being applied. */
+    /** The client has changed only the guard, so that delayed copies of a write can no longer be applied. */
     FENCED("x"),
     /** The guard does not exist. */
     MISSING("-");
@@ -22,7 +25,6 @@ enum GuardMark {
         this.value = value;
     }
 
-    /** Returns the guard's value. */
     Bytes value() {
         return Bytes.utf8(value);
     }

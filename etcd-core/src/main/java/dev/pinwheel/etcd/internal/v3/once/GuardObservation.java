@@ -7,14 +7,15 @@ sealed interface GuardObservation {
     record Changed(long revision, GuardMark mark) implements GuardObservation {}
 
     /**
-     * The request has not changed the guard, because the guard or the write's conditions were not as it expected.
+     * The request has not changed the guard, because the guard or the write's conditions were not as the request
+     * expected.
      *
      * @param storeRevision the revision of the whole store
      * @param revision the revision of the guard's last change; 0 if the guard is missing
      */
     record Found(long storeRevision, long revision, GuardMark mark) implements GuardObservation {}
 
-    /** The first change of a lost guard after the revision that the client knows. */
+    /** The guard was deleted. This is its first change after the last revision that the client knows. */
     record FirstChange(long revision, GuardMark mark) implements GuardObservation {}
 
     /** An observation without details. */
@@ -27,7 +28,10 @@ sealed interface GuardObservation {
         UNANSWERED,
         /** The guard is not in the history: the cluster was restored from a backup. */
         RESTORED,
-        /** A tool has copied the guard from another cluster, so its revision says nothing. */
+        /**
+         * A tool has copied the guard from another cluster, so its revision does not show whether the write was
+         * applied.
+         */
         COPIED,
         /** The revisions that would show the outcome were compacted, or belong to another cluster. */
         COMPACTED

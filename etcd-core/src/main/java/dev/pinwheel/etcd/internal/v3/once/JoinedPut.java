@@ -99,7 +99,7 @@ final class JoinedPut extends Joinable implements PendingWrite {
         return limits;
     }
 
-    /** Returns the requests that write this put and others. */
+    /** Returns the requests that write all puts of {@code group}, which includes this put, in one transaction. */
     OnceRequests requestsFor(List<JoinedPut> group) {
         return group.size() == 1
                 ? requests
@@ -123,13 +123,16 @@ final class JoinedPut extends Joinable implements PendingWrite {
         result.complete(why);
     }
 
-    /** Fails the put with the outcome {@code UNKNOWN}, and makes later writes wait until it is settled. */
+    /**
+     * Fails the put with the outcome {@code UNKNOWN}, and delays later writes until the client has found out whether
+     * the put was applied.
+     */
     void endInDoubt(OnceFailures failures, ExactlyOnce client) {
         client.order().onGivenUp(this);
         result.complete(failures.unsettled(settled, client.calls()));
     }
 
-    /** Returns the text for messages. */
+    /** Describes the put in exception messages. */
     @Override
     public String toString() {
         return put.toString();

@@ -25,8 +25,8 @@ import java.util.function.Consumer;
 /**
  * Sends exactly-once puts in shared transactions, as a {@link Joiner} decides. Thread-safe.
  *
- * <p>If etcd refuses such a transaction, its halves are sent. If it is not applied for another reason, each put is sent
- * by itself.
+ * <p>If etcd refuses a shared transaction, its puts are retried in transactions of half the size. If the transaction is
+ * not applied for another reason, each put is retried alone.
  */
 final class JoinedPuts {
     private final ExactlyOnce client;
@@ -121,7 +121,10 @@ final class JoinedPuts {
         return client.newWrite(first.requestsFor(puts), served, firstDeadline(puts), caller);
     }
 
-    /** Returns the most urgent deadline of the puts, because their transaction has to be settled in time for all. */
+    /**
+     * Returns the deadline that leaves the least time for writing, because each put needs the transaction's outcome
+     * before its own deadline.
+     */
     private static Optional<Deadline> firstDeadline(List<JoinedPut> puts) {
         return puts.stream().flatMap(put -> put.limits().deadline().stream()).min(comparing(TimeLimits::timeToWrite));
     }
@@ -171,12 +174,14 @@ final class JoinedPuts {
                 return;
             }
             Consumer<OnceFailures> endInDoubt = known -> put.endInDoubt(known.of(put, put.deadline(), reason), client);
-            // Only a put that is sent alone can have a lost result to read, which giveUp also stops.
+            // If a response is lost, the write may read its result from etcd's history. Only a put that is sent alone
+            // can need that read, so only this case calls giveUp, which also stops the read.
             if (transaction.puts().size() == 1) {
                 transaction.write().giveUp(reason, endInDoubt);
                 return;
             }
-            // The transaction has the most urgent deadline of its puts, so it has to be settled once any has passed.
+            // Stop the transaction if no caller waits for it, or if this put's deadline has passed. In the second case
+            // the transaction is out of time, too, because it uses the most urgent deadline of its puts.
             if (reason instanceof StopReason.DeadlinePassed || transaction.haveAllCallersLeft()) {
                 transaction.write().stop(reason);
             }
@@ -219,7 +224,7 @@ final class JoinedPuts {
         });
     }
 
-    /** Sends no more puts. The client settles the transactions that are under way. */
+    /** Sends no more puts. {@link ExactlyOnce#close} stops the transactions that are already running. */
     void close() {
         mailbox.execute(() -> {
             isClosed = true;

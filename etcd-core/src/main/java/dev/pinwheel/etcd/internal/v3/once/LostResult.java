@@ -27,9 +27,9 @@ import java.util.Queue;
 record LostResult(List<Operation> branch, Header header, boolean succeeded) {
 
     /**
-     * Describes the lost result.
+     * Collects what is known about an applied transaction whose response was lost.
      *
-     * @param anyOther another header of the same cluster
+     * @param anyOther the header of any other response from the same cluster
      */
     static LostResult of(Txn txn, Header anyOther, Applied applied) {
         Header header = Header.of(

@@ -15,10 +15,10 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
- * Runs a write for a caller, who waits for its result until the deadline. If the caller leaves, the write is settled in
- * the background.
+ * Runs a write for a caller, who waits for its result until the deadline. If the caller stops waiting, the client finds
+ * out in the background whether the write was applied.
  *
- * @param subject the name of the write in messages
+ * @param subject the description of the write in exception messages
  * @param grants grants the leases of the write's keys
  * @param conversion turns etcd's result into the result that the caller expects
  */
@@ -64,9 +64,9 @@ record OnceOperation(
     }
 
     /**
-     * Returns the deadline for the lease grants. It is a little earlier than the write's, so that the caller sees the
-     * more helpful failure of a grant. In an overload, it leaves out the time reserved for the fence, so that the
-     * grants are shed by the same deadline as the write (F22).
+     * Returns the deadline for granting the leases of the write's keys. It is a little earlier than the write's, so
+     * that the caller sees the grant's failure, which is more helpful. In an overload, it is the deadline for sending
+     * the write, so that the client sheds the grants and the write by the same deadline (F22).
      */
     private static Deadline forGrants(Deadline ofWrite, CallOptions options) {
         return options.shared().overload().isOn()

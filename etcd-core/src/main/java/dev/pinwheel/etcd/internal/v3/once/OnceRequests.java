@@ -30,7 +30,7 @@ import java.util.function.Function;
  * The requests for one write. Each can be sent any number of times.
  *
  * @param txn what the caller writes
- * @param subject the name of the write in messages
+ * @param subject the description of the write in exception messages
  */
 record OnceRequests(KvOperations view, Txn txn, LockConditions locks, Object subject) {
     private static final Txn NOTHING = Txn.when();
@@ -39,14 +39,17 @@ record OnceRequests(KvOperations view, Txn txn, LockConditions locks, Object sub
         return new OnceRequests(view, txn, view.lockConditions(), subject);
     }
 
-    /** Returns the requests that apply another transaction, which has no conditions, with the same view and locks. */
+    /**
+     * Returns a copy that writes {@code other}, with the same view and locks. {@code other} must have no conditions.
+     */
     OnceRequests with(Txn other) {
         return new OnceRequests(view, other, locks, other);
     }
 
     /**
      * Returns whether to nest the caller's transaction, so that both of its branches change the guard. This is needed
-     * if the {@code otherwise} branch may write, or to tell a failed condition of the caller from a lost lock.
+     * if the {@code otherwise} branch may write, or if there are both locks and conditions of the caller: the response
+     * then has to show which of the two has failed.
      */
     boolean isNested() {
         return txn.otherwiseBranch().stream().anyMatch(operation -> !(operation instanceof Get))
@@ -58,7 +61,10 @@ record OnceRequests(KvOperations view, Txn txn, LockConditions locks, Object sub
         return !KvOperations.isReadOnly(applied.isOtherwise() ? txn.otherwiseBranch() : txn.thenBranch());
     }
 
-    /** Changes the guard and applies the caller's operations, if the guard is as the client knows it. */
+    /**
+     * Returns the request that changes the guard and applies the caller's operations, provided that the guard is still
+     * at {@code revision}.
+     */
     ApiCall<RequestResult> write(String guard, long revision, long version) {
         List<Condition> conditions = new ArrayList<>();
         conditions.add(Condition.modRevision(guard).is(revision));
@@ -66,7 +72,8 @@ record OnceRequests(KvOperations view, Txn txn, LockConditions locks, Object sub
         Txn own = Txn.when(conditions.toArray(Condition[]::new))
                 .otherwise(Get.key(guard))
                 .otherwise(locks.reads());
-        // The guard comes first, so that the history shows its change even if the caller deletes all keys.
+        // The guard's put is the first operation, so that the history shows its change even if the caller deletes all
+        // keys.
         MergedTxn merged = isNested()
                 ? new MergedTxn(
                         own,
@@ -78,14 +85,14 @@ record OnceRequests(KvOperations view, Txn txn, LockConditions locks, Object sub
         return send(merged, GuardMark.APPLIED, version);
     }
 
-    /** Makes a guard. */
+    /** Returns the request that creates a guard, or reads it if it exists. */
     ApiCall<RequestResult> make(String guard, long lease) {
         Put made = Put.of(guard, GuardMark.MADE.value()).withLease(lease);
         Txn own = Txn.when(Condition.missing(guard)).then(made).otherwise(Get.key(guard));
         return send(new MergedTxn(own, Optional.empty(), NOTHING), GuardMark.MADE, 0);
     }
 
-    /** Changes the guard, so that no copy of the write can be applied later. */
+    /** Returns the request that changes only the guard, so that no copy of the write can be applied later. */
     ApiCall<RequestResult> fence(String guard, long revision, long version) {
         Txn own = Txn.when(Condition.modRevision(guard).is(revision))
                 .then(put(guard, GuardMark.FENCED))
@@ -94,9 +101,9 @@ record OnceRequests(KvOperations view, Txn txn, LockConditions locks, Object sub
     }
 
     /**
-     * Deletes the guard, so that no copy of the write can be applied later. The deletion is unconditional, because
-     * without free space, etcd before 3.4.20 and 3.5.7 refuses all transactions, even if they only delete (etcd pull
-     * requests 14254 and 14884).
+     * Returns the request that deletes the guard, so that no copy of the write can be applied later. The deletion has
+     * no condition, because that would need a transaction. Without free space, etcd releases before 3.4.20 and 3.5.7
+     * refuse all transactions, even those that only delete (etcd pull requests 14254 and 14884).
      */
     ApiCall<RequestResult> delete(String guard, long revision, long version) {
         ApiCall<Delete.Result> call = GrpcCalls.of(

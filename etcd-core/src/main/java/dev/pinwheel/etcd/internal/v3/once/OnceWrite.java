@@ -35,19 +35,22 @@ import java.util.function.Consumer;
  * QUEUED → SHED    → ENDED
  * </pre>
  *
- * <p>{@link #stop} ends a queued or shed write at once. A running write that is in doubt first has to be settled: it
- * finds out whether a copy of its request was applied, and keeps late copies from being applied. A closing client stops
- * all writes, waits for a limited time, and then ends them in any phase.
+ * <p>{@link #stop} ends a queued or shed write at once. A running write with an unanswered request first has to be
+ * settled: it finds out whether a copy of its request was applied, and keeps late copies from being applied. A closing
+ * client stops all writes, waits for a limited time, and then ends them in any phase.
  */
 final class OnceWrite implements PendingWrite {
     private enum Phase {
-        /** The write waits for earlier writes to be settled, for the leases of its keys, or for the pool of guards. */
+        /** The write waits for the outcome of earlier writes, for the leases of its keys, or for a guard. */
         QUEUED,
         /** The client is overloaded and will not send the write. The write stops itself at its deadline. */
         SHED,
         /** The write sends the requests that its {@link WriteState} asks for. */
         RUNNING,
-        /** The write has left the pool of guards. It may still be reading a lost result from etcd's history. */
+        /**
+         * The write no longer holds or awaits a guard. If its response was lost, it may still be reading its result
+         * from etcd's history.
+         */
         ENDED
     }
 
@@ -69,9 +72,9 @@ final class OnceWrite implements PendingWrite {
     private WriteTask lastTask = Request.WRITE;
     private int repetitions; // How often lastTask was repeated.
 
-    private boolean isCopyInFlight; // Whether a WRITE request was started whose result is not yet in the state.
+    private boolean isCopyInFlight; // True from the start of a WRITE request until "state" reflects its end.
     private long beganAt;
-    private boolean isStopped; // Whether the write must send no further copy.
+    private boolean isStopped; // Whether the write must not be sent any more.
     private boolean isNotSent; // Whether the write has stopped because a request could not be sent.
 
     OnceWrite(
@@ -129,7 +132,8 @@ final class OnceWrite implements PendingWrite {
         } else if (limits.forWriting().filter(overload()::shouldShed).isPresent()) {
             client.pool().release(taken);
             phase = Phase.SHED;
-            // A shed write stops itself, because the joined put whose deadline it has may be cancelled (F22.7).
+            // The write needs its own timer. Its deadline may come from a joined put, and if that put is cancelled, the
+            // put's timer no longer stops the write (F22.7).
             work.pause(calls.timer(), limits.deadline().orElseThrow().left(), () -> stop(StopReason.DEADLINE_PASSED));
         } else {
             phase = Phase.RUNNING;
@@ -169,7 +173,8 @@ final class OnceWrite implements PendingWrite {
     }
 
     /**
-     * Sends a request. Only {@code WRITE} may use the caller's thread, because other requests can outlast the caller.
+     * Sends a request. Only {@code WRITE} may use the caller's thread, because other requests can go on after the
+     * caller has stopped waiting.
      */
     private CompletableFuture<RequestResult> send(Request request) {
         Calls limited = callsFor(request);
@@ -207,7 +212,8 @@ final class OnceWrite implements PendingWrite {
     }
 
     /**
-     * Returns whether to retry a failed lease grant. Writes share the grant, so it can fail while this write has time.
+     * Returns whether to retry a failed lease grant. Several writes share one grant, so the grant can time out while
+     * this write still has time left.
      */
     private boolean mayGrantAgain(EtcdException failure) {
         boolean isWorthWaiting = failure instanceof DeadlineExceededException
@@ -250,7 +256,8 @@ final class OnceWrite implements PendingWrite {
         if (asked == Request.MAKE_GUARD && response.isOfLostLease()) {
             guard.forgetLease();
         } else if (response.isNotSent()) {
-            isNotSent = !state.isInDoubt(); // Fail fast if the cluster is down, unless an earlier copy is in doubt.
+            // Fail fast if the cluster is down, unless an earlier attempt may have been applied.
+            isNotSent = !state.isInDoubt();
             isStopped |= isNotSent;
         } else {
             result.add(asked, response);
@@ -265,7 +272,7 @@ final class OnceWrite implements PendingWrite {
         }
     }
 
-    /** Waits before a request is repeated, except for the first time. */
+    /** Backs off, and then goes on with the next request. The first retry has no pause. */
     private void pause() {
         Duration time = Retries.shortPause(++repetitions);
         if (time.isZero() || (isStopped && !isSettling())) {
@@ -275,7 +282,10 @@ final class OnceWrite implements PendingWrite {
         }
     }
 
-    /** Returns whether the write is finding out if a copy was applied. Stopping the write does not end that. */
+    /**
+     * Returns whether the write is finding out if an earlier attempt was applied. That work goes on after
+     * {@link #stop}.
+     */
     private boolean isSettling() {
         return state.isInDoubt() && state.task() != Request.WRITE;
     }
@@ -306,9 +316,12 @@ final class OnceWrite implements PendingWrite {
         };
     }
 
-    /** Handles an exception in a task. The first one stops and settles the write; a second one abandons it. */
+    /**
+     * Handles an exception in a task. After the first exception, the write stops, but still finds out whether it was
+     * applied. After a second one, it ends without finding out.
+     */
     private void onInternalError(Throwable cause) {
-        Futures.log(cause); // The caller does not see the exception if the write turns out to be applied.
+        Futures.log(cause); // Log it here, because the caller gets no exception if the write was applied.
         if (failures.recordInternalError(cause) && phase != Phase.ENDED) {
             isStopped = true;
             Futures.guard(this::dropWork, this::onInternalError);
@@ -319,7 +332,10 @@ final class OnceWrite implements PendingWrite {
         }
     }
 
-    /** Ends the write without settling it. Tries to delete the guard, which keeps late copies from being applied. */
+    /**
+     * Ends the write without finding out whether it was applied. Tries to delete the guard, which keeps late copies
+     * from being applied.
+     */
     private void abandon(Throwable cause) {
         release(guard::discard);
         Futures.guard(() -> deleteGuard(() -> result.onInternalError(cause)), thrown -> {
@@ -344,7 +360,8 @@ final class OnceWrite implements PendingWrite {
     private void release(Runnable ofGuard) {
         phase = Phase.ENDED;
         ofGuard.run();
-        // The client tracks the write until its result is complete, because a lost result may still have to be read.
+        // The client tracks the write until the caller's result is complete. If the response was lost, that result may
+        // still have to be read from etcd's history.
         Futures.whenDone(result(), (known, failure) -> client.onWriteEnded(this));
     }
 
@@ -356,17 +373,20 @@ final class OnceWrite implements PendingWrite {
         });
     }
 
-    /** Stops the write, because its only caller leaves. Runs {@code endInDoubt} if the outcome is not known yet. */
+    /**
+     * Stops the write, because its only caller stops waiting. Runs {@code endInDoubt} if the outcome is not known yet.
+     */
     void giveUp(StopReason reason, Consumer<OnceFailures> endInDoubt) {
         stop(reason);
         ifUnsettled(endInDoubt.andThen(known -> result.markUnwanted()));
-        // At the deadline, the read of a lost result fails by itself, with a better message.
+        // If the response was lost, the write may be reading its result from etcd's history. Only a cancellation has to
+        // stop that read: at the deadline, the read fails by itself, with a better message.
         if (reason instanceof StopReason.Cancelled) {
             mailbox.execute(() -> work.afterInterrupt(() -> result.stopReading(calls)));
         }
     }
 
-    /** Sends no further copy of the write, and begins to settle it. */
+    /** Stops sending the write. If an attempt may have been applied, begins to find out whether it was. */
     void stop(StopReason reason) {
         mailbox.execute(() -> {
             failures.recordStop(reason);
@@ -380,7 +400,7 @@ final class OnceWrite implements PendingWrite {
         });
     }
 
-    /** Goes on without the result of the current work. */
+    /** Cancels the current request or pause, and takes the next step. A cancelled write counts as unanswered. */
     private void dropWork() {
         if (isCopyInFlight && state.task() == Request.WRITE) {
             state = state.after(Plain.UNANSWERED);
@@ -390,7 +410,7 @@ final class OnceWrite implements PendingWrite {
         next();
     }
 
-    /** Runs {@code action} with the failures so far, unless the write is settled. */
+    /** Runs {@code action} with the failures so far, if the write's outcome is still pending. */
     void ifUnsettled(Consumer<OnceFailures> action) {
         mailbox.execute(() -> work.afterInterrupt(() -> {
             if (!settled().isDone()) {
@@ -408,7 +428,9 @@ final class OnceWrite implements PendingWrite {
     void onClientClosed() {
         mailbox.execute(() -> {
             if (phase == Phase.ENDED) {
-                return; // If a lost result is being read, closing the client fails that read.
+                // The write may still be reading its result from etcd's history, but closing the client fails that
+                // read.
+                return;
             }
             work.stop();
             if (!settled().isDone()) {

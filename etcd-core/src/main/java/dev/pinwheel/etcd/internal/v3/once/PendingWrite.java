@@ -16,7 +16,10 @@ interface PendingWrite {
     /** Ends the caller's wait. The client finds out in the background whether the write was applied. */
     void giveUp(StopReason reason);
 
-    /** Returns the result for the caller. The future completes at the latest soon after {@link #giveUp}. */
+    /**
+     * Returns the result for the caller. If the future is still incomplete at {@link #giveUp}, it completes soon
+     * afterwards.
+     */
     CompletableFuture<DeferredResult> result();
 
     /** Completes when it is known whether the caller's writes were applied. Fails if the client cannot find out. */

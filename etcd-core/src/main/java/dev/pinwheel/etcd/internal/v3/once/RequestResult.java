@@ -13,7 +13,8 @@ import java.util.Optional;
 /**
  * How a request has ended.
  *
- * @param isRepeated whether a copy of the request may have been applied, although the observation does not say so
+ * @param isRepeated whether some attempt of the request may have been applied, even if {@code observation} does not
+ *     show that
  * @param result what the caller's operations have returned
  * @param reads what the client's own reads have returned: the guard, and then the locks
  * @param failure why there is no result
@@ -38,7 +39,10 @@ record RequestResult(
         return new RequestResult(observation, mayBeApplied, Optional.empty(), List.of(), Optional.of(refused));
     }
 
-    /** Returns the result of a request that has failed without a response of its own. */
+    /**
+     * Returns the result of a request that has failed without a response, or because a preceding login or lease grant
+     * has failed.
+     */
     static RequestResult failed(EtcdException failure) {
         return failure instanceof RefusedException refused // etcd has refused the login, or the guard's lease.
                 ? refused(refused, refused.outcome() == Outcome.UNKNOWN)

@@ -9,7 +9,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Divides the time that a write has. The last third is for finding out whether it was applied.
+ * Divides the time until a write's deadline. The first two thirds are for sending the write. The last third is for the
+ * fence: the request that blocks delayed copies of the write, and shows whether one was applied.
  *
  * @param deadline the write's deadline, whose allowed time counts from the start of this write
  */
@@ -31,7 +32,7 @@ record TimeLimits(Optional<Deadline> deadline) {
         return deadline.filter(Deadline::isChosen).isPresent();
     }
 
-    /** Returns the time before the fence is due, as a deadline. */
+    /** Returns the deadline for sending the write, which leaves the last third of the time for finding its outcome. */
     Optional<Deadline> forWriting() {
         return deadline.map(until -> {
             Duration fence = until.allowed().dividedBy(SHARE_OF_THE_FENCE);
@@ -44,7 +45,7 @@ record TimeLimits(Optional<Deadline> deadline) {
         return deadline.isPresent() && timeToWrite(deadline.get()).isNegative();
     }
 
-    /** Returns how much time is left until the fence is due. Negative after that. */
+    /** Returns the time left for sending the write. It is negative in the last third of the allowed time, and later. */
     static Duration timeToWrite(Deadline until) {
         return until.left().minus(until.allowed().dividedBy(SHARE_OF_THE_FENCE));
     }
@@ -63,9 +64,9 @@ record TimeLimits(Optional<Deadline> deadline) {
     /**
      * Returns {@code calls} with the timeout for one request.
      *
-     * <p>A fence has little time at first, because later writes may wait for it: if a member is cut off from the
-     * others, the next one has to be asked soon. It has more time with each repetition, because the whole cluster may
-     * be slow.
+     * <p>The first timeout of a fence is short, because later writes may wait for the fence: if a member is cut off
+     * from the others, the client has to try the next member soon. The timeout grows with each retry, because the whole
+     * cluster may be slow.
      */
     Calls calls(Calls calls, Request request, int repetitions) {
         return switch (request) {
@@ -77,7 +78,8 @@ record TimeLimits(Optional<Deadline> deadline) {
     }
 
     /**
-     * Limits a request to the time before the fence. If the user has set the deadline, the request waits for a leader.
+     * Limits a request to the time left for sending the write. If the user has set the deadline, the request also waits
+     * for the cluster to elect a leader.
      */
     private static Calls untilTheFence(Calls calls, Deadline until) {
         Duration time = atLeastShortest(timeToWrite(until));
@@ -85,7 +87,8 @@ record TimeLimits(Optional<Deadline> deadline) {
     }
 
     /**
-     * Returns the timeout for reading the history: the caller's remaining time, or {@link #MAX_READ} if there is none.
+     * Returns the timeout for reading the history: the caller's remaining time, or {@link #MAX_READ} if the deadline
+     * has passed or is not set.
      */
     private Duration timeToRead() {
         return deadline.map(Deadline::left)

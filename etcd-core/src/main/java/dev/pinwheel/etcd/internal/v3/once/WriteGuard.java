@@ -21,13 +21,16 @@ final class WriteGuard {
         this.leases = leases;
     }
 
-    /** Asks the pool for a guard. The receiver has to take it, or to give it back. */
+    /**
+     * Asks the pool for a guard. {@code receiver} has to pass its argument to {@link #take} or to
+     * {@link GuardPool#release}.
+     */
     void request(Optional<Deadline> deadline, Consumer<Optional<GuardKey>> receiver) {
         waiting = receiver;
         pool.take(receiver, deadline);
     }
 
-    /** Takes the guard from the pool, if there is one. Returns the state in which the write begins. */
+    /** Accepts the guard that the pool has given, if any. Returns the state in which the write begins. */
     WriteState take(Optional<GuardKey> given) {
         isTaken = true;
         waiting = null;
@@ -56,7 +59,6 @@ final class WriteGuard {
         return version;
     }
 
-    /** Counts one more change of the guard. */
     void onChanged() {
         version++;
     }
@@ -65,7 +67,7 @@ final class WriteGuard {
         return lease == null ? 0 : lease.id();
     }
 
-    /** Chooses a name that was never used. */
+    /** Chooses an unused name for a new guard, which will be attached to the lease {@code granted}. */
     void nameOn(ManagedLease granted) {
         lease = granted;
         name = Optional.of(leases.newName());
@@ -77,7 +79,7 @@ final class WriteGuard {
         name = Optional.empty();
     }
 
-    /** Forgets a lease that etcd does not know. */
+    /** Discards the guard's lease and name, after etcd has reported the lease as not found. */
     void forgetLease() {
         if (lease != null) {
             leases.forget(lease);
@@ -99,7 +101,7 @@ final class WriteGuard {
                         : Optional.empty());
     }
 
-    /** Leaves the pool without returning the guard, so that no other write uses it. */
+    /** Gives up the write's place in the pool or its queue. Does not return the guard, so no other write uses it. */
     void discard() {
         endUse(Optional.empty());
     }

@@ -20,13 +20,17 @@ final class WriteResult {
     private final CompletableFuture<Boolean> settled = new CompletableFuture<>();
 
     // Only the tasks of the write's mailbox use the fields below.
-    // The result of the last answered WRITE request. Until there is one, another request's result supplies a header.
+
+    // The result of the last answered WRITE request.
+    // Until there is one, this is the result of another request, of which only the header is used.
     private Optional<Txn.Result> lastResult = Optional.empty();
-    private List<OperationResult> lockReads = List.of(); // The reads of the guard and locks in that response.
+    // The guard and the lock keys, as read by the last WRITE request if its conditions failed.
+    private List<OperationResult> lockReads = List.of();
     private boolean isAnswered; // Whether lastResult comes from the request that applied the write.
     private boolean isOwnDeletion; // Whether the client may have deleted the guard itself.
     private boolean isWanted = true;
-    private CompletableFuture<?> reading = CompletableFuture.completedFuture(true); // The read of a lost result.
+    // The read that rebuilds the write's result from etcd's history if its response was lost.
+    private CompletableFuture<?> reading = CompletableFuture.completedFuture(true);
 
     WriteResult(OnceRequests requests, OnceFailures failures) {
         this.requests = requests;
@@ -42,7 +46,7 @@ final class WriteResult {
         return settled;
     }
 
-    /** Keeps what a response says about the result. */
+    /** Stores the parts of a response that are needed later to build the caller's result or exception. */
     void add(Request asked, RequestResult response) {
         if (asked == Request.WRITE || lastResult.isEmpty()) {
             lastResult = response.result().or(() -> lastResult);
@@ -79,12 +83,15 @@ final class WriteResult {
                 this::onInternalError);
     }
 
-    /** Skips the read of a lost result, because the caller has left. That read would delay later joined puts. */
+    /**
+     * Records that the caller has stopped waiting. If the write's response is lost, its result is then not read from
+     * etcd's history, because that read would delay later joined puts.
+     */
     void markUnwanted() {
         isWanted = false;
     }
 
-    /** Cancels the read of a lost result, if one is running, and fails the call as cancelled. */
+    /** If the write's result is being read from etcd's history, cancels that read and fails the call as cancelled. */
     void stopReading(Calls calls) {
         if (!reading.isDone()) {
             endInDoubt(calls);
@@ -93,8 +100,9 @@ final class WriteResult {
     }
 
     /**
-     * Returns the result of a write whose conditions did not hold. If the write requires locks, a lock was lost,
-     * because the caller's own conditions are then in a nested transaction.
+     * Returns the result of a write whose conditions did not hold. If the write requires locks, the result throws the
+     * exception for a lost lock. Only a lock's condition can have failed then, because the caller's own conditions are
+     * in a nested transaction.
      */
     DeferredResult failedConditions() {
         return () -> {
@@ -105,19 +113,20 @@ final class WriteResult {
         };
     }
 
-    /** Settles the write as not applied, but does not yet complete the caller's result. */
+    /** Records that the write was not applied, but does not yet complete the caller's result. */
     void settleAsNotApplied() {
         settled.complete(false);
     }
 
-    /** Settles the write as not applied, and gives the caller {@code why}. */
+    /** Records that the write was not applied, and completes the caller's result with {@code why}. */
     void onNotApplied(DeferredResult why) {
         settled.complete(false);
         forCaller.complete(why);
     }
 
     /**
-     * Fails the call with the outcome {@code UNKNOWN}. Its {@code wasApplied()} completes when the write is settled.
+     * Fails the call with the outcome {@code UNKNOWN}. The exception's {@code wasApplied()} completes when the client
+     * has found out the outcome.
      */
     void endInDoubt(Calls calls) {
         forCaller.complete(failures.unsettled(settled, calls));

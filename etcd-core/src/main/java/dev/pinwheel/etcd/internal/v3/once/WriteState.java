@@ -13,20 +13,22 @@ import dev.pinwheel.etcd.internal.v3.once.WriteTask.Unknown;
  * What is known about a write that takes effect once or not at all, and what to do next. Immutable, without I/O or
  * clock. {@code ModelCheckTest} explores its transitions.
  *
- * @param guardRevision the revision of the guard's last change that the client knows; 0 if there is no guard to go on
- *     with
+ * @param guardRevision the revision of the guard's last change that the client knows; 0 if there is no usable guard
  * @param isInDoubt whether a copy of the write is without an answer, and so may still be applied
  * @param cause why the write ends if it turns out that it was not applied
  */
 record WriteState(WriteTask task, long guardRevision, boolean isInDoubt, Cause cause) {
 
-    /** A write that begins with a guard, or has to make one if {@code guardRevision} is 0. */
+    /** Returns the first state of a write. If {@code guardRevision} is 0, the write first has to create a guard. */
     static WriteState begin(long guardRevision) {
         return new WriteState(
                 guardRevision == 0 ? Request.MAKE_GUARD : Request.WRITE, guardRevision, false, Cause.NONE);
     }
 
-    /** A write that begins with a guard whose last write was refused or not sent. */
+    /**
+     * Returns the first state of a write that has to reset its guard, because the guard's previous write was refused or
+     * not sent.
+     */
     static WriteState beginAfterRefusal(long guardRevision) {
         return new WriteState(Request.RESET_GUARD, guardRevision, false, Cause.NONE);
     }
@@ -73,7 +75,8 @@ record WriteState(WriteTask task, long guardRevision, boolean isInDoubt, Cause c
         if (task == Request.MAKE_GUARD && found.mark() == GuardMark.MADE) {
             return begin(revision); // An earlier copy of this request has made the guard.
         } else if (revision > guardRevision && found.mark() != GuardMark.MADE) {
-            // Even the first attempt of a write can find its own mark, because a proxy may have repeated it.
+            // Even a first attempt can find that its own write has already changed the guard, because a proxy may have
+            // sent the request twice.
             return task == Request.RESET_GUARD ? begin(revision) : settled(revision, found.mark(), revision);
         } else if (revision == guardRevision && task == Request.READ_HISTORY) {
             return new WriteState(Request.FENCE, guardRevision, true, cause); // A restore has brought the guard back.
@@ -97,8 +100,9 @@ record WriteState(WriteTask task, long guardRevision, boolean isInDoubt, Cause c
     }
 
     /**
-     * Returns the state after etcd has run out of space. etcd may have applied a write before it noticed, and would
-     * refuse a fence. So that write is settled by deleting its guard.
+     * Returns the state after etcd has run out of space. etcd may have applied the write before it noticed, and now
+     * refuses to put the guard. So the client deletes the guard, which blocks delayed copies of the write and shows
+     * whether one was applied.
      */
     private WriteState outOfSpace() {
         return task == Request.WRITE
@@ -106,9 +110,12 @@ record WriteState(WriteTask task, long guardRevision, boolean isInDoubt, Cause c
                 : refused();
     }
 
-    /** Ends the write without applying it. While a copy may still be applied, a fence has to come first. */
+    /**
+     * Returns the state that ends the write as not applied. If an earlier attempt may still be applied, returns the
+     * state that first blocks that attempt with a fence.
+     */
     private WriteState without(Cause why) {
-        // Failed conditions need no reset, because their response shows that the guard is unchanged.
+        // After failed conditions the guard needs no reset, because the response shows that it is unchanged.
         boolean needsReset = guardRevision > 0 && why != Cause.CONDITIONS;
         return isInDoubt
                 ? new WriteState(Request.FENCE, guardRevision, true, why)
@@ -116,8 +123,8 @@ record WriteState(WriteTask task, long guardRevision, boolean isInDoubt, Cause c
     }
 
     /**
-     * Returns the state after the guard's first change since the known revision. Its mark shows whether the write was
-     * applied.
+     * Returns the state after the guard's first change since the known revision. {@code mark}, the guard's value after
+     * that change, shows whether the write was applied.
      */
     private WriteState settled(long revision, GuardMark mark, long next) {
         return mark == GuardMark.APPLIED || mark == GuardMark.APPLIED_OTHERWISE
@@ -126,8 +133,8 @@ record WriteState(WriteTask task, long guardRevision, boolean isInDoubt, Cause c
     }
 
     /**
-     * Returns the state once no copy was applied and none can be: the write starts over, unless it has a {@code cause}
-     * to end.
+     * Returns the state once it is certain that no attempt so far was or will be applied. The write starts over if
+     * {@code cause} is {@code NONE}, and ends otherwise.
      */
     private WriteState notApplied(long next) {
         return cause == Cause.NONE ? begin(next) : end(new NotApplied(cause, false), next);

@@ -8,15 +8,18 @@ sealed interface WriteTask {
         /** Makes a guard with a new name. */
         MAKE_GUARD,
         /**
-         * Changes a guard whose last write was reported as refused or unsent. If that write was applied after all, the
-         * next write then cannot mistake its mark for its own.
+         * Changes a guard whose last write was reported as refused or unsent. That write may have been applied after
+         * all. Without the reset, the next write could take the resulting change of the guard for its own.
          */
         RESET_GUARD,
         /** Sends the write, which also changes the guard. */
         WRITE,
         /** Changes the guard, so that no copy of the write can be applied any more. */
         FENCE,
-        /** Deletes the guard instead of fencing it. etcd allows a deletion even if it has no free space. */
+        /**
+         * Deletes the guard if etcd refuses to change it, which also blocks all copies of the write. etcd allows a
+         * deletion even if it has no free space.
+         */
         DELETE_GUARD,
         /** Searches etcd's history for the first change of a lost guard. */
         READ_HISTORY

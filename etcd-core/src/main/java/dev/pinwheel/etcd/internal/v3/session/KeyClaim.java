@@ -189,8 +189,8 @@ final class KeyClaim {
     }
 
     /**
-     * Fails a waiting claim, by starting a try that the closed session refuses. A try that is already under way fails
-     * by itself, because the session closes its key.
+     * Fails the claim: {@link #tryNow} finds the session closed, and reports that. If a try is already running, this
+     * method does nothing, because the closing session fails that try by discarding its {@link ManagedKey}.
      */
     void onSessionClosed() {
         mailbox.execute(this::tryNow);

@@ -35,7 +35,7 @@ final class Backlog {
     private Runnable takeMore = () -> {};
 
     /**
-     * An empty backlog.
+     * Creates an empty backlog.
      *
      * @param whenMoved runs when the position has moved. Must not block
      * @param bytesOfAll the sum of all backlogs of the client
@@ -71,13 +71,16 @@ final class Backlog {
                 || (own > 0 && total > MAX_BYTES_OF_ALL);
     }
 
-    /** Counts bytes that are under way to the backlog. */
+    /**
+     * Adds bytes to the size of this backlog and to the client's total, such as those of a response whose events are
+     * not queued yet.
+     */
     void reserve(long count) {
         bytes.addAndGet(count);
         bytesOfAll.add(count);
     }
 
-    /** Forgets bytes that {@link #reserve} has counted. */
+    /** Subtracts bytes that {@link #reserve} has added. */
     void release(long count) {
         reserve(-count);
     }
@@ -88,7 +91,7 @@ final class Backlog {
         events.add(new Waiting(event, hasToWait ? runtime.nanoTime() : 0));
     }
 
-    /** Returns how many nanoseconds the oldest event has waited. Any thread may ask. */
+    /** Returns how many nanoseconds the oldest event has waited. Thread-safe. */
     long lag() {
         return lag.nanos();
     }
@@ -114,12 +117,15 @@ final class Backlog {
         }
     }
 
-    /** Lets {@link #deliver} run an action once, when the listener has taken most events. */
+    /** Registers an action that {@link #deliver} runs once, as soon as {@link #isLarge} is false. */
     void whenCaughtUp(Runnable action) {
         takeMore = action;
     }
 
-    /** Delivers what the listener wants. {@code received} is the position after the last event. */
+    /**
+     * Delivers as many events as the listener has requested. {@code received} is the position that the listener reaches
+     * when it has taken all queued events.
+     */
     void deliver(WatchPosition received) {
         while (wanted > 0 && !events.isEmpty()) {
             wanted--;

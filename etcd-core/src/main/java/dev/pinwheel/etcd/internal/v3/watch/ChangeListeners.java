@@ -20,7 +20,7 @@ final class ChangeListeners {
     private final ClientEvents events;
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
 
-    /** The changes since the last round of calls began; 1 or more while a round is running. */
+    /** Counts the mirror's changes while listener calls are scheduled or running; 0 at all other times. */
     private final AtomicInteger changes = new AtomicInteger();
 
     /** A listener, and the last state that it has seen. That state is null until the first call has returned. */

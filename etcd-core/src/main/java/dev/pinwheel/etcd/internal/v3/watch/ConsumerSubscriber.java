@@ -28,7 +28,8 @@ final class ConsumerSubscriber implements Flow.Subscriber<WatchEvent> {
 
     private void cancel() {
         Futures.onSuccess(subscription, Flow.Subscription::cancel);
-        future.fail(new CancellationException()); // Needed if the application has cancelled only a derived future.
+        // If the application has cancelled only a dependent stage, this future is still incomplete.
+        future.fail(new CancellationException());
     }
 
     @Override

@@ -5,7 +5,10 @@ import dev.pinwheel.etcd.v3.watch.KeyChange;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Finds the changes between two {@link SortedEntries}. Skips shared blocks, so few changes take little time. */
+/**
+ * Finds the changes between two {@link SortedEntries}. Skips the blocks of entries that both share, so it is fast if
+ * little has changed.
+ */
 final class Difference {
     private Difference() {}
 

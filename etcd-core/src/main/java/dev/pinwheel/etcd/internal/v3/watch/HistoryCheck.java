@@ -44,7 +44,7 @@ final class HistoryCheck {
     private void compare(Sample sample, Get.Result found) {
         if (found.first().equals(Optional.of(sample.entry()))) {
             restoreDetector.accept(sample);
-        } else if (found.header().revision() >= sample.revision()) { // A lagging member proves nothing.
+        } else if (found.header().revision() >= sample.revision()) { // Otherwise the member may just lag.
             restoreDetector.onMissing(sample, found.position());
         }
     }

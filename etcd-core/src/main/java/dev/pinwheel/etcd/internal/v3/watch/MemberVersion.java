@@ -52,7 +52,10 @@ record MemberVersion(boolean losesDeletions, boolean defersNotifications) {
         return Arrays.compare(version, fixed) < 0;
     }
 
-    /** Asks an endpoint for its version, without credentials. Passes on {@link #UNKNOWN} if it does not say. */
+    /**
+     * Asks an endpoint for its version, without credentials. Calls {@code then} with {@link #UNKNOWN} if the endpoint
+     * does not report a version.
+     */
     static void ask(CallOptions options, URI endpoint, Consumer<MemberVersion> then) {
         Futures.onSuccess(
                 new Call(options.probing(endpoint), STATUS.request()).start(), result -> then.accept(read(result)));

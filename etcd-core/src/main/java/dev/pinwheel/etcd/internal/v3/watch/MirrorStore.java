@@ -28,12 +28,12 @@ final class MirrorStore implements Source.Listener<WatchEvent> {
      * The entries at one moment.
      *
      * @param position the position of the last revision that has changed the entries
-     * @param isSnapshot whether they come from a read, without any change since
+     * @param isSnapshot whether the entries come from a read, without any change since
      */
     record State(SortedEntries entries, WatchPosition position, boolean isSnapshot) {}
 
     /**
-     * Creates an empty store; the first event has all entries.
+     * Creates an empty store. The watch's first event is a snapshot, which fills the store.
      *
      * @param whenEnded gets the reason if the watch ends by itself
      */
@@ -47,7 +47,10 @@ final class MirrorStore implements Source.Listener<WatchEvent> {
         return state;
     }
 
-    /** Returns the entries with the last position at which they are known, or throws as {@link #requireOpen} does. */
+    /**
+     * Returns all entries, and the position up to which they are known to be current. Throws if the mirror is no longer
+     * updated.
+     */
     Mirror.Contents contents() {
         requireOpen();
         return contents;
@@ -63,7 +66,7 @@ final class MirrorStore implements Source.Listener<WatchEvent> {
         contents = new Mirror.Contents(state.entries(), position);
     }
 
-    /** Throws the reason if the mirror is no longer updated. */
+    /** Throws the exception that has ended the mirror, if it has ended. */
     void requireOpen() {
         if (end.isPresent()) {
             throw end.get().get();

@@ -104,8 +104,9 @@ final class ProgressNotifications<W> {
     }
 
     /**
-     * Returns whether to send a progress request for all watches now, and if so counts it. Returns false before the
-     * first {@code created}, because such an early notification would make {@link #onNotification} distrust the stream.
+     * Returns whether to send a progress request for all watches now, and if so counts it. Returns false until the
+     * member has created a watch, because {@link #onNotification} takes an earlier notification as the sign of a buggy
+     * etcd release.
      */
     synchronized boolean request() {
         isNextForAll = true;
@@ -131,7 +132,7 @@ final class ProgressNotifications<W> {
         return isUseful;
     }
 
-    /** Returns how many requests were counted. */
+    /** Returns how many progress requests the two {@code request} methods have allowed. */
     synchronized long requests() {
         return requests;
     }
@@ -139,9 +140,10 @@ final class ProgressNotifications<W> {
     /**
      * Returns the watches that a notification advances: they have received all changes up to {@code revision}.
      *
-     * <p>Before 3.4.25 and 3.5.8, a notification can overtake earlier changes (etcd issue 15220). Only those releases
-     * also answer a request while the stream has no watch. So each stream begins with such a request, which is not
-     * counted. If a notification arrives before the first {@code created}, no notification of this stream is trusted.
+     * <p>In etcd releases before 3.4.25 and 3.5.8, a notification can overtake earlier changes (etcd issue 15220). Only
+     * those releases also answer a request while the stream has no watch. So each stream begins with such a request,
+     * which is not counted. If a notification arrives before the first {@code created}, no notification of this stream
+     * is trusted.
      */
     synchronized List<W> onNotification(long revision, MemberVersion version) {
         isTrusted &= hasCreated;
@@ -172,8 +174,8 @@ final class ProgressNotifications<W> {
     }
 
     /**
-     * Returns the watches that block the notifications of this stream. etcd sends no notification while a watch starts
-     * after the revision of the store, which in a quiet cluster can last for ever.
+     * Returns the watches that block the notifications of this stream. etcd sends no notification while any watch has a
+     * start revision above the store's revision. Without new writes, that can last for ever.
      *
      * @param request the number of a progress request that should have been answered by now
      */

@@ -17,12 +17,16 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * Finds out whether a client's watches go through {@code etcd grpc-proxy}, and keeps compacted revisions away from it
- * (V1.3). The proxy would merge other clients' watches with one that starts at such a revision, and end them all or
- * leave them silent (seen on 3.6.17; etcd issue 10650 reports the silence). Thread-safe.
+ * Finds out whether a client's watches go through {@code etcd grpc-proxy}, and whether a watch starts at a compacted
+ * revision and so must not be sent to that proxy (V1.3). The proxy would merge other clients' watches with one that
+ * starts at such a revision, and end them all or leave them silent (seen on 3.6.17; etcd issue 10650 reports the
+ * silence). Thread-safe.
  */
 final class ProxyCheck {
-    /** The client chooses higher ids for its watches than this. A proxy ignores them, and counts from 0. */
+    /**
+     * All watch ids that the client chooses are above this value. A proxy ignores the requested id and numbers watches
+     * from 0, so a lower id in a response reveals a proxy.
+     */
     static final long FIRST_ID = 1L << 32;
 
     private static final String COMPACTED = "mvcc: required revision has been compacted";
@@ -35,7 +39,7 @@ final class ProxyCheck {
         this.options = options;
     }
 
-    /** Returns whether no response has shown yet if the server is etcd or a proxy. */
+    /** Returns true until a response has shown whether the server is etcd or a proxy. */
     boolean isUnknown() {
         return !hasResponse;
     }
@@ -55,7 +59,10 @@ final class ProxyCheck {
         hasResponse = true;
     }
 
-    /** Asks whether the first revision of a watch is compacted. Passes on false if the endpoint does not say. */
+    /**
+     * Asks the endpoint whether the watch's start revision is compacted, and calls {@code then} with the result. The
+     * result is false if the read fails for any other reason.
+     */
     void isCompacted(URI endpoint, ServerWatch one, Consumer<Boolean> then) {
         WatchedRange range = one.watch().range();
         Get get = Get.range(KeyRange.key(range.keys().start())).countOnly().atRevision(one.start());

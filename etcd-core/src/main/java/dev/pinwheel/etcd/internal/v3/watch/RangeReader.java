@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 /** Reads a watched range, or only the revision of the store, with a quorum. Thread-safe. */
 public interface RangeReader {
 
-    /** Returns the steps of a read. */
+    /** Returns the steps that read the store's revision and, if {@code withEntries} is true, the range's entries. */
     Steps<RangeRead> read(boolean withEntries);
 
     /** Starts the same read as {@link #read}, as background work of the client. */

@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.Iterator;
 import java.util.Optional;
 
-/** The watcher that users of the v3 API get. Closed by the client if the application forgets to. */
+/** The watcher that users of the v3 API get. If the application forgets to close it, the client does. */
 final class RangeWatcher implements Watcher {
     private final BlockingWatcher<WatchEvent> events;
     private final UnclosedResources.Tracking tracking;

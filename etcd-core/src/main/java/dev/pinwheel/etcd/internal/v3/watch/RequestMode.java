@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.watch;
 
 /**
- * How a {@link Watch} is created at a member the next time. A mode applies to one request only.
+ * The options for the next request that creates a {@link Watch} at a member. They apply to that request only.
  *
  * @param isSlow whether the watch first lets its listener empty the backlog, and then uses a stream for slow watches
  * @param startsEarly whether the watch starts one revision before the first that it needs

@@ -23,7 +23,10 @@ final class RestoreDetector {
     @GuardedBy("this")
     private @Nullable Sample newest;
 
-    /** The newest entry at the time when the latest stream began. It is checked after {@link #doubted}. */
+    /**
+     * The newest entry at the time when the latest stream began. Its check follows when the check of {@link #doubted}
+     * has passed.
+     */
     @GuardedBy("this")
     private @Nullable Sample beforeLastStream;
 
@@ -76,8 +79,8 @@ final class RestoreDetector {
     }
 
     /**
-     * Returns an entry of the event that a read at its revision must find. A put qualifies only if it is the last
-     * change of its revision, because the same transaction could delete the key again.
+     * Returns an entry of the event that is certain to be in etcd's history at the entry's {@code modRevision}. A put
+     * qualifies only if it is the last change of its revision, because the same transaction could delete the key again.
      */
     private static Optional<KeyValue> storedEntry(WatchEvent event, boolean hasDeletes) {
         if (event instanceof WatchEvent.Snapshot snapshot) {
@@ -110,7 +113,7 @@ final class RestoreDetector {
         return Optional.ofNullable(doubted);
     }
 
-    /** Ends the check of an entry without a loss: etcd has the entry, or has compacted its revision. */
+    /** Ends the check of an entry without reporting a restore: etcd has the entry, or has compacted its revision. */
     synchronized void accept(Sample sample) {
         if (sample.equals(doubted)) {
             doubted = sample.equals(beforeLastStream) ? null : beforeLastStream;
@@ -132,15 +135,16 @@ final class RestoreDetector {
         }
         forget();
         if (WatchState.differ(sample.clusterId(), present.clusterId())) {
-            return false; // Each watch notices another cluster by itself.
+            return false; // Each watch detects a changed cluster id by itself.
         }
         losses++;
         return true;
     }
 
     /**
-     * Treats the entry under check as missing if a watch has found the cluster before that entry's revision, or has
-     * found another cluster. {@link HistoryCheck} cannot tell a cluster that has gone back from a lagging member.
+     * Treats the entry that needs checking as missing if {@code present} has a lower revision or another cluster id. A
+     * watch has to report this, because {@link HistoryCheck} cannot tell whether a lower revision means a restored
+     * cluster or a lagging member.
      */
     void onWentBack(WatchPosition present) {
         doubted()

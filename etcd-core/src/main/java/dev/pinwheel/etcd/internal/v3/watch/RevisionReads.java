@@ -21,7 +21,8 @@ final class RevisionReads {
             return shared.exceptionallyCompose(failure -> afterFailure(failure, reader));
         }
         Futures.whenDone(CompletableFuture.completedFuture(false).thenCompose(reader::start), (found, failure) -> {
-            running.set(null); // Also runs if starting the read has thrown, or later reads would wait for ever.
+            // This must also run if reader.start has thrown. Otherwise later reads would wait for ever.
+            running.set(null);
             Futures.complete(mine, found, failure);
         });
         return mine.copy();

@@ -38,7 +38,7 @@ class ServerWatch {
         this.allowsFragments = allowsFragments;
     }
 
-    /** Returns where a watch starts at the member. Never 0, which means "now". */
+    /** Returns the start revision to request from the member. It is never 0, which etcd takes as "from now". */
     static long start(long next, boolean isEarly) {
         return isEarly ? Math.max(1, next - 1) : next;
     }
@@ -49,8 +49,8 @@ class ServerWatch {
     }
 
     /**
-     * Returns the request that creates the watch. On a member that loses deletions, the watch starts one revision
-     * early. A compaction that may have dropped a needed deletion is then reported as a gap.
+     * Returns the request that creates the watch. If the member's etcd release can lose deletions in a compaction, the
+     * watch starts one revision early. A compaction that may have dropped a needed deletion is then reported as a gap.
      */
     byte[] request(MemberVersion version) {
         isEarly |= version.losesDeletions();
@@ -59,17 +59,20 @@ class ServerWatch {
                 id, range.namespace(), range.keys(), options, skipsPast ? 0 : start(), allowsFragments);
     }
 
-    /** Returns whether changes may have been skipped, if the member has created the watch at this revision. */
+    /**
+     * Returns whether the watch may have skipped changes by starting "from now". {@code revision} is the member's
+     * revision when it created the watch.
+     */
     boolean mayHaveSkipped(long revision) {
         return skipsPast && revision != next - 1;
     }
 
-    /** Returns whether the member starts the watch at {@link #start()}. */
+    /** Returns whether the member starts the watch at {@link #start()}, rather than "from now". */
     boolean hasKnownStart() {
         return !skipsPast;
     }
 
-    /** Returns the changes that the request has asked for. */
+    /** Returns the watch's range, options and start revision, which determine the changes that the member sends. */
     WatchGroups.Remainder remainder() {
         WatchedRange range = watch.range();
         return new WatchGroups.Remainder(
@@ -96,15 +99,16 @@ class ServerWatch {
     }
 
     /**
-     * Returns whether a response may have hit the limit of revisions, so that changes up to {@code revision} are still
-     * to come.
+     * Returns whether a response may have been cut off at {@link #REVISIONS_OF_A_RESPONSE} revisions, so that changes
+     * up to {@code revision} are still to come.
      */
     boolean mayHaveMore(long lastChange, long revision) {
         return lastChange >= next && lastChange < revision && revision - start() >= REVISIONS_OF_A_RESPONSE;
     }
 
     /**
-     * Sets the id under which responses arrive, after a proxy has chosen its own id or the watch has joined a group.
+     * Sets the watch id under which responses arrive. The id changes if a proxy chooses its own, or if this watch
+     * begins to share the responses of an equal watch.
      */
     void changeId(long withId) {
         id = withId;

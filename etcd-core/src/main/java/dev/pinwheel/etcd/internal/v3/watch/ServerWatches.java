@@ -11,11 +11,12 @@ import java.util.Map;
 import java.util.Queue;
 
 /**
- * The watches of a stream, and how far their creation has come.
+ * Tracks whether each watch of a stream is waiting to be requested, is requested, or is created.
  *
  * <p>etcd responds in the order of the requests, with the ids that the client has chosen. {@code etcd grpc-proxy}
  * chooses ids itself, and responds in any order. So the client waits for the first response before it sends more
- * requests. If that response has another id, the client goes on sending one request at a time. Thread-safe.
+ * requests. If that response has a different id than the client has chosen, the client goes on sending one request at a
+ * time. Thread-safe.
  */
 final class ServerWatches {
     private final ProgressNotifications<Long> notifications;
@@ -77,19 +78,21 @@ final class ServerWatches {
         return !waiting.isEmpty();
     }
 
-    /** Forgets a watch that {@link #next} has returned, and that the member was not asked to create. */
+    /** Forgets a watch that {@link #next} has returned, but whose create request will not be sent. */
     synchronized void withdraw(ServerWatch one) {
         requested.remove(one.id());
     }
 
-    /** Returns whether to send a ping now. There is no need while the member owes a response. */
+    /**
+     * Returns whether to send a ping now. No ping is needed while an earlier ping or a create request is unanswered.
+     */
     synchronized boolean beginPing() {
         boolean isNeeded = !isPinged && requested.isEmpty();
         isPinged |= isNeeded;
         return isNeeded;
     }
 
-    /** Ends the pending ping, if any. Returns true if there was one, which the current response then answers. */
+    /** Marks the pending ping as answered. Returns false if there is none, so that the response belongs to a watch. */
     synchronized boolean endPing() {
         boolean wasPinged = isPinged;
         isPinged = false;

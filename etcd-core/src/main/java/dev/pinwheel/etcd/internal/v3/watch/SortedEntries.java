@@ -19,7 +19,6 @@ import java.util.RandomAccess;
 final class SortedEntries extends AbstractList<KeyValue> implements RandomAccess {
     private static final int MAX_BLOCK = 512;
 
-    /** No entries. */
     static final SortedEntries NONE = new SortedEntries(new KeyValue[0][]);
 
     private final KeyValue[][] blocks; // None of them is empty.
@@ -33,7 +32,7 @@ final class SortedEntries extends AbstractList<KeyValue> implements RandomAccess
         }
     }
 
-    /** Returns these entries, which are in key order. */
+    /** Copies {@code entries}, which must already be in key order. */
     static SortedEntries of(List<KeyValue> entries) {
         int half = MAX_BLOCK / 2; // Leaves room for new entries.
         KeyValue[][] blocks = new KeyValue[(entries.size() + half - 1) / half][];
@@ -83,7 +82,7 @@ final class SortedEntries extends AbstractList<KeyValue> implements RandomAccess
         return starts[block] + (at < 0 ? -at - 1 : at);
     }
 
-    /** Returns a copy with these puts and deletions. */
+    /** Returns a copy to which these puts and deletions are applied. */
     SortedEntries after(List<WatchEvent> changes) {
         List<KeyValue[]> changed = new ArrayList<>(Arrays.asList(blocks));
         for (WatchEvent change : changes) {
@@ -154,7 +153,7 @@ final class SortedEntries extends AbstractList<KeyValue> implements RandomAccess
         return low;
     }
 
-    /** The index of the key in the block, or -1 minus the index at which it would be. */
+    /** Returns the key's index in the block, or {@code -(insertion point) - 1} if the key is missing. */
     private static int search(KeyValue[] block, Bytes key) {
         int low = 0;
         int high = block.length - 1;

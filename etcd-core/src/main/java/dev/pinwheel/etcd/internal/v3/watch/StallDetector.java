@@ -6,15 +6,18 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when a mirror reloads its range, because reads show changes that its watch does not deliver (V5.5). The
- * timeout doubles with each reload until a change arrives, because a reload reads the whole range. Has no I/O or clock.
- * Thread-safe.
+ * Decides when a mirror reloads its range, because reads show changes that its watch does not deliver (V5.5). A reload
+ * reads the whole range, so the wait doubles with each reload, until the watch delivers a change again. Has no I/O or
+ * clock. Thread-safe.
  */
 final class StallDetector {
     private static final long FIRST_LIMIT = Duration.ofSeconds(30).toNanos();
     private static final long MAX_LIMIT = Duration.ofMinutes(8).toNanos();
 
-    /** The most time that counts between two reads. A longer interval means an outage, not a stalled watch. */
+    /**
+     * The interval between two reads adds at most this much to the duration of a stall. A longer interval means an
+     * outage, not a stalled watch.
+     */
     private static final long MAX_STEP = Duration.ofSeconds(5).toNanos();
 
     @GuardedBy("this")

@@ -55,14 +55,14 @@ final class Watch implements EventSource {
     // Only the tasks that run in "steps" use the fields below.
     private WatchState state;
     private WatchOptions optionsOfMember;
-    private int lossesAtStart; // See RestoreDetector.losses.
+    private int lossesAtStart; // How many restores had been detected when the watch began or last handled a gap.
     private RequestMode nextRequest = RequestMode.NORMAL;
     private boolean hasBegun;
     private boolean isReloading; // Whether a stalled mirror, not a gap, has caused the current Resync.
     private Runnable whenSkipped = () -> {};
 
     /**
-     * A watch that has not started.
+     * Creates the watch without starting it.
      *
      * @param whenMoved runs when {@link #position()} has moved. Must not block
      */
@@ -94,8 +94,8 @@ final class Watch implements EventSource {
     }
 
     /**
-     * Starts the watch. A watch "from now" delays the client's new writes until it has its start revision, so that it
-     * sees them.
+     * Starts the watch. A watch "from now" delays the client's new writes until it has its start revision, so that the
+     * watch does not miss those writes.
      */
     @Override
     public void start() {
@@ -128,7 +128,7 @@ final class Watch implements EventSource {
         return Math.max(withoutStream.nanos(), backlog.lag());
     }
 
-    /** Returns whether the application has chosen where the watch starts, which may be long ago. */
+    /** Returns whether the application has chosen where the watch starts, which may be a very old revision. */
     boolean isResumed() {
         return options.start().isPresent() && !watches.isInternal(this);
     }
@@ -142,7 +142,7 @@ final class Watch implements EventSource {
         return backlog.position();
     }
 
-    /** Asks the member how far the watch has come; see {@link WatchStream#requestProgress}. */
+    /** Asks the member for a progress notification; see {@link WatchStream#requestProgress}. */
     boolean requestProgress(long revision) {
         return progressRequests.test(revision);
     }
@@ -263,7 +263,10 @@ final class Watch implements EventSource {
         advance(step);
     }
 
-    /** Retries a failed read. Ends the watch instead if the failure is final, or if this was the read of its start. */
+    /**
+     * Retries a failed read. Ends the watch instead if the failure is final, or if the read was to find the watch's
+     * start revision.
+     */
     private void onReadFailed(Throwable failure) {
         if (!(failure instanceof EtcdException reason)) {
             endWithInternalError(failure);
@@ -324,7 +327,10 @@ final class Watch implements EventSource {
         });
     }
 
-    /** Returns whether the watch takes more changes. Otherwise it leaves the stream, and receives them again later. */
+    /**
+     * Returns whether the backlog has room for more changes. If not, the watch leaves the stream, and requests the
+     * dropped changes again later.
+     */
     boolean hasRoom(ServerWatch by) {
         boolean isFull = backlog.isFull();
         if (isFull) {
@@ -333,7 +339,7 @@ final class Watch implements EventSource {
         return !isFull;
     }
 
-    /** Runs an action when the listener has taken most events. */
+    /** Runs an action once the backlog is small enough for the stream to read more. */
     void whenCaughtUp(ServerWatch by, Runnable action) {
         steps.addIfCurrent(by, () -> {
             backlog.whenCaughtUp(action);
@@ -363,7 +369,8 @@ final class Watch implements EventSource {
 
     /**
      * Handles a watch that the member has cancelled after a compaction. There is a gap only if the watch still needs a
-     * revision before {@code firstKept}. Otherwise, as after an early start, the watch is just created again.
+     * revision before {@code firstKept}. Otherwise the watch is just created again. That can happen if it has requested
+     * one revision more than it needs.
      */
     void onCompacted(ServerWatch by, long firstKept) {
         steps.addIfCurrent(by, () -> {
@@ -398,7 +405,8 @@ final class Watch implements EventSource {
 
     /**
      * Retries the watch on a stream for slow watches, after an oversized response has ended its stream. The server does
-     * not say whose response it was, but a dedicated stream shows that.
+     * not say which watch the response was for, but if the failure recurs on a stream with only one watch, that watch
+     * is the cause.
      *
      * @param isFinal whether to end the watch instead, because it already had a dedicated stream and allowed fragments
      */

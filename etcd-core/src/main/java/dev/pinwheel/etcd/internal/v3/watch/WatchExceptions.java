@@ -14,7 +14,7 @@ final class WatchExceptions {
     private WatchExceptions() {}
 
     /**
-     * Returns whether a failure ends the watch. Internal errors and refusals do, with two exceptions. A refusal for an
+     * Returns whether a failure ends the watch. Internal errors do, and so do all refusals but two. A refusal for an
      * unknown reason may come from a restarting proxy. A compaction during a paged read fails only that read.
      */
     static boolean isFinal(RuntimeException failure) {

@@ -18,15 +18,15 @@ import java.util.random.RandomGenerator;
  * How far a watch has come, and what it has to do next. Immutable, without I/O or clock.
  *
  * @param clusterId the cluster that the revisions belong to; empty if it is not known yet
- * @param next the first revision of which a change may not have been delivered
+ * @param next the first revision that may still have undelivered changes
  * @param delivered how many changes of that revision were delivered, if a stream has ended between them
  * @param failures how many attempts have failed in a row
  */
 record WatchState(WatchOptions options, String clusterId, long next, int delivered, WatchTask task, int failures) {
     /**
-     * How many reads must find a lower revision before the cluster counts as restored. Before 3.4.42, 3.5.28 and 3.6.9,
-     * a quorum read can be stale after a pause of the process (etcd issue 20418) or a change of the leader (etcd pull
-     * request 21378).
+     * How many reads must find a lower revision before the cluster counts as restored. In etcd releases before 3.4.42,
+     * 3.5.28 and 3.6.9, a quorum read can be stale after a pause of the process (etcd issue 20418) or a change of the
+     * leader (etcd pull request 21378).
      */
     private static final int DENIALS_OF_A_RESTORED_CLUSTER = 2;
 
@@ -90,18 +90,20 @@ record WatchState(WatchOptions options, String clusterId, long next, int deliver
         return !known(cluster).isEmpty() && !known(other).isEmpty() && !cluster.equals(other);
     }
 
-    /** Returns the id of a cluster, or an empty text if the server has not said it, as {@code etcd grpc-proxy} does. */
+    /** Returns the cluster id, or an empty string if the server has sent none, as with {@code etcd grpc-proxy}. */
     private static String known(String cluster) {
         return cluster.equals("0") ? "" : cluster;
     }
 
     /**
      * Returns the events and the state after changes have arrived. Drops hidden changes, and those before
-     * {@link #next}. The last visible change of a revision gets the position that completes this revision.
+     * {@link #next}. Only the last event of a revision has that revision as its position. The others have the revision
+     * before.
      *
      * <p>A watch that starts early gets changes before {@code next}. A member that has caught up from a snapshot can
-     * also send them: it repeats changes before 3.4.25 and 3.5.8 (etcd issue 15271), and sends old changes to a watch
-     * that is ahead of it before 3.4.38, 3.5.22 and 3.6.2 (etcd issue 20221).
+     * also send such changes. In etcd releases before 3.4.25 and 3.5.8, the member repeats changes (etcd issue 15271).
+     * In releases before 3.4.38, 3.5.22 and 3.6.2, it sends old changes to a watch that is ahead of the member (etcd
+     * issue 20221).
      *
      * @param isFragment whether more changes of the same response follow
      */
@@ -135,7 +137,7 @@ record WatchState(WatchOptions options, String clusterId, long next, int deliver
             }
             if (revision == at && toSkip > 0) {
                 toSkip--;
-            } else if (revision == at) { // Members can repeat earlier changes after they have caught up.
+            } else if (revision == at) { // Drops lower revisions, which a member can repeat after catching up.
                 boolean isLast = i + 1 == changes.size() || changes.get(i + 1).revision() != revision;
                 events.add(event(changes.get(i), position(isLast ? revision : revision - 1)));
                 deliveredAt++;
@@ -199,7 +201,10 @@ record WatchState(WatchOptions options, String clusterId, long next, int deliver
         return lost(GapReason.WENT_BACK);
     }
 
-    /** Returns whether the watch continues at {@link #next}. False while it has to read its start, or handles a gap. */
+    /**
+     * Returns whether the watch continues at {@link #next}. Returns false while the watch reads its start revision or
+     * handles a gap.
+     */
     boolean followsHistory() {
         return task instanceof WatchTask.Receive || task instanceof WatchTask.Verify;
     }

@@ -17,7 +17,8 @@ sealed interface WatchTask {
     record Begin(boolean withEntries) implements Read {}
 
     /**
-     * Read the cluster's revision, because a member is behind the watch. Either it lags, or the cluster was restored.
+     * Read the cluster's revision, because a member is behind the watch. Either the member lags, or the cluster was
+     * restored.
      *
      * @param denials how many reads have found the whole cluster behind the watch
      */
@@ -31,7 +32,7 @@ sealed interface WatchTask {
     /**
      * Find out where the watch goes on after it has lost changes.
      *
-     * @param from the first revision of which a change may be lost
+     * @param from the first revision whose changes may be lost
      */
     record Resync(long from, GapReason reason, boolean withEntries) implements Read {}
 
@@ -49,7 +50,7 @@ sealed interface WatchTask {
     }
 
     /**
-     * End, because changes are lost.
+     * End the watch with an exception, because changes may be lost.
      *
      * @param position where another watch continues after the gap
      */

@@ -13,19 +13,19 @@ import java.util.Optional;
  */
 public record WatchedRange(KeyRange keys, Namespace namespace, RangeReader reader, Optional<KeyRange> hidden) {
 
-    /** Checks that the range has keys. */
+    /** Rejects a range whose end equals its start, because no key can be in it. */
     public WatchedRange {
         if (keys.end().equals(keys.start())) {
             throw new IllegalArgumentException("the range " + keys + " has no keys, so nothing can change in it");
         }
     }
 
-    /** Returns whether a change is left out. */
+    /** Returns whether the changed key is in {@code hidden}, so that the watch must not deliver the change. */
     boolean hides(WatchedChange change) {
         return hidden.isPresent() && hidden.get().contains(change.entry().keyBytes());
     }
 
-    /** Returns the keys for messages. */
+    /** Describes the key range in log and exception messages. */
     @Override
     public String toString() {
         return keys.toString();
