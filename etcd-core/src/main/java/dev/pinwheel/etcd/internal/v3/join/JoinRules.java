@@ -5,8 +5,8 @@ import java.time.Duration;
 /**
  * The limits of a {@link Joiner}. Requests are counted separately for each set of calls that may share a transaction.
  *
- * @param fewCalls while no more than this many calls have recently been open at once, each call is sent immediately,
- *     which is faster than joining them
+ * @param fewCalls while no more than this many calls have recently been open at once, no call is held back for joining,
+ *     because sending so few calls separately is faster
  * @param normalRequests new calls wait while this many requests are in flight
  * @param maxRequests the limit of requests in flight, even if calls have waited too long or fill a transaction. Only
  *     retries may exceed it

@@ -36,7 +36,10 @@ final class SharedRequest {
     private final CompletableFuture<Boolean> abandoned = new CompletableFuture<>();
     private int left; // How many callers have given up. Guarded by the lock of JoinedCalls.
 
-    /** Creates a request for {@code calls}. Either all of them or none must have a deadline. */
+    /**
+     * Creates a request for {@code calls}. Either all of them or none have a deadline, because {@link KvJoins} only
+     * joins calls with similar timeouts.
+     */
     SharedRequest(List<JoinedCall<?>> calls) {
         Optional<Deadline> last = calls.get(0).options.deadline();
         for (JoinedCall<?> call : calls) {

@@ -181,7 +181,7 @@ final class JoinedPuts {
                 return;
             }
             // Stop the transaction if no caller waits for it, or if this put's deadline has passed. In the second case
-            // the transaction is out of time, too, because it uses the most urgent deadline of its puts.
+            // no time is left to send the transaction, because it uses the most urgent deadline of its puts.
             if (reason instanceof StopReason.DeadlinePassed || transaction.haveAllCallersLeft()) {
                 transaction.write().stop(reason);
             }

@@ -63,7 +63,7 @@ record OnceRequests(KvOperations view, Txn txn, LockConditions locks, Object sub
 
     /**
      * Returns the request that changes the guard and applies the caller's operations, provided that the guard is still
-     * at {@code revision}.
+     * at {@code revision} and the write's locks are still held. The caller's own conditions apply as usual.
      */
     ApiCall<RequestResult> write(String guard, long revision, long version) {
         List<Condition> conditions = new ArrayList<>();

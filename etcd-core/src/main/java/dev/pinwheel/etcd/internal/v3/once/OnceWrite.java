@@ -35,13 +35,16 @@ import java.util.function.Consumer;
  * QUEUED → SHED    → ENDED
  * </pre>
  *
- * <p>{@link #stop} ends a queued or shed write at once. A running write with an unanswered request first has to be
- * settled: it finds out whether a copy of its request was applied, and keeps late copies from being applied. A closing
+ * <p>{@link #stop} ends a queued or shed write at once. A running write that may have been applied has to be settled
+ * first: it finds out whether a copy of its request was applied, and keeps late copies from being applied. A closing
  * client stops all writes, waits for a limited time, and then ends them in any phase.
  */
 final class OnceWrite implements PendingWrite {
     private enum Phase {
-        /** The write waits for the outcome of earlier writes, for the leases of its keys, or for a guard. */
+        /**
+         * The write waits for the outcome of earlier writes, for the leases of its keys, or for room in the
+         * {@link GuardPool}.
+         */
         QUEUED,
         /** The client is overloaded and will not send the write. The write stops itself at its deadline. */
         SHED,
@@ -321,7 +324,7 @@ final class OnceWrite implements PendingWrite {
      * applied. After a second one, it ends without finding out.
      */
     private void onInternalError(Throwable cause) {
-        Futures.log(cause); // Log it here, because the caller gets no exception if the write was applied.
+        Futures.log(cause); // Log it here, because the caller may get no exception if the write was applied.
         if (failures.recordInternalError(cause) && phase != Phase.ENDED) {
             isStopped = true;
             Futures.guard(this::dropWork, this::onInternalError);
@@ -400,7 +403,10 @@ final class OnceWrite implements PendingWrite {
         });
     }
 
-    /** Cancels the current request or pause, and takes the next step. A cancelled write counts as unanswered. */
+    /**
+     * Cancels the current request or pause, and takes the next step. If that request is a {@code WRITE}, it counts as
+     * unanswered.
+     */
     private void dropWork() {
         if (isCopyInFlight && state.task() == Request.WRITE) {
             state = state.after(Plain.UNANSWERED);

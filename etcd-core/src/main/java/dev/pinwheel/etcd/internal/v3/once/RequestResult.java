@@ -13,8 +13,8 @@ import java.util.Optional;
 /**
  * How a request has ended.
  *
- * @param isRepeated whether some attempt of the request may have been applied, even if {@code observation} does not
- *     show that
+ * @param isRepeated whether the request may have been applied in a way that {@code observation} does not show, such as
+ *     by an earlier attempt
  * @param result what the caller's operations have returned
  * @param reads what the client's own reads have returned: the guard, and then the locks
  * @param failure why there is no result

@@ -78,8 +78,8 @@ record TimeLimits(Optional<Deadline> deadline) {
     }
 
     /**
-     * Limits a request to the time left for sending the write. If the user has set the deadline, the request also waits
-     * for the cluster to elect a leader.
+     * Limits a request to the time left for sending the write. If the user has set the deadline, the request may use
+     * that time to wait for the election of a leader. Otherwise it waits only briefly for a leader.
      */
     private static Calls untilTheFence(Calls calls, Deadline until) {
         Duration time = atLeastShortest(timeToWrite(until));

@@ -100,9 +100,9 @@ record WriteState(WriteTask task, long guardRevision, boolean isInDoubt, Cause c
     }
 
     /**
-     * Returns the state after etcd has run out of space. etcd may have applied the write before it noticed, and now
-     * refuses to put the guard. So the client deletes the guard, which blocks delayed copies of the write and shows
-     * whether one was applied.
+     * Returns the state after etcd has run out of space. If the request was a {@code WRITE}, etcd may have applied it
+     * before it noticed, and now refuses to put the guard. In that case the client deletes the guard, which blocks
+     * delayed copies of the write and shows whether one was applied.
      */
     private WriteState outOfSpace() {
         return task == Request.WRITE

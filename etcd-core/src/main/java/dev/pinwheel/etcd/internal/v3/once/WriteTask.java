@@ -17,8 +17,9 @@ sealed interface WriteTask {
         /** Changes the guard, so that no copy of the write can be applied any more. */
         FENCE,
         /**
-         * Deletes the guard if etcd refuses to change it, which also blocks all copies of the write. etcd allows a
-         * deletion even if it has no free space.
+         * Deletes the guard, so that no copy of the write can be applied any more. The client sends this request if
+         * etcd has refused a {@link #FENCE}, or had no space for the write. etcd allows a deletion even if it has no
+         * free space.
          */
         DELETE_GUARD,
         /** Searches etcd's history for the first change of a lost guard. */

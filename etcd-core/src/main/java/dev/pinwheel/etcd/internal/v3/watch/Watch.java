@@ -369,8 +369,8 @@ final class Watch implements EventSource {
 
     /**
      * Handles a watch that the member has cancelled after a compaction. There is a gap only if the watch still needs a
-     * revision before {@code firstKept}. Otherwise the watch is just created again. That can happen if it has requested
-     * one revision more than it needs.
+     * revision before {@code firstKept}. Otherwise the watch is just created again. That can happen if it has started
+     * one revision before the first that it needs.
      */
     void onCompacted(ServerWatch by, long firstKept) {
         steps.addIfCurrent(by, () -> {
