@@ -40,7 +40,7 @@ record LeftoverKeys(Calls calls, ManagedLease lease, long entryRevision) {
                 .then(found -> found.keys().size() > 1 ? delete(found.keys().iterator()) : Steps.done(true));
         Futures.whenDone(calls.startInBackground(check), (done, failure) -> {
             if (failure != null) {
-                // DEBUG is enough, because an outage or an ended lease also makes the renewals fail.
+                // DEBUG is enough, because the renewals already report an outage or an ended lease.
                 LOG.log(
                         System.Logger.Level.DEBUG,
                         "checking the keys of " + LeaseOperations.name(lease.id()) + " fails",

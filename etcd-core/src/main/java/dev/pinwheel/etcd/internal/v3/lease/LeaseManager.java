@@ -298,7 +298,7 @@ public final class LeaseManager implements KeyLeases {
     public boolean letExpire(ManagedLease lease) {
         boolean isFirst = lease.detach();
         if (isFirst) {
-            managed.remove(lease); // A lost lease has to stay, so that revokeLost() finds it.
+            managed.remove(lease); // Remove only a detached lease, because revokeLost() must find a lost one.
         }
         return isFirst;
     }

@@ -24,7 +24,7 @@ final class WriteResult {
     // The result of the last answered WRITE request.
     // Until there is one, this is the result of another request, of which only the header is used.
     private Optional<Txn.Result> lastResult = Optional.empty();
-    // The guard and the lock keys, as read by the last WRITE request if its conditions failed.
+    // If the conditions of the last WRITE request failed, its reads of the guard and of each lock's key.
     private List<OperationResult> lockReads = List.of();
     private boolean isAnswered; // Whether lastResult comes from the request that applied the write.
     private boolean isOwnDeletion; // Whether the client may have deleted the guard itself.

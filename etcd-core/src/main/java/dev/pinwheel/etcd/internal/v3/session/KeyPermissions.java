@@ -30,7 +30,9 @@ final class KeyPermissions {
         return !mayRead && !isWriteChecked;
     }
 
-    /** Records that etcd has allowed the write without effect, and lets the next write try the condition again. */
+    /**
+     * Records that etcd has allowed a test write that changes nothing, and lets the next write be conditional again.
+     */
     void onWriteCheckPassed() {
         isWriteChecked = true;
         mayRead = true;

@@ -111,7 +111,7 @@ record KeyState(
         return own(new KeyValue(key, put.valueBytes(), created, revision, version, put.leaseId()));
     }
 
-    /** Returns the state after a write of this value whose outcome is unknown. */
+    /** Returns the state after a write of {@code other} has ended with an unknown outcome. */
     KeyState perhapsWritten(Bytes other) {
         return inDoubt.contains(other)
                 ? this

@@ -231,7 +231,10 @@ final class ManagedSession {
         discard();
     }
 
-    /** Ends the session. The result completes when a member has answered, or the deadline for calls has passed. */
+    /**
+     * Ends the session. The result completes when etcd has answered the revocation of its lease, or the deadline for
+     * calls has passed.
+     */
     CompletableFuture<Void> close() {
         discard();
         return ended;

@@ -79,8 +79,8 @@ final class SessionLease {
     }
 
     /**
-     * Completes {@code wanted} with the lease, as soon as there is one. If the session closes first, it closes the
-     * waiting key instead.
+     * Completes {@code wanted} with the lease, as soon as there is one. If the session closes first, it also closes the
+     * {@link ManagedKey} that waits for {@code wanted}.
      *
      * @param isForCaller whether a caller waits. If so, a missing lease is requested at once, and a failed grant fails
      *     {@code wanted}

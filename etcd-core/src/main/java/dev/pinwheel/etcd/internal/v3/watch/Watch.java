@@ -58,7 +58,7 @@ final class Watch implements EventSource {
     private int lossesAtStart; // How many restores had been detected when the watch began or last handled a gap.
     private RequestMode nextRequest = RequestMode.NORMAL;
     private boolean hasBegun;
-    private boolean isReloading; // Whether a stalled mirror, not a gap, has caused the current Resync.
+    private boolean isReloading; // Whether a mirror reads its range again because it has stalled, without a gap.
     private Runnable whenSkipped = () -> {};
 
     /**
@@ -369,8 +369,8 @@ final class Watch implements EventSource {
 
     /**
      * Handles a watch that the member has cancelled after a compaction. There is a gap only if the watch still needs a
-     * revision before {@code firstKept}. Otherwise the watch is just created again. That can happen if it has started
-     * one revision before the first that it needs.
+     * revision before {@code firstKept}. A watch that has started one revision early may need none, and is just created
+     * again.
      */
     void onCompacted(ServerWatch by, long firstKept) {
         steps.addIfCurrent(by, () -> {

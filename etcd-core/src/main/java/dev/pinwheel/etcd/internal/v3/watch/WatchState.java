@@ -137,7 +137,7 @@ record WatchState(WatchOptions options, String clusterId, long next, int deliver
             }
             if (revision == at && toSkip > 0) {
                 toSkip--;
-            } else if (revision == at) { // Drops lower revisions, which a member can repeat after catching up.
+            } else if (revision == at) { // A member that has caught up can repeat lower revisions; ignore those.
                 boolean isLast = i + 1 == changes.size() || changes.get(i + 1).revision() != revision;
                 events.add(event(changes.get(i), position(isLast ? revision : revision - 1)));
                 deliveredAt++;
