@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.transport.jetty;
 
+import dev.pinwheel.etcd.spi.Http2;
 import dev.pinwheel.etcd.spi.TlsConfig;
 import dev.pinwheel.etcd.spi.TransportConfig;
 import dev.pinwheel.etcd.spi.support.Timeouts;
@@ -32,7 +33,8 @@ final class NativeClient {
 
     static HttpClient start(TransportConfig config, TransportThreads threads, List<Consumer<HttpClient>> customizers) {
         ScheduledThreadPoolExecutor timer = Timeouts.timer(threads);
-        ClientConnector connector = connector(config, pool(threads, !customizers.isEmpty()), timer);
+        boolean reservesThreads = config.http2() != Http2.PRIOR_KNOWLEDGE || !customizers.isEmpty();
+        ClientConnector connector = connector(config, pool(threads, reservesThreads), timer);
         NegotiatingTransport transport = new NegotiatingTransport(connector, config.http2(), config.bodyLimit());
         // Listeners do not block (TC1), so the thread that reads a response can call them.
         transport.setInvocationType(Invocable.InvocationType.NON_BLOCKING);
@@ -80,10 +82,11 @@ final class NativeClient {
 
     /**
      * Creates the pool. With reserved threads, Jetty hands its selector to another thread for each read over HTTP/2,
-     * which doubles the system calls of a lone request. Only a customizer needs that, because its listeners may block.
+     * which doubles the system calls of a lone request. So the v3 API has them only with a customizer, whose listeners
+     * may block.
      */
-    private static QueuedThreadPool pool(TransportThreads threads, boolean isCustomized) {
-        int reserved = isCustomized ? JETTY_CHOOSES : 0;
+    private static QueuedThreadPool pool(TransportThreads threads, boolean reservesThreads) {
+        int reserved = reservesThreads ? JETTY_CHOOSES : 0;
         QueuedThreadPool pool =
                 new QueuedThreadPool(MAX_THREADS, MIN_THREADS, THREAD_IDLE_MILLIS, reserved, null, null, threads);
         pool.setStopTimeout(THREADS_STOP_MILLIS);

@@ -34,7 +34,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** With the usual customizers, a request is sent once, and "not sent" is true (T5.3, T6.1). */
 class CustomizersTest {
@@ -130,14 +129,15 @@ class CustomizersTest {
 
     /** Without reserved threads, a listener that blocks would stall the other connections of its selector. */
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void threadsAreReserved_onlyForACustomizer(boolean isCustomized) throws Exception {
-        TransportConfig config = Given.config().http2(Http2.PRIOR_KNOWLEDGE).build();
+    @CsvSource({"PRIOR_KNOWLEDGE, false, false", "PRIOR_KNOWLEDGE, true, true", "OFF, false, true"})
+    void threadsAreReserved_onlyForACustomizerOrV2(Http2 mode, boolean isCustomized, boolean expected)
+            throws Exception {
+        TransportConfig config = Given.config().http2(mode).build();
         List<Consumer<HttpClient>> customizers = isCustomized ? List.of(unused -> {}) : List.of();
         HttpClient client = NativeClient.start(config, new TransportThreads(config.threads()), customizers);
         try {
             QueuedThreadPool pool = (QueuedThreadPool) client.getExecutor();
-            assertThat(pool.getMaxReservedThreads() > 0).isEqualTo(isCustomized);
+            assertThat(pool.getMaxReservedThreads() > 0).isEqualTo(expected);
         } finally {
             client.stop();
         }
