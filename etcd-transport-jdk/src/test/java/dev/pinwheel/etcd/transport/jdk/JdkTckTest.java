@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.transport.jdk;
 import dev.pinwheel.etcd.spi.TransportFactory;
 import dev.pinwheel.etcd.tck.TransportTck;
 import dev.pinwheel.etcd.testing.Sampled;
+import java.util.List;
 import net.jqwik.api.Tag;
 import org.junit.jupiter.api.extension.ConditionEvaluationResult;
 import org.junit.jupiter.api.extension.ExecutionCondition;
@@ -10,7 +11,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /** Runs the certification suite for rules T. */
-@ExtendWith(JdkTckTest.EachChapterOnce.class)
+@ExtendWith(JdkTckTest.SampleOfChapters.class)
 @Tag(Sampled.TAG)
 @org.junit.jupiter.api.Tag(Sampled.TAG)
 class JdkTckTest extends TransportTck {
@@ -20,12 +21,15 @@ class JdkTckTest extends TransportTck {
         return new JdkTransportFactory();
     }
 
-    /** Leaves the repetitions of the chapters out of the default run. */
-    static final class EachChapterOnce implements ExecutionCondition {
+    /** Leaves the repetitions of the chapters, and three chapters about addresses, out of the default run. */
+    static final class SampleOfChapters implements ExecutionCondition {
+        private static final List<String> LEFT_OUT =
+                List.of("ExecuteOnCaller", "OverHttp2", "Routes", "HostName", "ServerName");
+
         @Override
         public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
             String id = context.getUniqueId();
-            return Sampled.IS_SAMPLE && (id.contains(":ExecuteOnCaller]") || id.contains(":OverHttp2]"))
+            return Sampled.IS_SAMPLE && LEFT_OUT.stream().anyMatch(name -> id.contains(":" + name + "]"))
                     ? ConditionEvaluationResult.disabled("the default run plays a sample")
                     : ConditionEvaluationResult.enabled("part of the sample");
         }

@@ -32,6 +32,7 @@ class FaultsTest extends WithCluster {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("slow")
     void crashAtEachWrite_losesNothing_evenIfItLandsLate(boolean isApplied) {
         setMany(130, "d");
         for (int crashAt = 1; crashAt <= 3; crashAt++) { // The state, and two batches.

@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.tests.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.pinwheel.etcd.testing.Sampled;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -14,9 +15,11 @@ class RandomHistoriesTest {
     private static final int SAMPLE = Feature.ROTATION;
 
     @Test
+    @Tag(Sampled.TAG)
     void histories_keepAllPromises() {
         long first = Long.getLong("simulation.seed", 1);
-        long count = Long.getLong("simulation.histories", Long.getLong("simulation.seed") == null ? SAMPLE : 1);
+        long count = Long.getLong(
+                "simulation.histories", Long.getLong("simulation.seed") == null ? Sampled.count(SAMPLE) : 1);
         search(first, count);
     }
 

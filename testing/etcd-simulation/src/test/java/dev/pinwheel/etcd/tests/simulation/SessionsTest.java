@@ -17,6 +17,7 @@ import dev.pinwheel.etcd.v3.lease.Session;
 import dev.pinwheel.etcd.v3.lease.Session.State;
 import dev.pinwheel.etcd.v3.lock.Lock;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -114,6 +115,7 @@ class SessionsTest {
     }
 
     @Test
+    @Tag("slow")
     void manyKeys_areCheckedAndRestoredWithFewRequests() {
         World.run(WorldOptions.of(1), world -> {
             EtcdClient etcd = world.client("a");
