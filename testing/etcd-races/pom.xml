@@ -34,5 +34,12 @@
       <version>3.7</version>
       <scope>test</scope>
     </dependency>
+    <!-- Tests use classes of the core that have @GuardedBy, and javac warns if it cannot find that annotation. -->
+    <dependency>
+      <groupId>com.google.errorprone</groupId>
+      <artifactId>error_prone_annotations</artifactId>
+      <version>${errorprone.version}</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>
