@@ -3,8 +3,8 @@ package dev.pinwheel.etcd.transport.apache;
 import dev.pinwheel.etcd.spi.Http2;
 import dev.pinwheel.etcd.spi.support.StackVersions;
 import java.util.Optional;
+import org.apache.hc.client5.http.DnsResolver;
 import org.apache.hc.client5.http.impl.async.HttpAsyncClientBuilder;
-import org.apache.hc.client5.http.impl.classic.HttpClientBuilder;
 
 /** The versions of HttpClient that this transport supports, and how they differ. */
 final class HttpClientVersion {
@@ -68,15 +68,11 @@ final class HttpClientVersion {
     }
 
     /**
-     * Returns whether HttpClient uses the JVM's proxy and credentials by default, as it does since 5.7. That version
-     * has deprecated the method that asks for them, which also shows in a jar that has lost its version.
+     * Returns whether HttpClient uses the JVM's proxy and credentials by default, as it does since 5.7. That version is
+     * recognized by one of its new classes, because a merged jar may have lost the number.
      */
     static boolean usesJvmSettingsByDefault() {
-        try {
-            return HttpClientBuilder.class.getMethod("useSystemProperties").isAnnotationPresent(Deprecated.class);
-        } catch (NoSuchMethodException removed) {
-            return true;
-        }
+        return DnsResolver.class.getResource("RequestRetryStrategy.class") != null;
     }
 
     /**
