@@ -47,7 +47,7 @@ class FullSocketTest {
     void manyResets_arriveDuringTheUpload_whichSucceeds() throws Exception {
         // T4.3, T8.4
         Frame settings =
-                Frame.ofSettings(Map.of(Frame.MAX_CONCURRENT_STREAMS, 2L * CANCELLED, Frame.INITIAL_WINDOW_SIZE, 0L));
+                Frame.ofSettings(Map.of(Frame.MAX_CONCURRENT_STREAMS, 2L * CANCELLED, Frame.INITIAL_WINDOW_SIZE, 1L));
         RawServer server = fixture.plain(Http2Peer.speaking(settings, this::serve));
         RecordingListener upload = fixture.execute(
                 transport,
@@ -79,6 +79,7 @@ class FullSocketTest {
     }
 
     private void serve(Http2Peer peer) throws IOException, InterruptedException {
+        peer.stopUpdatingStreams();
         peer.head(peer.awaitRequest(), 0);
         for (int i = 0; i < CANCELLED; i++) {
             peer.awaitRequest();
