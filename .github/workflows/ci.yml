@@ -17,4 +17,4 @@ jobs:
     uses: ./.github/workflows/stages.yml
     with:
       script: .ci/run
-      stages: '["scripts", "readme", "more_etcd", "longer", "real_time", "races", "applications", "jdk25"]'
+      stages: '["scripts", "readme", "more_etcd", "real_time", "races", "longer", "applications", "jdk25", "checks"]'
