@@ -173,6 +173,9 @@ final class Http2Connection {
     }
 
     private void received(Frame frame) {
+        if (flaws.has(Flaw.CLOSES_THE_CONNECTION_AFTER_CANCEL) && isAbandoned && socket.isClosed()) {
+            return; // Otherwise a server that answers between the reset and the close would hide the flaw.
+        }
         try {
             window.received(frame);
             if (frame.type() == Frame.SETTINGS && flaws.has(Flaw.WIDENS_ONLY_NEW_STREAMS)) {
