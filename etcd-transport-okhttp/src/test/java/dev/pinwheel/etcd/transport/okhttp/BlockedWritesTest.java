@@ -23,7 +23,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class BlockedWritesTest {
     private static final int LARGE = 24 * 1024 * 1024; // More than the buffers of the sockets.
 
-    private final Fixture fixture = Given.fixture();
+    private final UploadWriter writer = new UploadWriter();
+    private final Fixture fixture = Given.fixture(builder -> builder.eventListener(writer));
 
     @AfterEach
     void close() {
@@ -55,7 +56,7 @@ class BlockedWritesTest {
                         .body(new byte[LARGE])
                         .build());
         fixture.timeouts().await(isDeaf, "the upload has begun");
-        fixture.timeouts().pause(Duration.ofMillis(500)); // Nothing shows when the buffers are full.
+        writer.awaitBlocked(fixture.timeouts());
 
         upload.exchange().cancel();
         assertThat(watch.endsWithin(Duration.ofMillis(1_200))).isFalse();

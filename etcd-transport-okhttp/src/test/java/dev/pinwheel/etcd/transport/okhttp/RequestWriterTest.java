@@ -16,7 +16,6 @@ import dev.pinwheel.etcd.tck.fixture.RecordingListener;
 import dev.pinwheel.etcd.tck.server.Http2Peer;
 import dev.pinwheel.etcd.tck.server.RawServer;
 import dev.pinwheel.etcd.tck.server.Script;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
@@ -162,14 +161,8 @@ class RequestWriterTest {
     void blockedWriter_doesNotHoldTheCaller_andIsUnblocked(boolean isInterrupted) throws Exception {
         // T4.2
         Semaphore isDeaf = new Semaphore(0);
-        Semaphore hasFailed = new Semaphore(0);
-        EventListener writes = new EventListener() {
-            @Override
-            public void requestFailed(Call call, IOException failure) {
-                hasFailed.release();
-            }
-        };
-        try (Fixture fixture = Given.fixture(builder -> builder.eventListener(writes))) {
+        UploadWriter writer = new UploadWriter();
+        try (Fixture fixture = Given.fixture(builder -> builder.eventListener(writer))) {
             RawServer server = fixture.plain(deafInAnUpload(false, isDeaf));
             Transport transport = http2(fixture);
             RecordingListener watch = fixture.execute(transport, get(server.uri("/")));
@@ -180,21 +173,23 @@ class RequestWriterTest {
                             .body(new byte[Http2Peer.MAX_WINDOW])
                             .build());
             fixture.timeouts().await(isDeaf, "the upload has begun");
-            fixture.timeouts().pause(Duration.ofMillis(500)); // Nothing shows when the buffers are full.
+            writer.awaitBlocked(fixture.timeouts());
 
             giveUp(upload, isInterrupted);
 
             assertThat(upload.awaitFailure(Kind.CANCELLED).provesUnprocessed()).isFalse();
             assertThat(watch.isEnded()).isFalse();
             watch.cancel();
-            fixture.timeouts().await(hasFailed, "the writer has ended");
+            fixture.timeouts().await(writer::hasFailed, "the writer has ended");
         }
     }
 
     @Test
     void blockedWriter_onACustomizersSocket_doesNotHoldTheClose() throws Exception {
         Semaphore isDeaf = new Semaphore(0);
-        try (Fixture fixture = Given.fixture(builder -> builder.socketFactory(SocketFactory.getDefault()))) {
+        UploadWriter writer = new UploadWriter();
+        try (Fixture fixture = Given.fixture(
+                builder -> builder.socketFactory(SocketFactory.getDefault()).eventListener(writer))) {
             RawServer server =
                     fixture.tls(fixture.certificates().server().agreeingTo("h2"), deafInAnUpload(true, isDeaf));
             Transport transport = fixture.transport(options -> options.http2(Http2.PRIOR_KNOWLEDGE)
@@ -206,7 +201,7 @@ class RequestWriterTest {
                             .body(new byte[Http2Peer.MAX_WINDOW])
                             .build());
             fixture.timeouts().await(isDeaf, "the upload has begun");
-            fixture.timeouts().pause(Duration.ofMillis(500)); // Nothing shows when the buffers are full.
+            writer.awaitBlocked(fixture.timeouts());
             upload.cancel();
             upload.awaitFailure(Kind.CANCELLED);
 

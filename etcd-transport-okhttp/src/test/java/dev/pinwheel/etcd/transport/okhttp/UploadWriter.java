@@ -1,0 +1,54 @@
+package dev.pinwheel.etcd.transport.okhttp;
+
+import dev.pinwheel.etcd.tck.fixture.Timeouts;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadInfo;
+import java.lang.management.ThreadMXBean;
+import java.util.concurrent.CompletableFuture;
+import okhttp3.Call;
+import okhttp3.EventListener;
+
+/** Observes the thread that writes the first request body of a transport. */
+final class UploadWriter extends EventListener {
+    /** About half a second. Polls are counted instead of time, so that a pause of the whole JVM does not count. */
+    private static final int POLLS_UNTIL_BLOCKED = 100;
+
+    private final ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+    private final CompletableFuture<Long> threadId = new CompletableFuture<>();
+    private volatile boolean hasFailed;
+    private long cpuTime; // Only touched by the test's thread, like the next one.
+    private int pollsWithoutProgress;
+
+    @Override
+    @SuppressWarnings("deprecation") // Java 17 has no threadId().
+    public void requestBodyStart(Call call) {
+        threadId.complete(Thread.currentThread().getId());
+    }
+
+    @Override
+    public void requestFailed(Call call, IOException failure) {
+        hasFailed = true;
+    }
+
+    boolean hasFailed() {
+        return hasFailed;
+    }
+
+    /**
+     * Waits until the socket is full, which can take seconds with TLS in a new JVM. No event tells of it, but the
+     * thread then stays in a system call and uses no CPU time.
+     */
+    void awaitBlocked(Timeouts timeouts) throws InterruptedException {
+        timeouts.await(() -> threadId.isDone() && staysBlocked(threadId.join()), "the upload fills the socket");
+    }
+
+    private boolean staysBlocked(long id) {
+        long before = cpuTime;
+        cpuTime = threads.getThreadCpuTime(id);
+        ThreadInfo thread = threads.getThreadInfo(id);
+        boolean isStill = cpuTime == before && thread != null && thread.isInNative();
+        pollsWithoutProgress = isStill ? pollsWithoutProgress + 1 : 0;
+        return pollsWithoutProgress >= POLLS_UNTIL_BLOCKED;
+    }
+}
