@@ -28,6 +28,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Assumptions;
@@ -168,7 +169,8 @@ public abstract class ScaleChapter {
     @RealTime
     void deadConnections_areNoticedBeforeReuse(Fixture fixture) throws Exception {
         Transport transport = fixture.transport();
-        Semaphore dead = new Semaphore(0);
+        Semaphore mayClose = new Semaphore(0);
+        List<Thread> closers = new CopyOnWriteArrayList<>(); // Each ends after it has closed its connection.
         List<RawServer> servers = new ArrayList<>();
         for (boolean reset : new boolean[] {false, true, false, true}) {
             AtomicBoolean first = new AtomicBoolean(true);
@@ -176,11 +178,11 @@ public abstract class ScaleChapter {
                 connection.readRequest();
                 connection.write(ok("x"));
                 if (first.getAndSet(false)) {
-                    fixture.timeouts().pause(Duration.ofMillis(50)); // The client shall pool the connection first.
+                    closers.add(Thread.currentThread());
+                    mayClose.acquire();
                     if (reset) {
                         connection.reset();
                     }
-                    dead.release();
                     return;
                 }
                 connection.stall();
@@ -188,7 +190,12 @@ public abstract class ScaleChapter {
             fixture.execute(transport, get(server.uri("/"))).awaitBody();
             servers.add(server);
         }
-        fixture.timeouts().await(dead, 4, fixture.timeouts().longTimeout(), "the servers close the idle connections");
+        fixture.timeouts().pause(Duration.ofMillis(50)); // The client shall pool the connections first.
+        mayClose.release(4);
+        fixture.timeouts()
+                .await(
+                        () -> closers.size() == 4 && closers.stream().noneMatch(Thread::isAlive),
+                        "the servers close the idle connections");
         fixture.timeouts().pause(Duration.ofMillis(300));
         for (int i = 0; i < 4; i++) {
             URI uri = servers.get(i).uri("/");
