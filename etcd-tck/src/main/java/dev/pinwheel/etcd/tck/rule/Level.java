@@ -4,8 +4,8 @@ package dev.pinwheel.etcd.tck.rule;
 public enum Level {
     /** A transport that breaks or skips the rule is not compliant. */
     REQUIRED,
-    /** A transport should keep the rule. The verdict lists it if not. */
+    /** A transport should follow the rule. The verdict lists it if not. */
     RECOMMENDED,
-    /** Marked with a star in the contract. The verdict lists it if it is broken. */
+    /** A transport may ignore the rule. The verdict lists it if it is broken. */
     OPTIONAL
 }

@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A slow write goes on waiting while the probe for the term gets a new token (F20.2). */
+/** A slow write keeps waiting while the probe for the term gets a new token (F20). */
 class SlowWriteWithLoginTest {
     private static final WorldOptions SLOW_LOGINS =
             WorldOptions.of(1).withMembers(1).withDays(Set.of(Day.SLOW_LOGINS));
