@@ -161,8 +161,8 @@ public enum Rule {
             "is the connection pooled after cancel? does the stack look for unread bytes before it sends a request?"),
     T4_6(
             REQUIRED,
-            "close fails all exchanges with kind CLOSED and closes all sockets within 1 s, and stops"
-                    + " all threads within 5 s",
+            "within 1 s, close fails all exchanges with kind CLOSED and closes all sockets, and"
+                    + " within 5 s it stops all threads",
             "keep a set of open exchanges and fail them; close idle and half-open connections; end pools and timers"),
 
     T5_1(REQUIRED, "a failure has the stack's exception as its cause", "pass the cause on"),
@@ -258,8 +258,8 @@ public enum Rule {
 
     T8_1(
             REQUIRED,
-            "with PRIOR_KNOWLEDGE, the transport speaks HTTP/2 without an upgrade over plaintext, and"
-                    + " over TLS only if the server agrees",
+            "with PRIOR_KNOWLEDGE, plaintext connections start directly in HTTP/2, and TLS connections"
+                    + " use HTTP/2 only if the server agrees",
             "does the stack ask for an upgrade, or use HTTP/1.1 if ALPN selects nothing?"),
     T8_2(
             REQUIRED,
