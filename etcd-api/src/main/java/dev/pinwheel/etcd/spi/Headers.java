@@ -15,8 +15,22 @@ import org.jspecify.annotations.Nullable;
  */
 public record Headers(List<Field> fields) {
     private static final Headers NONE = new Headers(List.of());
-    private static final Set<String> SECRET =
-            Set.of("authorization", "proxy-authorization", "token", "cookie", "set-cookie", "www-authenticate");
+
+    /** The headers whose values are safe to print. An application may put a secret in any other header. */
+    private static final Set<String> PRINTABLE = Set.of(
+            "accept",
+            "accept-encoding",
+            "connection",
+            "content-encoding",
+            "content-length",
+            "content-type",
+            "grpc-status",
+            "grpc-timeout",
+            "hasleader",
+            "host",
+            "te",
+            "transfer-encoding",
+            "user-agent");
 
     /**
      * One header field.
@@ -77,10 +91,10 @@ public record Headers(List<Field> fields) {
             return false;
         }
 
-        /** Returns the field as it is sent, or with "***" as its value if that is a secret. */
+        /** Returns the field with "***" as its value, unless it is a protocol header such as {@code Content-Type}. */
         @Override
         public String toString() {
-            return name + ": " + (SECRET.contains(name.toLowerCase(Locale.ROOT)) ? "***" : value);
+            return name + ": " + (PRINTABLE.contains(name.toLowerCase(Locale.ROOT)) ? value : "***");
         }
     }
 
