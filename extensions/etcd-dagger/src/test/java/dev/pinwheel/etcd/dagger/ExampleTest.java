@@ -18,7 +18,7 @@ import javax.inject.Inject;
 import javax.inject.Singleton;
 import org.junit.jupiter.api.Test;
 
-/** An application with Dagger, and its test on the embedded cluster. */
+/** Runs the Dagger example from docs/start/installation.md on the embedded cluster. */
 class ExampleTest {
     static final class Greeter {
         private final Kv kv;
@@ -38,7 +38,7 @@ class ExampleTest {
         @Provides
         @IntoSet
         static EtcdCustomizer endpoints(List<URI> endpoints) {
-            return builder -> builder.endpoints(endpoints).responseTimeout(Duration.ofSeconds(30));
+            return builder -> builder.endpoints(endpoints).deadline(Duration.ofSeconds(30));
         }
     }
 

@@ -20,7 +20,8 @@ class ReleasedBindingsTest {
     /** Also writes the current lines to {@code target}, from where a release records them. */
     @Test
     void bindings_keepTheirNamesAndTypes() throws IOException {
-        List<String> current = Stream.of(EtcdModule.class.getDeclaredMethods())
+        List<String> current = Stream.of(EtcdModule.class, EtcdV2Module.class)
+                .flatMap(module -> Stream.of(module.getDeclaredMethods()))
                 .filter(method -> !method.isSynthetic())
                 .map(Method::toGenericString)
                 .sorted()
