@@ -1,0 +1,55 @@
+package dev.pinwheel.etcd.grpc;
+
+import static dev.pinwheel.etcd.grpc.EtcdNameResolverProvider.entry;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import dev.pinwheel.etcd.v3.kv.KeyValue;
+import dev.pinwheel.etcd.v3.kv.Put;
+import java.net.InetSocketAddress;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The JSON in this test is a stored format: add cases, but don't change any. */
+class EntriesTest {
+    @Test
+    void entry_usesGosFormat() {
+        Put put = entry("services/shop", "10.0.0.7:9090");
+
+        assertThat(put.keyBytes().utf8()).isEqualTo("services/shop/10.0.0.7:9090");
+        assertThat(put.valueBytes().utf8()).isEqualTo("{\"Op\":0,\"Addr\":\"10.0.0.7:9090\",\"Metadata\":null}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a", ":7", "http://a:7", "a:0", "a:70000", "a\":7"})
+    void entry_withInvalidAddress_isRejected(String address) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> entry("shop", address))
+                .withMessageContaining(address);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{'Op':0,'Addr':'a:7','Metadata':null}",
+                "{'addr':'[::1]:7','Metadata':{'Addr':'b:8'}}",
+                "{'Addr':'a:80','Metadata':{'gRPC_port':'7'}}",
+                "{'Metadata':{'gRPC_port':7},'Addr':'a:80'}",
+                "{'Addr':'a:7','Metadata':{'gRPC_port':null}}"
+            })
+    void read_findsThePort(String value) {
+        assertThat(read(value).map(InetSocketAddress::getPort)).contains(7);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "a:7", "[]", "{'Addr':'a:7'", "{'Addr':7}", "{'Addr':'unix:///a'}", "\0\0\0{\0"})
+    void read_malformedValue_isEmpty(String value) {
+        assertThat(read(value)).isEmpty();
+    }
+
+    private static Optional<InetSocketAddress> read(String value) {
+        return Entries.read(KeyValue.of("shop/a", value.replace('\'', '"')));
+    }
+}
