@@ -8,8 +8,8 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
@@ -31,7 +31,7 @@ final class KnownServers {
     private record Server(KeyValue entry, Optional<InetSocketAddress> address) {}
 
     private final Consumer<Bytes> onMalformed;
-    private final SortedMap<Bytes, Server> stored = new TreeMap<>();
+    private final NavigableMap<Bytes, Server> stored = new TreeMap<>();
     private final Map<Bytes, Server> beforeOutage = new HashMap<>();
     private boolean isInOutage;
     private long outageEnd;
@@ -90,7 +90,7 @@ final class KnownServers {
 
     /** Returns the unresolved addresses in key order. */
     List<InetSocketAddress> addresses() {
-        SortedMap<Bytes, Server> all = new TreeMap<>(stored);
+        NavigableMap<Bytes, Server> all = new TreeMap<>(stored);
         beforeOutage.forEach(all::putIfAbsent);
         return all.values().stream()
                 .flatMap(server -> server.address().stream())
