@@ -57,7 +57,7 @@ class CustomHeadersTest {
                 .build()) {
             etcd.kv().mirror(KeyRange.prefix("a")).close();
             etcd.health();
-            etcd.leases().register(Put.of("a", "1"), Duration.ofSeconds(3));
+            var unused = etcd.leases().register(Put.of("a", "1"), Duration.ofSeconds(3));
 
             await().untilAsserted(() -> assertThat(sent)
                     .extracting(request -> request.uri().getPath().replaceAll(".*/", ""))
