@@ -1,8 +1,9 @@
 package dev.pinwheel.etcd.spring.internal.client;
 
 import java.security.Principal;
-import java.security.cert.CertificateException;
+import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -18,9 +19,10 @@ import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the key that an SSL bundle names with {@code key.alias}, which Boot obeys only for servers. If the server
- * does not accept that key, the key manager chooses, because the alias may be meant for the application's web server.
- * Thread-safe.
+ * Chooses the key that an SSL bundle names with {@code key.alias}, which Boot obeys only for servers. If its
+ * certificate is server-only or from a CA that etcd does not trust, the key manager chooses instead, because the alias
+ * may be meant for the application's web server. An expired certificate is still presented, because another key could
+ * authenticate the client as a different user. Thread-safe.
  */
 final class KeyChoice {
     private static final String CLIENT_USAGE = "1.3.6.1.5.5.7.3.2";
@@ -32,8 +34,9 @@ final class KeyChoice {
     private final X509KeyManager keys;
     private final String alias;
     private final AtomicBoolean mayWarn;
+    private final AtomicBoolean hasWarnedOfDates = new AtomicBoolean();
 
-    /** All versions of a bundle share {@code mayWarn}, so that a renewal does not repeat the warning. */
+    /** All versions of a bundle share {@code mayWarn}, so that a renewal does not repeat the fallback warning. */
     KeyChoice(X509KeyManager keys, @Nullable String alias, AtomicBoolean mayWarn) {
         this.keys = keys;
         this.alias = Objects.requireNonNullElse(alias, "");
@@ -53,6 +56,7 @@ final class KeyChoice {
         }
         Optional<String> named = findNamed(Stream.of(types), issuers);
         if (named.isPresent()) {
+            warnIfNotValidNow(keys.getCertificateChain(named.get())[0]);
             return named.get();
         }
         if (types.length == 1 && findNamed(acceptedTypes(handshake), issuers).isPresent()) {
@@ -68,10 +72,23 @@ final class KeyChoice {
         return other;
     }
 
+    /** The TLS alert that fails the call names neither the certificate nor its dates. */
+    private void warnIfNotValidNow(X509Certificate certificate) {
+        Instant now = Instant.now();
+        Instant start = certificate.getNotBefore().toInstant();
+        Instant end = certificate.getNotAfter().toInstant();
+        if ((now.isBefore(start) || now.isAfter(end)) && !hasWarnedOfDates.getAndSet(true)) {
+            LogFactory.getLog(getClass())
+                    .warn("the certificate under the SSL bundle's key.alias \"" + alias + "\" "
+                            + (now.isAfter(end) ? "expired at " + end : "is not valid until " + start)
+                            + ", so etcd will reject new connections; replace the certificate, or check the clock");
+        }
+    }
+
     private Optional<String> findNamed(Stream<String> types, Principal[] issuers) {
         return types.flatMap(type -> Stream.ofNullable(keys.getClientAliases(type, issuers)))
                 .flatMap(Stream::of)
-                .filter(key -> isNamed(key) && isValidForClients(key))
+                .filter(key -> isNamed(key) && isForClients(key))
                 .findFirst();
     }
 
@@ -80,14 +97,12 @@ final class KeyChoice {
         return key.matches("(?iu)(\\d+\\.\\d+\\.)?" + Pattern.quote(alias));
     }
 
-    private boolean isValidForClients(String key) {
+    private boolean isForClients(String key) {
         try {
-            X509Certificate certificate = keys.getCertificateChain(key)[0];
-            certificate.checkValidity();
-            List<String> usages = certificate.getExtendedKeyUsage();
+            List<String> usages = keys.getCertificateChain(key)[0].getExtendedKeyUsage();
             return usages == null || usages.contains(CLIENT_USAGE) || usages.contains(ANY_USAGE);
-        } catch (CertificateException invalid) {
-            return false; // The server also refuses a certificate that is unreadable, or not valid now.
+        } catch (CertificateParsingException invalid) {
+            return false; // The server could not parse this certificate either.
         }
     }
 

@@ -1,8 +1,10 @@
 package dev.pinwheel.etcd.spring.internal.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pinwheel.etcd.ClientBuilder;
+import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.Tls;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.embedded.tls.CertificateAuthority;
@@ -14,6 +16,7 @@ import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.nio.file.Path;
 import java.security.KeyStore;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -65,6 +68,7 @@ class BundleAliasTest {
         identities.put("app", ca.issue(CertificateSpec.client("app")));
         identities.put("root", ca.issue(CertificateSpec.client("root")));
         identities.put("expired", ca.issue(CertificateSpec.client("expired").expired()));
+        identities.put("early", ca.issue(CertificateSpec.client("early").notYetValid()));
         identities.put("foreign", CertificateAuthority.create().issue(CertificateSpec.client("foreign")));
         identities.put("rsa", selfSigned(dir, "-subj /CN=rsa -newkey rsa:2048 -keyout key.pem"));
         identities.put("web", selfSigned(dir, "-subj /CN=web -key key.pem -addext extendedKeyUsage=serverAuth"));
@@ -86,7 +90,6 @@ class BundleAliasTest {
             rsa root    | rsa     | SunX509 | TLSv1.3  | rsa  | 0
             rsa root    | rsa     | SunX509 | TLSv1.2  | rsa  | 0
             app foreign | foreign | SunX509 | TLSv1.3  | app  | 1
-            app expired | expired | PKIX    | TLSv1.3  | app  | 1
             app web     | web     | PKIX    | TLSv1.3  | app  | 1
             app foreign |         | SunX509 | TLSv1.3  | app  | 0
             """)
@@ -99,9 +102,7 @@ class BundleAliasTest {
             int warnings,
             CapturedOutput output)
             throws Exception {
-        SslManagerBundle managers = SslManagerBundle.of(keys(manager, names), trust());
-        SslBundle bundle =
-                SslBundle.of(SslStoreBundle.NONE, SslBundleKey.of(null, alias), SslOptions.NONE, protocol, managers);
+        SslBundle bundle = bundle(keys(manager, names), alias, protocol);
         BundleTls settings = new BundleTls(bundle);
         seen.clear();
 
@@ -122,6 +123,32 @@ class BundleAliasTest {
                 .filteredOn(line -> line.contains("key.alias"))
                 .hasSize(warnings)
                 .allMatch(line -> line.contains("presents CN=" + user));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"expired, PKIX", "expired, SunX509", "early, PKIX", "early, SunX509"})
+    void aliasOutsideItsValidity_failsCallsAndLogsTheDate(String alias, String manager, CapturedOutput output)
+            throws Exception {
+        Tls tls = new BundleTls(bundle(keys(manager, "root " + alias), alias, "TLSv1.3")).tls();
+        seen.clear();
+
+        try (EtcdClient client =
+                configured(EtcdClient.builder(), tls).transport("jdk").build()) {
+            assertThatThrownBy(() -> client.kv().put("b", "1")).isInstanceOf(EtcdException.class);
+            assertThatThrownBy(() -> client.kv().put("b", "2")).isInstanceOf(EtcdException.class);
+        }
+
+        X509Certificate certificate = identity(alias).certificate();
+        String problem = alias.equals("expired")
+                ? "expired at " + certificate.getNotAfter().toInstant()
+                : "is not valid until " + certificate.getNotBefore().toInstant();
+        assertThat(seen).containsOnly("CN=" + alias);
+        assertThat(output).containsOnlyOnce("key.alias \"" + alias + "\" " + problem);
+    }
+
+    private SslBundle bundle(KeyManagerFactory keys, @Nullable String alias, String protocol) throws Exception {
+        SslManagerBundle managers = SslManagerBundle.of(keys, trust());
+        return SslBundle.of(SslStoreBundle.NONE, SslBundleKey.of(null, alias), SslOptions.NONE, protocol, managers);
     }
 
     private <B extends ClientBuilder<B, ?>> B configured(B builder, Tls tls) {
@@ -188,8 +215,9 @@ class BundleAliasTest {
         }
 
         @Override
-        public void checkClientTrusted(X509Certificate[] chain, String type) {
+        public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
             seen.add(chain[0].getSubjectX500Principal().getName());
+            chain[0].checkValidity();
         }
 
         @Override
