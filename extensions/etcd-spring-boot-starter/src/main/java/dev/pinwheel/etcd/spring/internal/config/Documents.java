@@ -21,6 +21,7 @@ import org.springframework.core.env.PropertySource;
 import org.springframework.core.io.ByteArrayResource;
 import org.springframework.util.StringUtils;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
+import org.yaml.snakeyaml.nodes.ScalarNode;
 
 /** Parses values that are whole files, in YAML or as properties. */
 final class Documents {
@@ -31,6 +32,7 @@ final class Documents {
     /** The start of a line with a name and a value. The padding of Base64 is not a value. */
     private static final Pattern ASSIGNMENT = Pattern.compile("(?m)^\\h*+([^\\s=:]++)\\h*+[=:]\\h*+[^=\\s]");
 
+    private static final Pattern ONE_WORD = Pattern.compile("\\s*+[\\w/][^=:\\s]*+\\s*+");
     private static final Pattern YAML = Pattern.compile("(?i)\\.ya?ml$");
     private static final Pattern BACKSLASHES_OR_NON_ASCII = Pattern.compile("\\\\\\\\|\\\\?(\\P{ASCII})");
 
@@ -42,6 +44,17 @@ final class Documents {
 
     static boolean isProperties(String key) {
         return StringUtils.endsWithIgnoreCase(key, ".properties");
+    }
+
+    /** Returns whether the text looks more like one property's value, such as "debug", than like a file. */
+    static boolean isOneWord(String text) {
+        return ONE_WORD.matcher(text).matches();
+    }
+
+    /** Explains how to store a property whose name ends like a file name, such as {@code logging.level.org.yaml}. */
+    static String singlePropertyHint(KeyOrigin origin) {
+        return "If it is a single property, replace the last dot with a slash: "
+                + new KeyOrigin(origin.key().replaceFirst("\\.(\\w++)$", "/$1"));
     }
 
     /** Returns the properties of each document in the text. */
@@ -78,7 +91,8 @@ final class Documents {
                     "The document in " + origin + " is not valid" + place + ".",
                     isProperties(origin.key())
                             ? "Check that each backslash in a value is written twice."
-                            : "Check for tabs, open quotes, repeated names, and the form \"name: value\".");
+                            : "Check for tabs, open quotes, repeated names, and the form \"name: value\"."
+                                    + (isOneWord(text) ? " " + singlePropertyHint(origin) + "." : ""));
         }
     }
 
@@ -88,11 +102,13 @@ final class Documents {
             return new PropertiesPropertySourceLoader()
                     .load(key, new ByteArrayResource(ascii(text).getBytes(UTF_8)));
         }
-        YamlLimits.check(origin, text);
+        boolean hasScalarRoot = YamlLimits.check(origin, text).stream()
+                .anyMatch(root ->
+                        root instanceof ScalarNode scalar && !scalar.getValue().isEmpty());
         List<PropertySource<?>> documents =
                 new YamlPropertySourceLoader().load(key, new ByteArrayResource(text.getBytes(UTF_8)));
         // Spring gives this name to a text without any "name: value", such as lines of "name=value".
-        if (!text.contains("document:")
+        if (hasScalarRoot
                 && documents.stream()
                         .anyMatch(
                                 document -> document.getProperty("document") instanceof String all && !all.isEmpty())) {

@@ -97,7 +97,11 @@ public final class KeySources {
         files.sort(StoredFile.order(keys.profiles()));
         for (StoredFile file : files) {
             KeyOrigin origin = new KeyOrigin(file.key());
-            for (Map<String, Object> document : Documents.parse(origin, KeyText.of(origin, file.entry()))) {
+            String text = KeyText.of(origin, file.entry());
+            if (Documents.isOneWord(text)) {
+                warnings.add(origin + " is read as a file. " + Documents.singlePropertyHint(origin));
+            }
+            for (Map<String, Object> document : Documents.parse(origin, text)) {
                 if (isActive(origin, document)) {
                     add(nameFor(file.key()), document);
                 }

@@ -2,6 +2,8 @@ package dev.pinwheel.etcd.spring.internal.config;
 
 import dev.pinwheel.etcd.spring.internal.client.SetupException;
 import java.io.StringReader;
+import java.util.ArrayList;
+import java.util.List;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.nodes.MappingNode;
@@ -24,12 +26,18 @@ final class YamlLimits {
         this.origin = origin;
     }
 
-    static void check(KeyOrigin origin, String text) {
+    /** Returns the root node of each document, if the text is within the limits. */
+    static List<Node> check(KeyOrigin origin, String text) {
         LoaderOptions options = new LoaderOptions();
         options.setMaxAliasesForCollections(Integer.MAX_VALUE);
         options.setCodePointLimit(Integer.MAX_VALUE);
         YamlLimits limits = new YamlLimits(origin);
-        new Yaml(options).composeAll(new StringReader(text)).forEach(document -> limits.visit(document, 0, 0));
+        List<Node> roots = new ArrayList<>();
+        for (Node root : new Yaml(options).composeAll(new StringReader(text))) {
+            limits.visit(root, 0, 0);
+            roots.add(root);
+        }
+        return roots;
     }
 
     private void visit(Node node, int level, long nameLength) {

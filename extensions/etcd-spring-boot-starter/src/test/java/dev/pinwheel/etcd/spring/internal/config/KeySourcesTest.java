@@ -160,6 +160,36 @@ class KeySourcesTest {
         assertThat(read(entry)).containsOnlyKeys(key.replace('/', '.'));
     }
 
+    @ParameterizedTest
+    @CsvSource({"debug, 1", "DEBUG|, 1", "debug=true, 0", "debug true, 0", "#empty, 0", "'', 0"})
+    void propertyNamedLikeAPropertiesFile_getsAWarning(String lines, int count) {
+        assertThat(parse(entry("logging.level.shop.properties", lines.replace('|', '\n')))
+                        .warnings())
+                .hasSize(count)
+                .allSatisfy(line -> assertThat(line)
+                        .contains("app/logging.level.shop.properties", "app/logging.level.shop/properties")
+                        .doesNotContainIgnoringCase("debug"));
+    }
+
+    @Test
+    void propertyNamedLikeAYamlFile_isRejectedWithAWorkaround() {
+        assertThatThrownBy(() -> read(entry("logging.level.org.yaml", "debug")))
+                .hasMessageContaining("app/logging.level.org/yaml");
+        assertThat(read(entry("logging.level.org/yaml", "debug"))).isEqualTo(Map.of("logging.level.org.yaml", "debug"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{\"document\": \"terms\"}", "'document': terms", "document : terms", "document: terms"})
+    void propertyNamedDocument_isLoaded(String text) {
+        assertThat(read(entry("all.yml", text))).isEqualTo(Map.of("document", "terms"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a=1\nb=2", "kind=\"document\"", "a: 1\n---\nb=2"})
+    void yamlThatIsNotAMap_isRejected(String text) {
+        assertThatThrownBy(() -> read(entry("all.yml", text))).hasMessageContaining("is not valid");
+    }
+
     @Test
     void documentBeyondALimit_isRefusedWithThatLimit() {
         String doubling = IntStream.range(1, 40)
