@@ -12,6 +12,8 @@ import java.net.HttpURLConnection;
 import java.net.URL;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -20,6 +22,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.platform.testkit.engine.EngineExecutionResults;
 import org.junit.platform.testkit.engine.EngineTestKit;
 
@@ -61,6 +65,13 @@ final class EmbeddedEtcdExtensionTest {
     }
 
     @Test
+    void nestedClassesInParallel_getTheirOwnClusters() {
+        run(InParallel.class, 2);
+
+        assertThat(InParallel.SEEN).hasSize(2).doesNotHaveDuplicates();
+    }
+
+    @Test
     void outsideATest_clusterFails() {
         assertThatThrownBy(() -> new EmbeddedEtcdExtension().cluster())
                 .isInstanceOf(IllegalStateException.class)
@@ -71,6 +82,10 @@ final class EmbeddedEtcdExtensionTest {
         EngineExecutionResults results = EngineTestKit.engine("junit-jupiter")
                 .selectors(selectClass(tests))
                 .configurationParameter("junit.jupiter.conditions.deactivate", "*")
+                // Only classes with @Execution(CONCURRENT) run in parallel.
+                .configurationParameter("junit.jupiter.execution.parallel.enabled", "true")
+                .configurationParameter("junit.jupiter.execution.parallel.config.strategy", "fixed")
+                .configurationParameter("junit.jupiter.execution.parallel.config.fixed.parallelism", "4")
                 .execute();
         results.containerEvents().assertStatistics(stats -> stats.failed(0));
         results.testEvents().assertStatistics(stats -> stats.started(count).succeeded(count));
@@ -185,6 +200,40 @@ final class EmbeddedEtcdExtensionTest {
                 assertThat(SEEN).endsWith(ETCD.cluster().members().get(0));
             }
         }
+    }
+
+    @Tag("run-by-another-test")
+    @ExtendWith(EmbeddedEtcdExtension.class)
+    @Execution(ExecutionMode.CONCURRENT)
+    static final class InParallel {
+        private static final List<EmbeddedEtcd> SEEN = new CopyOnWriteArrayList<>();
+        private static final CyclicBarrier BOTH = new CyclicBarrier(2);
+
+        private final EmbeddedEtcd injected;
+
+        InParallel(EmbeddedEtcd injected) {
+            this.injected = injected;
+        }
+
+        abstract class Checks {
+            @BeforeAll
+            @AfterAll
+            static void awaitOtherClass() throws Exception {
+                BOTH.await(1, TimeUnit.MINUTES);
+            }
+
+            @Test
+            void one(EmbeddedEtcd cluster) {
+                assertThat(injected).isSameAs(cluster);
+                SEEN.add(cluster);
+            }
+        }
+
+        @Nested
+        final class One extends Checks {}
+
+        @Nested
+        final class Other extends Checks {}
     }
 
     @Tag("run-by-another-test")
