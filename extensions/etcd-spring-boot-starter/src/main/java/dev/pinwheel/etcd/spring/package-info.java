@@ -52,6 +52,16 @@
  * own properties changes, and all such beans after that request. The starter warns if a logger or a bean keeps the
  * value of a deleted key.
  *
+ * <p>If an edit only moves lines, the starter updates the {@code Environment} and rebinds nothing, unless the edit
+ * reorders a {@code Map} in a bean that has both {@code @ConfigurationProperties} and {@code @RefreshScope}. In that
+ * case, the event names the map, and all beans with {@code @RefreshScope} are recreated. Singletons keep their order.
+ *
+ * <p>A log group's new level applies to the members that the group had at startup, except those that have their own
+ * level.
+ *
+ * <p>If a reload takes longer than 30 s, the starter logs one warning and reports the state {@code stale} until the
+ * reload finishes. An application in the state {@code never_read} stays in that state.
+ *
  * <h2 id="checks">The check of a change</h2>
  *
  * <p>Before the starter applies a change, it checks the types and constraints of {@code @ConfigurationProperties},
@@ -66,6 +76,10 @@
  * <p>A refused value is in the {@code Environment} during the check. It can also reach {@code @ConfigurationProperties}
  * beans that come from {@code @Bean} methods or have injected constructors, because the starter cannot try it on a copy
  * of those. If the refused change has added a key, such a bean may keep the refused value, and the log warns of that.
+ *
+ * <p>The check calls the setters of a copy of each affected bean. The copy is autowired, but does not receive callbacks
+ * such as {@code EnvironmentAware} or {@code @PostConstruct}. Because setters may write to static fields, the starter
+ * calls them again with the old values if the change is rejected. This cannot undo a property that the change added.
  *
  * <h2 id="secrets">Secrets</h2>
  *

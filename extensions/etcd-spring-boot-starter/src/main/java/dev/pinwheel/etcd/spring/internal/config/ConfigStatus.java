@@ -14,7 +14,7 @@ public final class ConfigStatus {
         REFUSED,
         /** An import, or a part of one, has never been read. */
         NEVER_READ,
-        /** Reads fail now, and the application has earlier values. */
+        /** Reads fail or a reload is blocked, and the application has earlier values. */
         STALE
     }
 
@@ -51,6 +51,13 @@ public final class ConfigStatus {
 
     public void refused(String reason) {
         report = new Report(State.REFUSED, reason);
+    }
+
+    /** Replaces {@link State#REFUSED}, because the blocked reload may be the one that fixes the value. */
+    public void reloadBlocked(String reason) {
+        boolean isIncomplete =
+                report().filter(now -> now.state() == State.NEVER_READ).isPresent();
+        report = new Report(isIncomplete ? State.NEVER_READ : State.STALE, reason);
     }
 
     /** Keeps a state that is worse than {@link State#STALE}. */

@@ -1,13 +1,19 @@
 package dev.pinwheel.etcd.spring.internal.reload;
 
+import dev.pinwheel.etcd.spring.internal.config.BindFailures;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
 import org.springframework.aop.scope.ScopedObject;
 import org.springframework.beans.BeanUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -26,24 +32,41 @@ import org.springframework.util.ClassUtils;
 
 /** The beans that a change concerns. Create it while the environment has the old configuration. */
 final class AffectedBeans {
+    private static final Log LOG = LogFactory.getLog(AffectedBeans.class);
+
     private final ConfigurableApplicationContext context;
     private final ConfigurableListableBeanFactory factory;
     private final Change change;
     private final List<ConfigurationPropertiesBean> beans;
     private final List<ConfigurationPropertiesBean> copyable;
+    private final List<ConfigurationPropertiesBean> checked = new ArrayList<>();
     private final InjectedValues values;
+    private final Set<String> changedNames;
 
     AffectedBeans(ConfigurableApplicationContext context, Change change) {
         this.context = context;
         this.change = change;
         factory = context.getBeanFactory();
-        beans = ConfigurationPropertiesBean.getAll(context).values().stream()
+        List<ConfigurationPropertiesBean> all = ConfigurationPropertiesBean.getAll(context).values().stream()
                 .filter(bean ->
                         factory.containsBeanDefinition(bean.getName()) && !(bean.getInstance() instanceof ScopedObject))
-                .filter(bean -> namesOf(bean).findAny().isPresent())
                 .toList();
+        beans = all.stream().filter(bean -> namesOf(bean).findAny().isPresent()).toList();
         copyable = beans.stream().filter(this::canCopy).toList();
         values = new InjectedValues(factory, change);
+        changedNames = new TreeSet<>(change.names());
+        // Any other change recreates these beans anyway. Singletons are not rebound, because that can hang a pool.
+        if (change.movesOnly()) {
+            all.stream()
+                    .filter(bean -> hasRefreshScope(bean.getName()))
+                    .flatMap(change::reorderedMaps)
+                    .forEach(changedNames::add);
+        }
+    }
+
+    /** Returns the changed properties or, if lines have only moved, the reordered maps of refresh-scoped beans. */
+    Set<String> changedNames() {
+        return Collections.unmodifiableSet(changedNames);
     }
 
     /**
@@ -77,8 +100,26 @@ final class AffectedBeans {
         if (change.namesBelow("spring.main").findAny().isPresent()) {
             binder.bind("spring.main", Bindable.ofInstance(new SpringApplication()));
         }
-        copyable.forEach(this::bindCopy);
+        for (ConfigurationPropertiesBean bean : copyable) {
+            checked.add(bean);
+            bindCopy(bean);
+        }
         values.check();
+    }
+
+    /**
+     * Passes the old values to the setters that {@link #check} reached, because even a copy's setters can write to
+     * static fields or other beans. Call it once the old configuration is back in the environment.
+     */
+    void undoCheck() {
+        for (ConfigurationPropertiesBean bean : checked) {
+            try {
+                bindCopy(bean);
+            } catch (RuntimeException | LinkageError e) {
+                LOG.warn("a copy of the bean " + bean.getName() + " also rejects the old configuration, so any static"
+                        + " fields that it sets may keep rejected values. " + BindFailures.describe(e));
+            }
+        }
     }
 
     private void bindCopy(ConfigurationPropertiesBean bean) {
@@ -97,7 +138,8 @@ final class AffectedBeans {
     void refresh() {
         List<String> beanNames =
                 beans.stream().map(ConfigurationPropertiesBean::getName).toList();
-        context.publishEvent(new ReloadEvent(context, change.names(), beanNames));
+        LogGroups.apply(context, change);
+        context.publishEvent(new ReloadEvent(context, changedNames(), beanNames));
         context.getBean(RefreshScope.class).refreshAll();
         // Otherwise a bad value would fail each later use of such a bean.
         Stream.of(factory.getBeanDefinitionNames())

@@ -23,6 +23,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationPropertiesBean;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -43,6 +44,7 @@ final class Change {
     private final Set<String> names = new TreeSet<>();
     private final Set<String> doubtfulNames = new HashSet<>();
     private final Map<String, List<StoredProperty>> written;
+    private final boolean movesOnly;
 
     Change(List<SourceGroup> previous, List<SourceGroup> next, ConfigurableEnvironment environment) {
         before = SourceGroup.preview(environment, List.of());
@@ -65,17 +67,61 @@ final class Change {
                 .filter(property ->
                         !old.getOrDefault(property.name(), List.of()).contains(property))
                 .collect(Collectors.groupingBy(StoredProperty::name, TreeMap::new, Collectors.toList()));
+        names.addAll(swappedSpellings(previous, next));
         if (!names.isEmpty()) {
             names.addAll(changedByPlaceholders());
         }
+        movesOnly = names.isEmpty()
+                && !properties(previous).toList().equals(properties(next).toList());
+    }
+
+    private static Stream<StoredProperty> properties(List<SourceGroup> groups) {
+        return groups.stream().flatMap(SourceGroup::properties);
+    }
+
+    /** If both {@code maxSize} and {@code max-size} are set, their order decides which value is bound. */
+    private static List<String> swappedSpellings(List<SourceGroup> previous, List<SourceGroup> next) {
+        Map<ConfigurationPropertyName, StoredProperty> old = firstSpellings(previous);
+        Set<StoredProperty> kept = properties(next).collect(Collectors.toSet());
+        List<String> swapped = new ArrayList<>();
+        firstSpellings(next).forEach((name, first) -> {
+            StoredProperty earlier = old.getOrDefault(name, first);
+            if (kept.contains(earlier) && !earlier.value().equals(first.value())) {
+                swapped.add(first.name());
+            }
+        });
+        return swapped;
+    }
+
+    private static Map<ConfigurationPropertyName, StoredProperty> firstSpellings(List<SourceGroup> groups) {
+        return properties(groups)
+                .filter(property -> !property.origin().hasDoubtfulName())
+                .collect(Collectors.toMap(
+                        property -> ConfigurationPropertyName.adapt(property.name(), '.'),
+                        property -> property,
+                        (first, later) -> first));
     }
 
     private static Map<String, List<StoredProperty>> byName(List<SourceGroup> groups) {
-        return groups.stream().flatMap(SourceGroup::properties).collect(Collectors.groupingBy(StoredProperty::name));
+        return properties(groups).collect(Collectors.groupingBy(StoredProperty::name));
     }
 
     Set<String> names() {
         return Collections.unmodifiableSet(names);
+    }
+
+    /** Returns whether properties have moved, while every value is the same. */
+    boolean movesOnly() {
+        return movesOnly;
+    }
+
+    /** Returns the names of the bean's maps whose entries have moved. */
+    Stream<String> reorderedMaps(ConfigurationPropertiesBean bean) {
+        return new MapOrder(bean, allNames(before)).differences(new MapOrder(bean, allNames(after)));
+    }
+
+    private static Stream<ConfigurationPropertyName> allNames(ConfigurableEnvironment environment) {
+        return iterableSources(environment).flatMap(IterableConfigurationPropertySource::stream);
     }
 
     /** Returns the names without those that may be a part of a secret. */
@@ -157,10 +203,14 @@ final class Change {
                 ConfigurationPropertySources.get(environment).spliterator(), false);
     }
 
-    private List<String> changedByPlaceholders() {
-        return sources(after)
+    private static Stream<IterableConfigurationPropertySource> iterableSources(ConfigurableEnvironment environment) {
+        return sources(environment)
                 .filter(IterableConfigurationPropertySource.class::isInstance)
-                .map(IterableConfigurationPropertySource.class::cast)
+                .map(IterableConfigurationPropertySource.class::cast);
+    }
+
+    private List<String> changedByPlaceholders() {
+        return iterableSources(after)
                 .flatMap(
                         source -> source.stream().filter(name -> hasPlaceholder(source.getConfigurationProperty(name))))
                 .filter(name -> !resolve(name, before).equals(resolve(name, after)))

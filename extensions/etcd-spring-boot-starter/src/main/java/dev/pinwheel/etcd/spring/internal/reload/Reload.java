@@ -37,6 +37,7 @@ final class Reload {
     private final ConfigurableApplicationContext context;
     private final ConfigurableEnvironment environment;
     private final ConfigStatus status;
+    private final ReloadWatchdog watchdog;
     private final Counter applied;
     private final Counter refused;
     private final Object sourcesLock = new Object();
@@ -47,10 +48,11 @@ final class Reload {
     private @Nullable Snapshot last;
     private boolean wasRefused;
 
-    Reload(Imports imports, ConfigurableApplicationContext context, ConfigStatus status) {
+    Reload(Imports imports, ConfigurableApplicationContext context, ConfigStatus status, ReloadWatchdog watchdog) {
         this.imports = imports;
         this.context = context;
         this.status = status;
+        this.watchdog = watchdog;
         environment = context.getEnvironment();
         refresher = Objects.requireNonNullElseGet(
                 context.getBeanProvider(ContextRefresher.class).getIfUnique(), Object::new);
@@ -71,7 +73,7 @@ final class Reload {
         long revision = snapshot.position().revision();
         try {
             // A refused change gets another try, because a bean may have failed only for a moment.
-            List<String> names = isNew || wasRefused ? change(snapshot) : List.of();
+            List<String> names = isNew || wasRefused ? watchdog.watch(() -> change(snapshot)) : List.of();
             if (names.isEmpty() && wasRefused) {
                 LOG.info("configuration is valid again at revision " + revision);
             }
@@ -111,10 +113,14 @@ final class Reload {
         previous.add(Decryption.current(environment));
         next.add(decryption.group());
         Change change = new Change(previous, next, environment);
-        if (change.names().isEmpty()) {
+        if (change.names().isEmpty() && !change.movesOnly()) {
             return List.of();
         }
         AffectedBeans beans = new AffectedBeans(context, change);
+        if (beans.changedNames().isEmpty()) {
+            install(next); // Nothing is rebound, but beans that are created later get the new order.
+            return List.of();
+        }
         Map<String, List<String>> unchanged = beans.unchanged();
         List<String> hidden = change.hidden();
 
@@ -123,6 +129,7 @@ final class Reload {
             beans.refresh();
         } catch (Throwable e) {
             install(previous);
+            beans.undoCheck();
             restore(beans, change);
             throw e;
         }
@@ -138,8 +145,8 @@ final class Reload {
                 + reason + ": " + change.describe(names)));
         applied.increment();
         LOG.info("configuration changed at revision " + snapshot.position().revision() + ": "
-                + change.describe(change.names()));
-        return change.withoutDoubtful(change.names());
+                + change.describe(beans.changedNames()));
+        return change.withoutDoubtful(beans.changedNames());
     }
 
     /** Leaves the new sources in the environment only if they pass, and lets no other refresh bind them before. */
@@ -150,6 +157,7 @@ final class Reload {
                 beans.check();
             } catch (Throwable e) {
                 install(previous);
+                beans.undoCheck();
                 throw e;
             }
         }

@@ -9,6 +9,7 @@ import dev.pinwheel.etcd.spring.internal.config.ImportResult;
 import dev.pinwheel.etcd.spring.internal.config.Imports;
 import dev.pinwheel.etcd.spring.internal.config.Snapshot;
 import dev.pinwheel.etcd.v3.EtcdClient;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
@@ -25,16 +26,23 @@ final class ReloadLifecycle implements SmartLifecycle, ApplicationListener<Envir
     private final Optional<Imports> imports;
     private final ConfigStatus status;
     private final ConfigurableApplicationContext context;
+    private final Duration blockedAfter;
     private final AtomicReference<@Nullable Running> running = new AtomicReference<>();
     private volatile @Nullable Snapshot last;
 
-    private record Running(ConfigWatch watch, Reload reload, Optional<EtcdConnection> ownConnection) {}
+    private record Running(
+            ConfigWatch watch, Reload reload, ReloadWatchdog watchdog, Optional<EtcdConnection> ownConnection) {}
 
-    ReloadLifecycle(Optional<ImportResult> start, ConfigStatus status, ConfigurableApplicationContext context) {
+    ReloadLifecycle(
+            Optional<ImportResult> start,
+            ConfigStatus status,
+            ConfigurableApplicationContext context,
+            Duration blockedAfter) {
         imports = start.map(ImportResult::imports);
         last = start.map(ImportResult::snapshot).orElse(null);
         this.status = status;
         this.context = context;
+        this.blockedAfter = blockedAfter;
     }
 
     @Override
@@ -43,9 +51,10 @@ final class ReloadLifecycle implements SmartLifecycle, ApplicationListener<Envir
             Optional<EtcdConnection> own = ownConnection(all.properties());
             EtcdClient etcd =
                     own.orElseGet(() -> context.getBean(EtcdConnection.class)).client();
-            Reload reload = new Reload(all, context, status);
+            ReloadWatchdog watchdog = new ReloadWatchdog(status, blockedAfter);
+            Reload reload = new Reload(all, context, status, watchdog);
             ConfigWatch watch = new ConfigWatch(all, last, etcd, reload, status);
-            running.set(new Running(watch, reload, own));
+            running.set(new Running(watch, reload, watchdog, own));
             watch.start();
         });
     }
@@ -98,6 +107,7 @@ final class ReloadLifecycle implements SmartLifecycle, ApplicationListener<Envir
     public void stop() {
         Running ended = running.getAndSet(null);
         if (ended != null) {
+            ended.watchdog().stop();
             last = ended.watch().stop();
             ended.ownConnection().ifPresent(EtcdConnection::close);
         }

@@ -1,0 +1,21 @@
+package dev.pinwheel.etcd.spring;
+
+import java.util.List;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.test.util.ReflectionTestUtils;
+
+/** An application that reloads only on request, so that a test knows when a reload has finished, even a silent one. */
+abstract class ManualReloadFixture extends ApplicationFixture {
+    private static final String FILE = "app/application.properties";
+
+    ConfigurableApplicationContext startWith(List<String> lines) {
+        etcd.kv().put(FILE, String.join("\n", lines));
+        return start(IMPORT, "pinwheel.etcd.config.watch=false");
+    }
+
+    void reload(ApplicationContext context, List<String> lines) {
+        etcd.kv().put(FILE, String.join("\n", lines));
+        ReflectionTestUtils.invokeMethod(context.getBean("etcdConfigWatch"), "refresh");
+    }
+}

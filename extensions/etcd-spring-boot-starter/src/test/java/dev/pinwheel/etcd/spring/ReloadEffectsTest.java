@@ -1,0 +1,187 @@
+package dev.pinwheel.etcd.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.apache.commons.logging.LogFactory;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.InitializingBean;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.logging.LogLevel;
+import org.springframework.boot.logging.LoggingSystem;
+import org.springframework.cloud.context.config.annotation.RefreshScope;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.core.env.Environment;
+
+/** Which beans and loggers a reload touches, and which it must leave alone. */
+@Tag("slow")
+class ReloadEffectsTest extends ManualReloadFixture {
+    @Test
+    void swappedLines_recreateABeanOnlyIfTheyReorderItsMap() {
+        sources.addAll(List.of(Access.class, Singleton.class, WithMapBean.class));
+        List<String> reordering = List.of(
+                "access.url-rules[/**]=all access.url-rules[/admin/**]=staff",
+                "access.urlRules.a.b=1 access.urlRules.a.c=2",
+                "access.zones.a.port=1 access.zones.b.port=2",
+                "access.zones.c.tags.x=1 access.zones.c.tags.y=2",
+                "access.spares[0].tags.x=1 access.spares[0].tags.y=2",
+                "access.roles.a.b[0]=1 access.roles.a.c[0]=2",
+                "weights.a=1 weights.b=2");
+        List<String> harmless = List.of(
+                "access.zones.d.port=1 access.zones.d.host=h",
+                "access.spares[1].port=1 access.spares[2].port=2",
+                "access.roles.d[0]=1 access.roles.d[1]=2",
+                "access.url-rules.z=1 access.zones.z.port=2",
+                "access.fixed.a=1 access.fixed.b=2",
+                "unbound.a=1 unbound.b=2");
+        List<String> pairs =
+                Stream.concat(reordering.stream(), harmless.stream()).toList();
+        List<String> lines = new ArrayList<>(List.of(String.join(" ", pairs).split(" ", -1)));
+        ApplicationContext context = startWith(lines);
+        Access access = context.getBean(Access.class);
+
+        for (int i = 0; i < pairs.size(); i++) {
+            Map<String, String> before = access.getUrlRules();
+            before.put("marker", "only in this instance");
+            Collections.swap(lines, 2 * i, 2 * i + 1);
+
+            reload(context, lines);
+
+            assertThat(access.getUrlRules().containsKey("marker"))
+                    .as(pairs.get(i))
+                    .isEqualTo(harmless.contains(pairs.get(i)));
+        }
+        assertThat(List.copyOf(access.getUrlRules().keySet())).startsWith("/admin/**", "/**", "a.c", "a.b");
+        assertThat(context.getBean(Singleton.class).bindings).hasValue(1);
+    }
+
+    record Zone(String host, int port, Map<String, String> tags) {}
+
+    @RefreshScope
+    @ConfigurationProperties("access")
+    static class Access {
+        private final Map<String, String> rules = new LinkedHashMap<>();
+
+        public Map<String, String> getUrlRules() {
+            return rules;
+        }
+
+        public void setZones(Map<String, Zone> zones) {}
+
+        public void setSpares(List<Zone> spares) {}
+
+        public void setRoles(Map<String, List<String>> roles) {}
+    }
+
+    @ConfigurationProperties("access")
+    static class Singleton implements InitializingBean {
+        final AtomicInteger bindings = new AtomicInteger();
+
+        public void setFixed(Map<String, String> fixed) {}
+
+        @Override
+        public void afterPropertiesSet() {
+            bindings.incrementAndGet();
+        }
+    }
+
+    static class WithMapBean {
+        @Bean
+        @RefreshScope
+        @ConfigurationProperties("weights")
+        Map<String, Integer> weights() {
+            return new LinkedHashMap<>();
+        }
+    }
+
+    @Test
+    void swappedSpellingsOfOneProperty_bindTheNewWinner() {
+        ApplicationContext context = startWith(List.of("shop.Limit=1", "#---", "shop.limit=2"));
+
+        reload(context, List.of("shop.limit=2", "#---", "shop.Limit=1"));
+
+        assertThat(context.getBean(Shop.class).getLimit()).isEqualTo(1);
+    }
+
+    @Test
+    void failedCheck_restoresOnlyTheBeansThatItReached() {
+        sources.addAll(List.of(Shared.class, First.class, Second.class));
+        ApplicationContext context = startWith(List.of("first.folder=old", "second.folder=other"));
+        List<String> folders = context.getBean(Shared.class).folders;
+        folders.clear();
+
+        reload(context, List.of("first.folder=new", "first.limit=many", "second.folder=unreached"));
+
+        assertThat(folders).containsExactly("new", "old");
+    }
+
+    @Test
+    void failureAfterTheCheck_restoresABeanThatIsNeverRebound() {
+        sources.addAll(List.of(Shared.class, First.class, FailsOnNewFolder.class));
+        String never = "spring.cloud.refresh.never-refreshable=" + First.class.getName();
+        ApplicationContext context = startWith(List.of(never, "first.folder=old"));
+
+        reload(context, List.of(never, "first.folder=new"));
+
+        assertThat(context.getBean(Shared.class).folders).containsExactly("old", "new", "old");
+    }
+
+    /** Stands in for a static field: a bean and its copies all write to it. */
+    static class Shared {
+        final List<String> folders = new CopyOnWriteArrayList<>();
+    }
+
+    abstract static class Upload {
+        @Autowired
+        Shared shared = new Shared();
+
+        public void setFolder(String folder) {
+            shared.folders.add(folder);
+        }
+
+        public void setLimit(int limit) {}
+    }
+
+    @ConfigurationProperties("first")
+    static class First extends Upload {}
+
+    @ConfigurationProperties("second")
+    static class Second extends Upload {}
+
+    @RefreshScope
+    static class FailsOnNewFolder {
+        FailsOnNewFolder(Environment environment) {
+            if ("new".equals(environment.getProperty("first.folder"))) {
+                throw new IllegalStateException("no such folder");
+            }
+        }
+    }
+
+    @Test
+    void groupLevel_changesOnlyMembersWithoutTheirOwnLevel() {
+        List<String> lines = new ArrayList<>(List.of(
+                "logging.group.billing=test.invoices,test.payments",
+                "logging.group.stock=test.shelves",
+                "logging.level.stock=warn",
+                "logging.level.test.payments=warn"));
+        ApplicationContext context = startWith(lines);
+        context.getBean(LoggingSystem.class).setLogLevel("test.shelves", LogLevel.DEBUG);
+        lines.add("logging.level.billing=debug");
+
+        reload(context, lines);
+
+        assertThat(List.of("test.invoices", "test.payments", "test.shelves"))
+                .filteredOn(logger -> LogFactory.getLog(logger).isDebugEnabled())
+                .containsExactly("test.invoices", "test.shelves");
+    }
+}
