@@ -108,7 +108,9 @@ final class Documents {
         List<PropertySource<?>> documents =
                 new YamlPropertySourceLoader().load(key, new ByteArrayResource(text.getBytes(UTF_8)));
         // Spring gives this name to a text without any "name: value", such as lines of "name=value".
+        // 0.9 accepts such text if the file contains "document:" anywhere, and those applications must still start.
         if (hasScalarRoot
+                && !text.contains("document:")
                 && documents.stream()
                         .anyMatch(
                                 document -> document.getProperty("document") instanceof String all && !all.isEmpty())) {

@@ -190,6 +190,12 @@ class KeySourcesTest {
         assertThatThrownBy(() -> read(entry("all.yml", text))).hasMessageContaining("is not valid");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"scope=document:read", "# document: notes\nb=2", "shop:\n  document: terms\n---\nb=2"})
+    void plainTextInAFileThatMentionsDocument_stillLoads(String text) {
+        assertThat(read(entry("all.yml", text))).containsKey("document");
+    }
+
     @Test
     void documentBeyondALimit_isRefusedWithThatLimit() {
         String doubling = IntStream.range(1, 40)
