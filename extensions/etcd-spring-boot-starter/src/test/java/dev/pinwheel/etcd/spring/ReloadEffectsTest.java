@@ -184,4 +184,15 @@ class ReloadEffectsTest extends ManualReloadFixture {
                 .filteredOn(logger -> LogFactory.getLog(logger).isDebugEnabled())
                 .containsExactly("test.invoices", "test.shelves");
     }
+
+    @Test
+    void groupLevelInARejectedChange_isNotApplied() {
+        sources.add(FailsOnNewFolder.class);
+        String group = "logging.group.audit=test.queries";
+        ApplicationContext context = startWith(List.of(group));
+
+        reload(context, List.of(group, "logging.level.audit=debug", "first.folder=new"));
+
+        assertThat(LogFactory.getLog("test.queries").isDebugEnabled()).isFalse();
+    }
 }

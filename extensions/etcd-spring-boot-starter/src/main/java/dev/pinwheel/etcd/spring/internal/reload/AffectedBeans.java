@@ -138,7 +138,6 @@ final class AffectedBeans {
     void refresh() {
         List<String> beanNames =
                 beans.stream().map(ConfigurationPropertiesBean::getName).toList();
-        LogGroups.apply(context, change);
         context.publishEvent(new ReloadEvent(context, changedNames(), beanNames));
         context.getBean(RefreshScope.class).refreshAll();
         // Otherwise a bad value would fail each later use of such a bean.

@@ -127,6 +127,7 @@ final class Reload {
         check(previous, next, beans);
         try {
             beans.refresh();
+            LogGroups.apply(context, change); // Last, because a rollback cannot undo a newly added level.
         } catch (Throwable e) {
             install(previous);
             beans.undoCheck();
