@@ -71,6 +71,13 @@ final class EmbeddedEtcdExtensionTest {
         assertThat(InParallel.SEEN).hasSize(2).doesNotHaveDuplicates();
     }
 
+    /** On an older JUnit, a missing type in a signature breaks reflection on the whole class. */
+    @Test
+    void signatures_doNotRequireJUnit512() {
+        assertThat(EmbeddedEtcdExtension.class.getDeclaredMethods())
+                .noneMatch(method -> method.toString().contains("TestInstantiationAwareExtension"));
+    }
+
     @Test
     void outsideATest_clusterFails() {
         assertThatThrownBy(() -> new EmbeddedEtcdExtension().cluster())
@@ -86,6 +93,9 @@ final class EmbeddedEtcdExtensionTest {
                 .configurationParameter("junit.jupiter.execution.parallel.enabled", "true")
                 .configurationParameter("junit.jupiter.execution.parallel.config.strategy", "fixed")
                 .configurationParameter("junit.jupiter.execution.parallel.config.fixed.parallelism", "4")
+                .configurationParameter(
+                        "junit.jupiter.extensions.testinstantiation.extensioncontextscope.default",
+                        tests == InParallel.class ? "test_method" : "default")
                 .execute();
         results.containerEvents().assertStatistics(stats -> stats.failed(0));
         results.testEvents().assertStatistics(stats -> stats.started(count).succeeded(count));
