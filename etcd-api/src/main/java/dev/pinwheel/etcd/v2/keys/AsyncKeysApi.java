@@ -84,6 +84,13 @@ public interface AsyncKeysApi {
     /**
      * Publishes every change of a key, once and in order, as {@link KeysApi#watcher} delivers them. Each subscriber has
      * a watch of its own, which ends when it cancels its subscription.
+     *
+     * <p>Without a start position, the watch first reads the current index in the background. Writes that this client
+     * starts after {@code subscribe} has returned wait for that read, so the watch never misses them. The read can take
+     * seconds if a connection is dead.
+     *
+     * <p><b>The watch can miss another client's write</b> that happens after {@code subscribe} but before that read. To
+     * avoid both this and the delay, read the key first, and pass the response's position to {@link WatchOptions#from}.
      */
     Flow.Publisher<WatchEvent> watch(String key, WatchOptions options);
 

@@ -1,6 +1,8 @@
 package dev.pinwheel.etcd.internal.v2.watch;
 
+import static dev.pinwheel.etcd.internal.client.VirtualTime.assertTakes;
 import static dev.pinwheel.etcd.internal.client.VirtualTime.await;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.inBackground;
 import static dev.pinwheel.etcd.internal.client.VirtualTime.join;
 import static dev.pinwheel.etcd.internal.client.VirtualTime.pass;
 import static dev.pinwheel.etcd.internal.client.WatchScripts.change;
@@ -9,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.internal.client.ScriptedClients;
 import dev.pinwheel.etcd.internal.client.ScriptedTransport;
+import dev.pinwheel.etcd.internal.client.ScriptedTransport.Reaction;
 import dev.pinwheel.etcd.internal.client.WatchScripts;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v2.keys.WatchEvent;
@@ -21,6 +24,8 @@ import java.util.concurrent.Flow;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class WatchPublisherTest {
     private final ScriptedTransport transport = new ScriptedTransport();
@@ -101,6 +106,41 @@ class WatchPublisherTest {
         pass(Duration.ofSeconds(1));
         assertThat(broken.indexes).containsExactly(8L);
         assertThat(broken.end).isNotDone();
+    }
+
+    @ParameterizedTest // W1
+    @ValueSource(booleans = {true, false})
+    void write_afterSubscribe_waitsUntilFirstReadEnds(boolean readSucceeds) {
+        delayReads(readSucceeds ? WatchScripts.read(7, 7) : WatchScripts.refused(401, 110, 0));
+        client.async().keys().watch("/foo").subscribe(new Subscriber(subscriber -> {}));
+
+        assertTakes(1_000, () -> client.keys().set("/foo", "bar"));
+    }
+
+    @Test // W1
+    void write_afterCancellationDuringFirstRead_doesNotWait() {
+        delayReads(WatchScripts.read(7, 7));
+        Subscriber cancelled = new Subscriber(subscriber -> {});
+        client.async().keys().watch("/foo").subscribe(cancelled);
+        cancelled.subscription().cancel();
+
+        assertTakes(0, () -> client.keys().set("/foo", "bar"));
+    }
+
+    @Test // W1
+    void write_whileBlockingOrPositionedWatchStarts_doesNotWait() {
+        delayReads(WatchScripts.read(7, 7));
+        publisher.subscribe(new Subscriber(subscriber -> {}));
+        var blocking = inBackground(() -> client.keys().watcher("/foo"));
+
+        assertTakes(0, () -> client.keys().set("/foo", "bar"));
+        join(blocking).close();
+    }
+
+    private void delayReads(Reaction response) {
+        transport.onAny(request -> request.body().isPresent()
+                ? ScriptedTransport.bar("set")
+                : new Reaction.Late(Duration.ofSeconds(1), response));
     }
 
     /** Keeps the indexes, and then does something. */
