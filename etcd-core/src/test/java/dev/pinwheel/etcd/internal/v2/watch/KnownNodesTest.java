@@ -49,6 +49,18 @@ class KnownNodesTest {
     }
 
     @Test // W6
+    void removedDirectory_keepsSiblingsWithSimilarNames() {
+        Node before = file("/d/s.", 4);
+        Node after = file("/d/s0", 5);
+        known.begin(Optional.of(dir("/d", 2, before, dir("/d/s", 2, file("/d/s/k", 3)), after)));
+        learn(Action.DELETE, dir("/d/s", 8));
+
+        assertThat(gap(GapReason.HISTORY_CLEARED, 10, dir("/d", 2)))
+                .extracting(Difference::key)
+                .containsExactly("/d/s.", "/d/s0");
+    }
+
+    @Test // W6
     void removedParentDirectory_removesAllKnownNodes() {
         known.begin(Optional.of(dir("/d", 2, file("/d/k", 4))));
         learn(Action.EXPIRE, dir("/", 8));
