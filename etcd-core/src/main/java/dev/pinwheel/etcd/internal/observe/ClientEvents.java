@@ -60,12 +60,12 @@ public final class ClientEvents {
         this.suspicions = new ReportedSuspects(targets, runtime);
         this.executor = executor;
         this.runtime = runtime;
-        listeners.forEach(listener -> this.listeners.add(new ListenerCalls(listener, executor)));
+        listeners.forEach(listener -> this.listeners.add(new ListenerCalls(listener, executor, runtime)));
     }
 
     /** Adds a listener, and tells it about an outage that still lasts when its turn comes (O3.2). */
     public void add(ClientListener listener) {
-        ListenerCalls added = new ListenerCalls(listener, executor);
+        ListenerCalls added = new ListenerCalls(listener, executor, runtime);
         listeners.add(added);
         if (outage.isPresent()) {
             added.add(

@@ -1,10 +1,11 @@
 package dev.pinwheel.etcd.internal.observe;
 
 import dev.pinwheel.etcd.ClientListener;
+import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
+import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.runtime.Mailbox;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -14,8 +15,7 @@ final class ListenerCalls {
     private static final System.Logger LOG = System.getLogger("dev.pinwheel.etcd");
 
     private final ClientListener listener;
-    private final Executor executor;
-    private final Queue<Consumer<ClientListener>> events = new ConcurrentLinkedQueue<>();
+    private final Mailbox calls;
     private final AtomicInteger waiting = new AtomicInteger();
     private volatile boolean drops;
     private volatile boolean hasEnded;
@@ -23,9 +23,9 @@ final class ListenerCalls {
     /** The outage that the listener knows of. Only events use it. */
     private Optional<ClientEvents.Outage> told = Optional.empty();
 
-    ListenerCalls(ClientListener listener, Executor executor) {
+    ListenerCalls(ClientListener listener, Executor executor, ClientRuntime runtime) {
         this.listener = listener;
-        this.executor = executor;
+        this.calls = Mailbox.sharing(executor, runtime, Futures::log);
     }
 
     void add(Consumer<ClientListener> event, int maxWaiting) {
@@ -36,10 +36,8 @@ final class ListenerCalls {
             }
             return;
         }
-        events.add(event);
-        if (waiting.getAndIncrement() == 0) {
-            executor.execute(this::callAll);
-        }
+        waiting.incrementAndGet();
+        calls.execute(() -> call(event));
     }
 
     boolean isFor(ClientListener other) {
@@ -66,13 +64,6 @@ final class ListenerCalls {
         }
     }
 
-    private void callAll() {
-        do {
-            call(events.remove());
-        } while (waiting.decrementAndGet() > 0);
-        drops = false;
-    }
-
     private void call(Consumer<ClientListener> event) {
         try {
             if (!hasEnded) {
@@ -80,6 +71,10 @@ final class ListenerCalls {
             }
         } catch (Throwable thrown) {
             LOG.log(System.Logger.Level.WARNING, "a ClientListener failed", thrown);
+        } finally {
+            if (waiting.decrementAndGet() == 0) {
+                drops = false;
+            }
         }
     }
 }

@@ -7,8 +7,10 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs tasks one after the other, in order. Each task sees the effects of those before it. Thread-safe.
@@ -54,12 +56,32 @@ public final class Mailbox implements Executor {
 
     private void runAll() {
         long start = clock.getAsLong();
-        do {
+        while (true) {
             Futures.guard(tasks.remove(), onFailure);
             if (waiting.decrementAndGet() == 0) {
                 return;
             }
-        } while (clock.getAsLong() - start < TURN);
-        executor.execute(this::runAll);
+            if (clock.getAsLong() - start >= TURN) {
+                if (tryYield()) {
+                    return;
+                }
+                start = clock.getAsLong();
+            }
+        }
+    }
+
+    /**
+     * Resubmits the remaining tasks to the executor. Returns false if the executor runs tasks inline, like
+     * {@code Runnable::run}. The caller then has to continue its loop, because recursion would overflow the stack.
+     */
+    private boolean tryYield() {
+        AtomicReference<@Nullable Thread> submitting = new AtomicReference<>(Thread.currentThread());
+        executor.execute(() -> {
+            boolean isInline = submitting.compareAndSet(Thread.currentThread(), null);
+            if (!isInline) {
+                runAll();
+            }
+        });
+        return submitting.getAndSet(null) != null;
     }
 }

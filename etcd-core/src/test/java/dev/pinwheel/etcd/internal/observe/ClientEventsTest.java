@@ -1,9 +1,12 @@
 package dev.pinwheel.etcd.internal.observe;
 
+import static dev.pinwheel.etcd.internal.client.VirtualTime.pass;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.ClientListener;
 import dev.pinwheel.etcd.EndpointFailure;
+import dev.pinwheel.etcd.internal.client.OneThread;
 import dev.pinwheel.etcd.internal.failover.Targets;
 import dev.pinwheel.etcd.internal.protocol.Request;
 import dev.pinwheel.etcd.internal.runtime.SystemRuntime;
@@ -102,7 +105,7 @@ class ClientEventsTest {
                 lost.add(name);
             }
         };
-        ClientEvents events = new ClientEvents(List.of(listener), later::add, List::of, new SystemRuntime());
+        ClientEvents events = new ClientEvents(List.of(listener), later::add, List::of, runtime());
 
         for (int i = 0; i < 200_000; i++) {
             events.attemptFailed(Request.read("/"), ENDPOINT, Duration.ZERO, "refused");
@@ -111,5 +114,25 @@ class ClientEventsTest {
         later.forEach(Runnable::run);
 
         assertThat(lost).containsExactly("x");
+    }
+
+    @Test // E13
+    void slowListener_yieldsItsThreadBetweenEvents() {
+        List<String> ran = new ArrayList<>();
+        ClientListener slow = new ClientListener() {
+            @Override
+            public void lockLost(String name, String reason) {
+                pass(Duration.ofMillis(100));
+                ran.add(name);
+            }
+        };
+        try (OneThread single = new OneThread(runtime(), "mine")) {
+            ClientEvents events = new ClientEvents(List.of(slow), single, List::of, runtime());
+            events.lockLost("a", "lock a", "its key was deleted");
+            events.lockLost("b", "lock b", "its key was deleted");
+            single.execute(() -> ran.add("other"));
+            pass(Duration.ofSeconds(1));
+        }
+        assertThat(ran).containsExactly("a", "other", "b");
     }
 }

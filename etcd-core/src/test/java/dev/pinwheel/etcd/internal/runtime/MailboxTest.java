@@ -1,7 +1,10 @@
 package dev.pinwheel.etcd.internal.runtime;
 
+import static dev.pinwheel.etcd.internal.client.VirtualTime.pass;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -71,5 +74,19 @@ class MailboxTest {
         serial.execute(() -> last.complete(null));
         assertThat(last).succeedsWithin(60, TimeUnit.SECONDS);
         assertThat(seen).hasSize(200_000).isSorted();
+    }
+
+    @Test
+    void slowTasks_onDirectExecutor_doNotGrowTheStack() {
+        Mailbox direct = Mailbox.sharing(Runnable::run, runtime(), failures::add);
+        List<Long> depths = new ArrayList<>();
+        Runnable slow = () -> {
+            pass(Duration.ofSeconds(1));
+            depths.add(StackWalker.getInstance().walk(frames -> frames.count()));
+        };
+
+        direct.execute(() -> List.of(slow, slow, slow).forEach(direct::execute));
+
+        assertThat(depths).hasSize(3).containsOnly(depths.get(0));
     }
 }

@@ -35,7 +35,7 @@ final class RangeMirror implements Mirror {
         this.watch = watch;
         this.store = watch.store();
         this.calls = calls;
-        this.listeners = new ChangeListeners(store, calls.callbacks(), calls.events());
+        this.listeners = new ChangeListeners(store, calls.callbacks(), calls.runtime(), calls.events());
         this.tracking =
                 unclosed.track(this, watch.toString(), () -> !watch.store().isClosed(), watch::close, openedHere);
     }

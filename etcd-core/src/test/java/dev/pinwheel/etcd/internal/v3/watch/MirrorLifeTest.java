@@ -4,6 +4,7 @@ import static dev.pinwheel.etcd.internal.client.ScriptedWatches.put;
 import static dev.pinwheel.etcd.internal.client.ScriptedWatches.requested;
 import static dev.pinwheel.etcd.internal.client.VirtualTime.collectGarbage;
 import static dev.pinwheel.etcd.internal.client.VirtualTime.pass;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.runtime;
 import static dev.pinwheel.etcd.internal.client.VirtualTime.settle;
 import static dev.pinwheel.etcd.internal.v3.wire.FakeWatches.FIRST;
 import static dev.pinwheel.etcd.internal.v3.wire.FakeWatches.created;
@@ -12,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pinwheel.etcd.ClientListener;
 import dev.pinwheel.etcd.GapReason;
 import dev.pinwheel.etcd.RefusedException;
+import dev.pinwheel.etcd.internal.client.OneThread;
 import dev.pinwheel.etcd.internal.client.ScriptedEtcd;
 import dev.pinwheel.etcd.internal.client.ScriptedStream;
 import dev.pinwheel.etcd.internal.client.ScriptedTransport;
@@ -21,6 +23,7 @@ import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.watch.Mirror;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -74,6 +77,41 @@ class MirrorLifeTest {
         settle();
         mirror.close();
         assertThat(reports).containsExactly("\"a\" ended: PERMISSION_DENIED");
+    }
+
+    @Test // V5.7
+    void electionObservation_losesPermission_reportsNoMirror() throws InterruptedException {
+        var observation = client.elections().observe("e", leader -> {});
+        requested(etcd)
+                .send(FakeWatches.refused("rpc error: code = PermissionDenied desc = etcdserver: permission denied"));
+        settle();
+        observation.close();
+
+        assertThat(reports).isEmpty();
+    }
+
+    @Test // E13
+    void slowListeners_yieldTheirThreadBetweenCalls() throws InterruptedException {
+        List<String> ran = new ArrayList<>();
+        try (OneThread single = new OneThread(runtime(), "mine");
+                EtcdClient confined = etcd.builder().callbackExecutor(single).build();
+                Mirror mirror = confined.kv().mirror(RANGE)) {
+            ScriptedStream server = requested(etcd).send(created(FIRST, 1));
+            for (String name : List.of("a", "b")) {
+                mirror.onChange(entries -> {
+                    ran.add(name);
+                    single.execute(() -> ran.add("other"));
+                    pass(Duration.ofMillis(100));
+                });
+            }
+            ran.clear();
+
+            server.send(put(FIRST, 2));
+            pass(Duration.ofMillis(50));
+            server.send(put(FIRST, 3));
+            pass(Duration.ofSeconds(1));
+        }
+        assertThat(ran).containsExactly("a", "other", "b", "other", "a", "other", "b", "other");
     }
 
     @Test // V5

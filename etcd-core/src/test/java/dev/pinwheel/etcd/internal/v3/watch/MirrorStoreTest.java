@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.watch;
 
+import static dev.pinwheel.etcd.internal.client.VirtualTime.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -109,7 +110,10 @@ class MirrorStoreTest {
             }
         };
         return new ChangeListeners(
-                store, executor, new ClientEvents(List.of(reports), Runnable::run, List::of, new SystemRuntime()));
+                store,
+                executor,
+                runtime(),
+                new ClientEvents(List.of(reports), Runnable::run, List::of, new SystemRuntime()));
     }
 
     private void see(List<KeyValue> entries) {
