@@ -10,6 +10,7 @@ import dev.pinwheel.etcd.internal.runtime.Futures;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /** One call of an API as a value: what to send, and how to read the response. */
 public record ApiCall<T>(Request request, ResponseReader<T> reader) implements Steps<T> {
@@ -26,12 +27,18 @@ public record ApiCall<T>(Request request, ResponseReader<T> reader) implements S
 
     @Override
     public CompletableFuture<T> start(CallOptions options) {
+        return start(options, UnaryOperator.identity());
+    }
+
+    /** Starts the call with a function that can replace the request before each attempt. */
+    public CompletableFuture<T> start(CallOptions options, UnaryOperator<Request> beforeAttempt) {
         options.requireSendable(request);
         if (options.isInterrupted()) {
             return CompletableFuture.failedFuture(CallExceptions.interruptedBefore(request));
         }
 
         Call call = new Call(options, request);
+        call.beforeEachAttempt(beforeAttempt);
         CallFuture<T> future = new CallFuture<>(() -> call.cancel("its future was cancelled"));
         options.onInterrupt(call::cancel);
         call.start(result -> deliver(future, result, options));

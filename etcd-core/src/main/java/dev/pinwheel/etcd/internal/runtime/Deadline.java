@@ -27,6 +27,10 @@ public record Deadline(ClientRuntime runtime, Duration allowed, long endsAt, boo
         return Duration.ofNanos(Math.max(0, endsAt - runtime.nanoTime()));
     }
 
+    public boolean hasPassed() {
+        return endsAt - runtime.nanoTime() <= 0;
+    }
+
     /** Returns a deadline that is earlier by a tenth of the remaining time, which is left for what follows. */
     public Deadline withReserve() {
         return new Deadline(runtime, allowed, endsAt - left().dividedBy(10).toNanos(), false);

@@ -1,5 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.join;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.observe.ObservedCall;
@@ -15,10 +17,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.UnaryOperator;
 
 /**
  * The transaction that several calls share. It runs on the engine's threads, and uses the latest deadline of these
- * calls.
+ * calls. Each attempt omits the puts whose own deadline has passed.
  */
 final class SharedRequest {
     private static final long SAME_DEADLINE = Duration.ofMillis(10).toNanos();
@@ -26,14 +30,16 @@ final class SharedRequest {
     /**
      * The response.
      *
+     * @param calls the calls that were sent
      * @param results one for each call, in their order
      * @param bytes the size of the response, divided by the number of its operations
      */
-    record Results(List<OperationResult> results, long bytes) {}
+    record Results(List<JoinedCall<?>> calls, List<OperationResult> results, long bytes) {}
 
     final List<JoinedCall<?>> calls;
     private final Optional<Deadline> deadline;
     private final CompletableFuture<Boolean> abandoned = new CompletableFuture<>();
+    private volatile boolean hasAttempted;
     private int left; // How many callers have given up. Guarded by the lock of JoinedCalls.
 
     /**
@@ -56,6 +62,10 @@ final class SharedRequest {
      * @throws dev.pinwheel.etcd.LockLostException if a lock of the puts is known to be lost
      */
     ApiCall<Results> transaction() {
+        return transactionOf(calls);
+    }
+
+    private static ApiCall<Results> transactionOf(List<JoinedCall<?>> calls) {
         JoinedCall<?> first = calls.get(0);
         List<Operation> operations = new ArrayList<>(calls.size());
         Map<Operation, Integer> gets = new HashMap<>();
@@ -78,20 +88,50 @@ final class SharedRequest {
             for (int place : places) {
                 results.add(read.get(place));
             }
-            return new Results(results, response.body().length / read.size());
+            return new Results(calls, results, response.body().length / read.size());
         });
     }
 
     CompletableFuture<Results> start(ApiCall<Results> transaction) {
         List<ObservedCall> observed = new ArrayList<>();
-        calls.forEach(call -> call.options.observed().forEach(observed::add));
+        calls.forEach(one -> one.options.observed().forEach(observed::add));
+        AtomicReference<ApiCall<Results>> sent = new AtomicReference<>(transaction);
+        ApiCall<Results> call = new ApiCall<>(
+                transaction.request(),
+                (request, response) -> requireNonNull(sent.get()).reader().read(request, response));
+        UnaryOperator<Request> beforeAttempt = request -> {
+            hasAttempted = true; // Must be set before the deadlines are checked; see isNeverSent.
+            Optional<ApiCall<Results>> smaller = withoutLatePuts();
+            smaller.ifPresent(sent::set);
+            return smaller.map(ApiCall::request).orElse(request);
+        };
         CompletableFuture<Results> response = new Calls(calls.get(0).options, () -> deadline, false)
                 .withoutWaiting() // Skip waitForReady: a caller cannot withdraw its put from a transaction.
                 .withDirectExecutor()
                 .observedAs(observed)
-                .start(transaction);
+                .start(options -> call.start(options, beforeAttempt));
         Futures.onSuccess(abandoned, all -> response.cancel(true));
         return response;
+    }
+
+    /**
+     * Returns the transaction without the puts that have missed their deadline. Empty if none has, or if all have, in
+     * which case the request itself has expired. No earlier attempt can be in doubt, because that ends a plain write.
+     */
+    private Optional<ApiCall<Results>> withoutLatePuts() {
+        if (!calls.get(0).isWrite()) {
+            return Optional.empty();
+        }
+        List<JoinedCall<?>> inTime =
+                calls.stream().filter(call -> !call.isLate()).toList();
+        return inTime.isEmpty() || inTime.size() == calls.size()
+                ? Optional.empty()
+                : Optional.of(transactionOf(inTime));
+    }
+
+    /** Returns whether the call is a put that has missed its deadline before the first attempt. */
+    boolean isNeverSent(JoinedCall<?> call) {
+        return call.isWrite() && call.isLate() && !hasAttempted;
     }
 
     /**

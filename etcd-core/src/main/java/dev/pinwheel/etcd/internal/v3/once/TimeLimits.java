@@ -42,10 +42,13 @@ record TimeLimits(Optional<Deadline> deadline) {
     }
 
     boolean isTimeForTheFence() {
-        return deadline.isPresent() && timeToWrite(deadline.get()).isNegative();
+        return deadline.isPresent() && timeToWrite(deadline.get()).compareTo(Duration.ZERO) <= 0;
     }
 
-    /** Returns the time left for sending the write. It is negative in the last third of the allowed time, and later. */
+    /**
+     * Returns the time left for sending the write. It is zero or negative in the last third of the allowed time, and
+     * later.
+     */
     static Duration timeToWrite(Deadline until) {
         return until.left().minus(until.allowed().dividedBy(SHARE_OF_THE_FENCE));
     }
