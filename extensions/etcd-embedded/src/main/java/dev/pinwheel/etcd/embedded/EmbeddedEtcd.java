@@ -215,7 +215,7 @@ public final class EmbeddedEtcd implements AutoCloseable {
                 throw new IllegalArgumentException(
                         "followerLag is " + lag + "; give zero to switch it off, or a longer duration");
             }
-            followerLag = lag;
+            followerLag = capped(lag);
             return this;
         }
 
@@ -270,7 +270,13 @@ public final class EmbeddedEtcd implements AutoCloseable {
             if (timeout.isZero() || timeout.isNegative()) {
                 throw new IllegalArgumentException(option + " is " + timeout + "; give a duration of more than zero");
             }
-            return timeout;
+            return capped(timeout);
+        }
+
+        /** Caps a duration at 100 years, so that it can be doubled and added to a clock in nanoseconds. */
+        private static Duration capped(Duration time) {
+            Duration max = Duration.ofDays(36_500);
+            return time.compareTo(max) < 0 ? time : max;
         }
     }
 

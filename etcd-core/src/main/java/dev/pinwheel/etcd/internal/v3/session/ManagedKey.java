@@ -27,6 +27,7 @@ import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -128,7 +129,8 @@ final class ManagedKey {
         Runnable giveUp = () -> {
             if (!update.hasBegun() && updates.remove(update)) {
                 String text = "the update of the " + this + " was not sent within its deadline of "
-                        + until.allowed().toMillis() + " ms, because its session still waits for etcd";
+                        + TimeUnit.MILLISECONDS.convert(until.allowed())
+                        + " ms, because its session still waits for etcd";
                 update.fail(new DeadlineExceededException(text, Outcome.NOT_APPLIED));
             }
         };

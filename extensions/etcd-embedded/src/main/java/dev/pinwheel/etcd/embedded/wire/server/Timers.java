@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.embedded.wire.server;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Tasks with a delay. Used on the server's thread only. */
@@ -16,7 +17,8 @@ final class Timers {
 
     /** Adds a task that runs {@code delay} after {@code from}, a value of {@link #now}, and returns its timer. */
     Timer add(long from, Duration delay, Runnable task) {
-        Timer timer = new Timer(from + delay.toNanos(), count++, task);
+        long nanos = Math.min(TimeUnit.NANOSECONDS.convert(delay), Long.MAX_VALUE / 2); // The sum must not overflow.
+        Timer timer = new Timer(from + nanos, count++, task);
         timers.add(timer);
         return timer;
     }
