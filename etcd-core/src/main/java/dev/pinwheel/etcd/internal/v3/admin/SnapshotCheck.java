@@ -2,6 +2,8 @@ package dev.pinwheel.etcd.internal.v3.admin;
 
 import dev.pinwheel.etcd.internal.v3.wire.MalformedMessageException;
 import dev.pinwheel.etcd.internal.v3.wire.SnapshotPart;
+import dev.pinwheel.etcd.v3.admin.Maintenance.SnapshotProgress;
+import java.net.URI;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -11,6 +13,8 @@ import java.security.NoSuchAlgorithmException;
  * Not thread-safe.
  */
 final class SnapshotCheck {
+    private static final int CHECKSUM_BYTES = 32;
+
     private final MessageDigest digest = sha256();
     private long received;
     private long total;
@@ -51,6 +55,12 @@ final class SnapshotCheck {
     /** How many bytes the database has; known after the first message. */
     long total() {
         return total;
+    }
+
+    /** Returns the progress in bytes of the file, which holds the database followed by the checksum. */
+    SnapshotProgress progress(URI endpoint) {
+        long fileSize = total + CHECKSUM_BYTES;
+        return new SnapshotProgress(endpoint, isComplete ? fileSize : received, fileSize);
     }
 
     /** Whether all of the snapshot has arrived, with the right checksum. */

@@ -43,8 +43,23 @@ final class BufferedTransaction implements Transaction {
     public Optional<KeyValue> get(Bytes key) {
         Optional<Put> written = writes.get(key);
         if (written != null) {
-            return written.map(put -> new KeyValue(key, put.valueBytes(), 0, 0, 0, put.leaseId()));
+            return written.map(put -> new KeyValue(key, put.valueBytes(), 0, 0, 0, leaseAfter(put)));
         }
+        return stored(key);
+    }
+
+    private long leaseAfter(Put put) {
+        return put.keepsLease() ? stored(put.keyBytes()).map(KeyValue::leaseId).orElse(0L) : put.leaseId();
+    }
+
+    /** Returns a key's current value. Unlike {@link #get}, never reads a key that this transaction has written. */
+    private Optional<Bytes> valueOf(Bytes key) {
+        Optional<Put> written = writes.get(key);
+        return written == null ? stored(key).map(KeyValue::valueBytes) : written.map(Put::valueBytes);
+    }
+
+    /** Returns the entry in etcd, ignoring this transaction's writes. */
+    private Optional<KeyValue> stored(Bytes key) {
         Optional<KeyValue> known = reads.get(key);
         return known == null ? read(key) : known;
     }
@@ -90,7 +105,7 @@ final class BufferedTransaction implements Transaction {
         if (last.isEmpty() && !put.keepsValue()) {
             return put; // Takes the place of the deletion, so the key keeps the lease that it has in etcd.
         }
-        Optional<Bytes> value = put.keepsValue() ? get(key).map(KeyValue::valueBytes) : Optional.of(put.valueBytes());
+        Optional<Bytes> value = put.keepsValue() ? valueOf(key) : Optional.of(put.valueBytes());
         if (last.isEmpty() || value.isEmpty()) {
             throw new RefusedException(Reason.NOT_FOUND, put + " keeps what the key has, but the key does not exist");
         }

@@ -56,6 +56,38 @@ class KvTest {
         assertThat(kv.delete("a")).isFalse();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void transact_putKeepsLease_laterGetShowsIt(boolean readsFirst) {
+        long lease = client.leases().grantOnce(Duration.ofMinutes(1));
+        kv.put(Put.of("a", "1").withLease(lease));
+
+        KeyValue seen = kv.transact(tx -> {
+            if (readsFirst) {
+                tx.put("a", tx.get("a").orElseThrow().value() + "2");
+            } else {
+                tx.put(Put.of("a", "12").keepLease());
+            }
+            return tx.get("a").orElseThrow();
+        });
+
+        assertThat(seen.value()).isEqualTo("12");
+        assertThat(seen.leaseId()).isEqualTo(lease);
+    }
+
+    @Test
+    void scan_guardPrefixEqualsNamespace_omitsGuards() {
+        try (EtcdClient tenant =
+                etcd.builder().namespace("app/").exactlyOncePrefix("app/").build()) {
+            tenant.kv().exactlyOnce().put("own", "1");
+
+            assertThat(tenant.kv().scan(Get.range(KeyRange.all())).stream())
+                    .map(KeyValue::key)
+                    .containsExactly("own");
+            assertThat(etcd.store().entries().keySet()).hasSize(2).allMatch(key -> key.startsWith("app/"));
+        }
+    }
+
     @Test
     void asyncCalls_doTheSame() {
         AsyncKv async = client.async().kv();
