@@ -68,7 +68,10 @@ public interface CallObserver {
         /** Returns the first 16 attempts that have failed, in their order. A successful call can have some, too. */
         List<EndpointFailure> failedAttempts();
 
-        /** Returns why the call has failed, which is usually an {@link EtcdException}. */
+        /**
+         * Returns why the call has failed, which is usually an {@link EtcdException}. The message can contain keys and,
+         * after a failed v2 comparison, values.
+         */
         Optional<Throwable> failure();
 
         /** Returns whether a {@code tryAcquire} has ended without the lock, because others held it. */

@@ -7,7 +7,12 @@ import dev.pinwheel.etcd.spi.ServerText;
 import java.io.Serial;
 import java.net.URI;
 
-/** etcd refused a call on keys and changed nothing. */
+/**
+ * etcd refused a call on keys and changed nothing.
+ *
+ * <p>If a {@code prevValue} comparison fails, the message and {@link #detail()} contain both the expected and the
+ * stored value. Do not log them if the values are secret.
+ */
 public final class KeysException extends RefusedException {
     @Serial
     private static final long serialVersionUID = 1L;

@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.micrometer;
 import static io.micrometer.observation.Observation.createNotStarted;
 
 import dev.pinwheel.etcd.CallObserver;
+import dev.pinwheel.etcd.v2.keys.KeysException;
 import io.micrometer.observation.ObservationRegistry;
 import java.io.Serial;
 
@@ -26,12 +27,25 @@ record CallObservations(
             context.ended(result);
             try {
                 result.failure()
-                        .map(failure -> hasKeysInSpans ? failure : new FailedCallException(context.errorType()))
+                        .map(failure -> hasKeysInSpans
+                                ? withoutValues(call, failure)
+                                : new FailedCallException(context.errorType()))
                         .ifPresent(observation::error);
             } finally {
                 observation.stop();
             }
         };
+    }
+
+    /** Removes the detail of a failed v2 compare, in which etcd quotes both the expected and the stored value. */
+    private static Throwable withoutValues(Call call, Throwable failure) {
+        if (!(failure instanceof KeysException refused) || !refused.isCompareFailed()) {
+            return failure;
+        }
+        KeysException redacted = new KeysException(
+                call.description(), refused.number(), refused.serverMessage(), "", refused.index(), refused.endpoint());
+        redacted.setStackTrace(refused.getStackTrace());
+        return redacted;
     }
 
     /** Marks a span as failed, in place of an exception whose message has keys. */

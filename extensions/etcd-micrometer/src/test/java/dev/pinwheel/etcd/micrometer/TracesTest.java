@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.pinwheel.etcd.CallObserver;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
+import dev.pinwheel.etcd.v2.EtcdV2Client;
+import dev.pinwheel.etcd.v2.keys.SetOptions;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Put;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -154,6 +156,26 @@ class TracesTest {
             assertThat(attribute(span, "etcd.call").contains("customer-7")).isEqualTo(hasKeys);
             assertThat(span.toString().contains("customer-7")).isEqualTo(hasKeys);
             assertThat(span.toString()).doesNotContain("secret");
+        }
+    }
+
+    @Test
+    void failedV2Compare_withKeysInSpans_showsNoValue() {
+        try (EtcdV2Client etcd = metrics.withKeysInSpans().build(Clients.patient(EtcdV2Client.builder(), cluster))) {
+            etcd.keys().set("/db", "stored-secret");
+            spans.reset();
+            SetOptions ifUnchanged = SetOptions.prevValue("expected-secret");
+
+            assertThatThrownBy(() -> etcd.keys().set("/db", "new-secret", ifUnchanged))
+                    .hasMessageContaining("stored-secret");
+            assertThatThrownBy(etcd.async().keys().set("/db", "new-secret", ifUnchanged)::join)
+                    .hasMessageContaining("stored-secret");
+
+            assertThat(spans.getFinishedSpanItems())
+                    .hasSize(2)
+                    .allSatisfy(span -> assertThat(span.toString())
+                            .contains("/db", "Compare failed")
+                            .doesNotContain("secret"));
         }
     }
 
