@@ -7,6 +7,9 @@ import java.util.concurrent.CompletableFuture;
 /**
  * {@link RolesApi} with futures, which fail with the exceptions that the blocking methods throw.
  *
+ * <p><b>etcd can lose concurrent changes to the same role</b>, even though every future succeeds. Wait for one change
+ * to complete before you start the next.
+ *
  * <p>Cancelling a future aborts its request, but etcd may have applied the change.
  */
 public interface AsyncRolesApi {

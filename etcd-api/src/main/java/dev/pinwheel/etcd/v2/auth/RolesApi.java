@@ -6,6 +6,9 @@ import java.util.List;
 /**
  * Reads and changes roles. The role "root" cannot be changed.
  *
+ * <p><b>etcd can lose concurrent changes to the same role</b>, including revocations, even though every call succeeds.
+ * Make such changes one at a time, across all clients.
+ *
  * <p>Every method can throw an {@link dev.pinwheel.etcd.EtcdException}: an {@link AuthException} if etcd refuses, and
  * others if no endpoint can serve the call in time.
  *

@@ -5,6 +5,9 @@ import java.util.List;
 /**
  * Reads and changes users.
  *
+ * <p><b>etcd can lose concurrent changes to the same user</b>, including revocations, even though every call succeeds.
+ * Make such changes one at a time, across all clients.
+ *
  * <p>Every method can throw an {@link dev.pinwheel.etcd.EtcdException}: an {@link AuthException} if etcd refuses, and
  * others if no endpoint can serve the call in time.
  *
@@ -53,7 +56,8 @@ public interface UsersApi {
     User grant(String name, String... roles);
 
     /**
-     * Revokes all of the roles or none, and returns the changed user. The user "root" always keeps the role "root".
+     * Revokes all of the roles or none, and returns the changed user. Do not revoke the role "root" from the user
+     * "root": etcd does not reject that request.
      *
      * @param roles the names of one or more roles
      * @throws AuthException if the user does not exist ({@link AuthException#isUserNotFound()}), or does not have one

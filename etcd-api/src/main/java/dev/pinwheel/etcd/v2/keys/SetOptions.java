@@ -105,7 +105,12 @@ public record SetOptions(
                 Optional.empty(), OptionalLong.empty(), PrevExist.YES, Optional.of(ttl), true, false, false);
     }
 
-    /** Creates a directory. The value to set must be empty. */
+    /**
+     * Creates a directory. The value to set must be empty.
+     *
+     * <p>With {@link PrevExist#YES}, etcd ignores this option and updates the existing node. <b>If that node is not a
+     * directory, its value is erased.</b> To change only a TTL, use {@link #refresh}.
+     */
     public static SetOptions dir() {
         return new SetOptions(
                 Optional.empty(), OptionalLong.empty(), PrevExist.IGNORE, Optional.empty(), false, true, false);
