@@ -10,7 +10,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ArgumentsTest {
 
     @ParameterizedTest
-    @ValueSource(strings = {"http://10.0.0.4:2380", "https://etcd_4.local:1", "http://[::1]:65535"})
+    @ValueSource(
+            strings = {
+                "http://10.0.0.4:2380",
+                "https://etcd_4.local:1",
+                "http://[::1]:65535",
+                "http://[::]:1",
+                "http://[1:2:3:4:5:6:7:8]:1",
+                "http://[1:2:3:4:5:6:7::]:1",
+                "http://[::ffff:10.0.0.4]:1",
+                "http://[0001::A]:1"
+            })
     void peerUrl_withHostAndPort_isAccepted(String url) {
         assertThat(Arguments.peerUrls(url)).containsExactly(url);
     }
@@ -26,6 +36,31 @@ class ArgumentsTest {
                 .isThrownBy(() -> Arguments.peerUrls("http://a:1", url))
                 .withMessageContaining('"' + url + '"')
                 .withMessageContaining("http://10.0.0.4:2380");
+    }
+
+    @ParameterizedTest // E6: types.NewURLs of etcd 3.7 rejects each of these.
+    @ValueSource(
+            strings = {
+                "127.0.0.1",
+                ":1",
+                "1",
+                ":::",
+                "1::2::3",
+                "::12345",
+                "1:2:3:4:5:6:7",
+                "1:2:3:4:5:6:7:8:9",
+                "1:2:3:4::5:6:7:8",
+                "::1.2.3",
+                "::1.2.3.256",
+                "::01.2.3.4",
+                "::1.2.3.04",
+                "1.2.3.4::"
+            })
+    void peerUrl_withBracketsAroundAnInvalidIpv6Address_isRefused(String host) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Arguments.peerUrls("http://[" + host + "]:2380"))
+                .withMessageContaining(host)
+                .withMessageContaining("IPv6");
     }
 
     @Test
