@@ -15,6 +15,7 @@ import dev.pinwheel.etcd.DeadlineExceededException;
 import dev.pinwheel.etcd.InvalidResponseException;
 import dev.pinwheel.etcd.internal.client.ScriptedTransport;
 import dev.pinwheel.etcd.internal.client.ScriptedTransport.Reaction;
+import dev.pinwheel.etcd.internal.client.VirtualTime;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v2.Versions;
 import dev.pinwheel.etcd.v2.stats.LeaderStats;
@@ -25,6 +26,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -130,7 +132,7 @@ class StatsTest {
 
     @Test // F12
     void deadline_limitsTheWholeSearch() {
-        transport.on("a", NOT_LEADER).on("b", silence());
+        transport.on("a", NOT_LEADER).on("b", silence()).on("c", NOT_LEADER);
 
         assertTakes(
                 200,
@@ -145,7 +147,43 @@ class StatsTest {
                                 .stats()
                                 .leader()))
                         .hasCauseInstanceOf(DeadlineExceededException.class));
-        assertThat(transport.hosts()).doesNotContain("c");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2000, 250", "200, 100"})
+    void leader_behindHungFollowers_isFoundWithinTheDeadline(long deadline, long expected) {
+        transport.on("a", silence()).on("b", silence()).on("c", LEADER);
+        EtcdV2Client limited = client.withDeadline(Duration.ofMillis(deadline));
+
+        assertTakes(
+                expected, () -> assertThat(limited.stats().leader().followers()).hasSize(2));
+        assertTakes(
+                expected,
+                () -> assertThat(join(limited.async().stats().leader()).followers())
+                        .hasSize(2));
+        assertThat(transport.aborted()).isEqualTo(4);
+    }
+
+    @Test
+    void slowLeader_getsTheWholeDeadline() {
+        transport
+                .on("a", new Reaction.Late(Duration.ofMillis(900), LEADER))
+                .on("b", NOT_LEADER)
+                .on("c", refuse());
+
+        assertTakes(
+                900, () -> client.withDeadline(Duration.ofSeconds(1)).stats().leader());
+    }
+
+    @Test
+    void cancelledLeaderSearch_abortsAllRequests() {
+        transport.onAny(request -> silence());
+        CompletableFuture<LeaderStats> search = client.async().stats().leader();
+        VirtualTime.pass(Duration.ofMillis(300));
+
+        search.cancel(true);
+
+        assertThat(transport.aborted()).isEqualTo(3);
     }
 
     @Test

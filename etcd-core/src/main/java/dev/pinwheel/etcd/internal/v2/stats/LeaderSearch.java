@@ -12,9 +12,11 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /**
- * Asks one endpoint after the other for the statistics that only the leader has.
+ * Asks one endpoint after the other for the statistics that only the leader has. {@link HedgedSearch} keeps a hung
+ * endpoint from using up the deadline.
  *
  * @param failures why the endpoints that were asked are not the leader
  */
@@ -22,10 +24,11 @@ record LeaderSearch(ApiCall<Optional<LeaderStats>> call, Iterator<URI> untried, 
 
     static Steps<LeaderStats> of(ApiCall<Optional<LeaderStats>> call) {
         return options -> {
-            Iterator<URI> all = options.ringHolder().current().fromPin().iterator();
-            return new LeaderSearch(call, all, new ArrayList<>())
+            List<URI> all = options.ringHolder().current().fromPin();
+            CompletableFuture<LeaderStats> inOrder = new LeaderSearch(call, all.iterator(), new ArrayList<>())
                     .askNext(List.of())
                     .start(options);
+            return new HedgedSearch(call, options, inOrder).start(all.subList(1, all.size()));
         };
     }
 
