@@ -1,6 +1,8 @@
 package dev.pinwheel.etcd.internal.protocol;
 
+import dev.pinwheel.etcd.EndpointFailure;
 import dev.pinwheel.etcd.internal.failover.CallKind;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +43,15 @@ public record Request(
      * @param largestCall the most bytes that one of them adds
      */
     public record Shared(String text, long largestCall) {
+        /** Returns the text for messages. */
+        @Override
+        public String toString() {
+            return text;
+        }
+    }
+
+    /** The subject of a request that only the leader accepts. Followers reject it instead of forwarding it. */
+    public record ForLeader(String text) {
         /** Returns the text for messages. */
         @Override
         public String toString() {
@@ -92,6 +103,12 @@ public record Request(
      */
     public boolean waitsForLeader() {
         return !(subject instanceof Shared && kind.isLocal());
+    }
+
+    /** Whether only the leader accepts this request, and one of the failures is a follower's rejection. */
+    public boolean wasRejectedByFollower(List<EndpointFailure> failures) {
+        return subject instanceof ForLeader
+                && failures.stream().anyMatch(failure -> failure.description().contains("not leader"));
     }
 
     /** Returns the advice as the end of a message. */

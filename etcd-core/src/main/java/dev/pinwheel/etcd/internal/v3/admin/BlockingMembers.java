@@ -10,6 +10,7 @@ import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.ViewText;
 import dev.pinwheel.etcd.internal.failover.CallKind;
+import dev.pinwheel.etcd.internal.protocol.Request;
 import dev.pinwheel.etcd.internal.v3.GrpcCalls;
 import dev.pinwheel.etcd.internal.v3.MemberCalls;
 import dev.pinwheel.etcd.internal.v3.V3Names;
@@ -89,36 +90,27 @@ public record BlockingMembers(Calls calls, Cluster cluster) implements Members {
         change(calls, V3Names.CLUSTER_MEMBER_REMOVE, "remove member " + id, message);
     }
 
-    /** Only the leader accepts this call. If no endpoint is the leader, the cluster knows where it is. */
     @Override
     public void moveLeader(String id) {
         ApiCall<byte[]> move = GrpcCalls.of(
                 V3Names.MAINTENANCE_MOVE_LEADER,
                 ClusterMessages.member(Arguments.memberId(id)),
                 CallKind.RETRY_SAFE_WRITE, // If the member is the leader already, nothing happens.
-                "make member " + id + " the leader",
+                new Request.ForLeader("make member " + id + " the leader"),
                 message -> message);
         calls.observeAction(
                 V3Names.MAINTENANCE_MOVE_LEADER, move.request(), on -> moveLeader(move, on.withSharedDeadline()));
     }
 
     private void moveLeader(ApiCall<byte[]> move, Calls together) {
-        try {
-            together.await(move);
-        } catch (ClusterException failed) {
-            List<URI> leader = isUnprocessed(failed) ? endpointsOf(leader(together)) : List.of();
-            if (leader.isEmpty()) {
-                throw failed;
-            }
-            together.atMembers(leader).await(move);
-        }
+        new LeaderTransfer(together, move, () -> endpointsOf(leader(together))).run();
     }
 
     private List<URI> endpointsOf(Member member) {
         return cluster.endpointsOf(List.of(MemberCalls.address(member)));
     }
 
-    private static boolean isUnprocessed(ClusterException failed) {
+    static boolean isUnprocessed(ClusterException failed) {
         return failed.failures().stream().allMatch(EndpointFailure.NotProcessed.class::isInstance);
     }
 

@@ -1,0 +1,118 @@
+package dev.pinwheel.etcd.internal.v3.admin;
+
+import dev.pinwheel.etcd.CallCancelledException;
+import dev.pinwheel.etcd.ClusterException;
+import dev.pinwheel.etcd.DeadlineExceededException;
+import dev.pinwheel.etcd.EtcdException;
+import dev.pinwheel.etcd.InvalidResponseException;
+import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.internal.engine.ApiCall;
+import dev.pinwheel.etcd.internal.engine.BackgroundWork;
+import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.failover.FailoverPolicy;
+import dev.pinwheel.etcd.internal.runtime.Deadline;
+import dev.pinwheel.etcd.internal.runtime.Pauses;
+import dev.pinwheel.etcd.internal.v3.RestatedFailures;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * Runs one {@code moveLeader} call, which only the leader accepts.
+ *
+ * <p>Each round tries the client's endpoints, and then the URLs that the leader advertises. Both are needed: the leader
+ * may not be an endpoint, and its advertised URLs may be unreachable from here. Like other calls, the transfer retries
+ * for as long as an election takes, or until its deadline with {@code waitForReady}.
+ */
+final class LeaderTransfer {
+    /** The pause between rounds, which is etcd's default heartbeat interval. */
+    private static final Duration PAUSE = Duration.ofMillis(100);
+
+    private final Calls calls;
+    private final ApiCall<byte[]> move;
+    private final Supplier<List<URI>> leaderUrls;
+    private boolean mayBeApplied;
+
+    /** {@code calls} must have a shared deadline. {@code leaderUrls} asks the cluster where its leader is. */
+    LeaderTransfer(Calls calls, ApiCall<byte[]> move, Supplier<List<URI>> leaderUrls) {
+        this.calls = calls;
+        this.move = move;
+        this.leaderUrls = leaderUrls;
+    }
+
+    void run() {
+        try {
+            runRounds();
+        } catch (EtcdException failure) {
+            if (mayBeApplied && failure.outcome() != Outcome.UNKNOWN) {
+                String message = move.request() + " may have been applied by an earlier attempt; after that, "
+                        + RestatedFailures.headline(failure);
+                throw RestatedFailures.of(failure, message, Outcome.UNKNOWN);
+            }
+            throw failure;
+        }
+    }
+
+    private void runRounds() {
+        Deadline election = Deadline.in(calls.runtime(), Duration.ofNanos(FailoverPolicy.ELECTION_TIME));
+        while (true) {
+            boolean isElectionOver = election.left().isZero();
+            try {
+                send(calls);
+                return;
+            } catch (ClusterException failed) {
+                boolean metFollower = move.request().wasRejectedByFollower(failed.failures());
+                if (!metFollower && !BlockingMembers.isUnprocessed(failed)) {
+                    throw failed;
+                }
+                boolean waitsForReady =
+                        calls.waitsForReadyAfter(failed) && calls.newDeadline().isPresent();
+                List<URI> leader = leaderUrls.get();
+                if (!metFollower || (isElectionOver && !waitsForReady)) {
+                    if (leader.isEmpty()) {
+                        throw failed;
+                    }
+                    send(calls.atMembers(leader));
+                    return;
+                }
+                if (!leader.isEmpty() && trySend(calls.atMembers(leader))) {
+                    return;
+                }
+            }
+            pause();
+        }
+    }
+
+    /** Uses at most half of the remaining time, so that an unreachable URL leaves time for another round. */
+    private boolean trySend(Calls atLeader) {
+        try {
+            send(calls.newDeadline()
+                    .map(deadline -> atLeader.within(deadline.left().dividedBy(2)))
+                    .orElse(atLeader));
+            return true;
+        } catch (ClusterException | DeadlineExceededException | InvalidResponseException retried) {
+            return false;
+        }
+    }
+
+    private void send(Calls where) {
+        try {
+            where.await(move);
+        } catch (EtcdException failure) {
+            mayBeApplied |= failure.outcome() == Outcome.UNKNOWN;
+            throw failure;
+        }
+    }
+
+    private void pause() {
+        Pauses pauses = calls.options().environment().pauses();
+        calls.await(BackgroundWork.bounded(
+                move.request().toString(), () -> pauses.completeAfter(PAUSE, new CompletableFuture<>(), true)));
+        if (pauses.isClosed()) {
+            throw new CallCancelledException(
+                    move.request() + " was cancelled, because the client was closed", Outcome.NOT_APPLIED);
+        }
+    }
+}

@@ -1,0 +1,104 @@
+package dev.pinwheel.etcd.internal.v3.admin;
+
+import static dev.pinwheel.etcd.internal.client.ScriptedTransport.grpcError;
+import static dev.pinwheel.etcd.internal.client.ScriptedTransport.refuse;
+import static dev.pinwheel.etcd.internal.client.ScriptedTransport.reset;
+import static dev.pinwheel.etcd.internal.client.ScriptedTransport.silenceWhileConnecting;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.assertTakes;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pinwheel.etcd.ClusterException;
+import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.internal.client.ScriptedEtcd;
+import dev.pinwheel.etcd.internal.client.ScriptedTransport;
+import dev.pinwheel.etcd.internal.client.ScriptedTransport.Reaction;
+import dev.pinwheel.etcd.internal.client.VirtualTime;
+import dev.pinwheel.etcd.spi.Headers;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The hosts a, b and c are the client's endpoints, and the cluster advertises its leader at the host "leader". */
+class LeaderTransferTest {
+    private static final String MOVE = "/etcdserverpb.Maintenance/MoveLeader";
+    private static final Reaction NOT_LEADER = grpcError(9, "etcdserver: not leader");
+    private static final Reaction DONE = success("");
+    private static final Reaction STATUS = success("\12\0\40\1"); // Member 1 leads.
+    private static final Reaction MEMBERS = success("\22\23\10\1\42\17http://leader:1");
+
+    private final ScriptedEtcd etcd = new ScriptedEtcd();
+    private final ScriptedTransport transport = etcd.transport();
+    private final Map<String, Supplier<Reaction>> moves = new ConcurrentHashMap<>(Map.of("leader", () -> DONE));
+
+    @BeforeEach
+    void scriptCluster() {
+        transport.onAny(request -> switch (request.uri().getPath()) {
+            case MOVE ->
+                moves.getOrDefault(request.uri().getHost(), () -> NOT_LEADER).get();
+            case "/etcdserverpb.Cluster/MemberList" -> MEMBERS;
+            default -> STATUS;
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"default", "waitForReady", "short deadline", "endpoint down"})
+    void leaderIsNoEndpoint_isAskedImmediately(String situation) {
+        EtcdClient.Builder builder = etcd.builder();
+        switch (situation) {
+            case "waitForReady" -> builder.waitForReady();
+            case "short deadline" -> builder.deadline(Duration.ofMillis(500));
+            case "endpoint down" -> moves.put("b", () -> refuse());
+            default -> {}
+        }
+
+        assertTakes(0, () -> moveLeader(builder));
+
+        assertThat(transport.count("leader", MOVE)).isOne();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 1", "true, 5"})
+    void advertisedUrlIsUnreachable_waitsForTheLeadersEndpoint(boolean waitsForReady, int downForSeconds) {
+        moves.put("leader", () -> silenceWhileConnecting());
+        moves.put("b", () -> VirtualTime.elapsed().toSeconds() < downForSeconds ? refuse() : DONE);
+
+        moveLeader(
+                waitsForReady ? etcd.builder().waitForReady() : etcd.builder().deadline(Duration.ofSeconds(2)));
+
+        assertThat(transport.hosts()).endsWith("b");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"NOT_APPLIED", "UNKNOWN"})
+    void leaderStaysUnreachable_reportsTheOutcomeOfAllAttempts(Outcome outcome) {
+        AtomicBoolean losesResponse = new AtomicBoolean(outcome == Outcome.UNKNOWN);
+        moves.put("leader", () -> losesResponse.getAndSet(false) ? reset() : refuse());
+
+        assertThatThrownBy(() -> moveLeader(etcd.builder()))
+                .hasMessageContaining("http://leader:1")
+                .isInstanceOfSatisfying(
+                        ClusterException.class,
+                        failure -> assertThat(failure.outcome()).isEqualTo(outcome));
+    }
+
+    private static void moveLeader(EtcdClient.Builder builder) {
+        try (EtcdClient client = builder.build()) {
+            client.members().moveLeader("2");
+        }
+    }
+
+    private static Reaction success(String message) {
+        byte[] body = ("\0\0\0\0" + (char) message.length() + message).getBytes(ISO_8859_1);
+        return new Reaction.Grpc(body, Headers.of("grpc-status", "0"));
+    }
+}
