@@ -15,7 +15,10 @@ import java.util.List;
  */
 public interface MembersApi {
 
-    /** Returns all members in the order of their ids, including those that have not started. Works without a leader. */
+    /**
+     * Returns all members in the order of their ids, including those that have not started. Works without a leader. A
+     * URL that Java cannot parse is left out of its member, with a warning in the log.
+     */
     List<Member> list();
 
     /**

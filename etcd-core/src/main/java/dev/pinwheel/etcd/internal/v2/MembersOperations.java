@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.v2;
 
 import dev.pinwheel.etcd.internal.engine.ApiCall;
+import dev.pinwheel.etcd.internal.protocol.MemberUrls;
 import dev.pinwheel.etcd.internal.protocol.Request;
 import dev.pinwheel.etcd.internal.protocol.RequestBody;
 import dev.pinwheel.etcd.internal.protocol.UnreadableResponseException;
@@ -25,7 +26,7 @@ public record MembersOperations(JsonApi api) {
 
     /** All members. */
     public ApiCall<List<Member>> list() {
-        return api.operation(Request.read(PATH), answer -> answer.objects("members", MembersOperations::member));
+        return api.operation(Request.read(PATH), MembersOperations::members);
     }
 
     /** The leader. */
@@ -69,7 +70,26 @@ public record MembersOperations(JsonApi api) {
         return api.body(json -> JsonApi.writeTexts(json, "peerURLs", urls));
     }
 
-    private static Member member(JsonObject member) throws UnreadableResponseException {
-        return new Member(member.text("id"), member.text("name"), member.uris("peerURLs"), member.uris("clientURLs"));
+    private static List<Member> members(JsonObject response) throws UnreadableResponseException {
+        MemberUrls urls = new MemberUrls();
+        List<Member> members = response.objects("members", member -> member(member, urls));
+        urls.reportSkipped();
+        return members;
+    }
+
+    private static Member member(JsonObject response) throws UnreadableResponseException {
+        MemberUrls urls = new MemberUrls();
+        Member member = member(response, urls);
+        urls.reportSkipped();
+        return member;
+    }
+
+    private static Member member(JsonObject member, MemberUrls urls) throws UnreadableResponseException {
+        String id = member.text("id");
+        return new Member(
+                id,
+                member.text("name"),
+                urls.parse(id, member.texts("peerURLs")),
+                urls.parse(id, member.texts("clientURLs")));
     }
 }

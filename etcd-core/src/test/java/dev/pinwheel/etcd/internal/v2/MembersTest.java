@@ -192,7 +192,6 @@ class MembersTest {
                 "{\"members\":[{}]} | JSON whose \"id\" is missing or not a text",
                 "{\"members\":[{\"id\":1}]} | JSON whose \"id\" is missing or not a text",
                 "{\"members\":[{\"id\":\"1\",\"name\":\"\",\"peerURLs\":[1]}]} | \"peerURLs\" is missing or not a text",
-                "{\"members\":[{\"id\":\"1\",\"name\":\"\",\"peerURLs\":[\"a b\"]}]} | not a URI in \"peerURLs\": a b",
                 "{\"members\":[] | not etcd's JSON",
                 "{\"members\":[]}{} | something after the end of its JSON",
             })

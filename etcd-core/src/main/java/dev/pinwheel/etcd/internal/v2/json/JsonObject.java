@@ -1,8 +1,6 @@
 package dev.pinwheel.etcd.internal.v2.json;
 
 import dev.pinwheel.etcd.internal.protocol.UnreadableResponseException;
-import dev.pinwheel.etcd.spi.ServerText;
-import java.net.URI;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
@@ -185,21 +183,6 @@ public final class JsonObject {
     /** A list of texts. */
     public List<String> texts(String name) throws UnreadableResponseException {
         return list(name, element -> textIn(name, element));
-    }
-
-    /** A list of URIs. */
-    public List<URI> uris(String name) throws UnreadableResponseException {
-        return list(name, element -> uri(name, textIn(name, element)));
-    }
-
-    private static URI uri(String name, String text) throws UnreadableResponseException {
-        try {
-            return URI.create(text);
-        } catch (IllegalArgumentException malformed) {
-            throw new UnreadableResponseException(
-                    "JSON with something that is not a URI in \"" + name + "\": " + ServerText.printable(text),
-                    malformed);
-        }
     }
 
     /** A value of the field of that name, which must be a text. */

@@ -1,8 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.wire;
 
+import dev.pinwheel.etcd.internal.protocol.MemberUrls;
 import dev.pinwheel.etcd.v3.admin.Members.Member;
-import java.net.URI;
-import java.net.URISyntaxException;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -43,35 +42,32 @@ public final class ClusterMessages {
         return members.get(0);
     }
 
-    /** Reads the response of {@code MemberList}. */
+    /** Reads the response of {@code MemberList}, and skips malformed URLs without reporting them. */
     public static List<Member> members(byte[] message) throws MalformedMessageException {
-        return List.copyOf(ProtoReader.repeated(message, 2, field -> member(field.message())));
+        return members(message, new MemberUrls());
     }
 
-    private static Member member(ProtoReader reader) throws MalformedMessageException {
+    /** Reads the response of {@code MemberList}. {@code urls} collects the malformed URLs. */
+    public static List<Member> members(byte[] message, MemberUrls urls) throws MalformedMessageException {
+        return List.copyOf(ProtoReader.repeated(message, 2, field -> member(field.message(), urls)));
+    }
+
+    private static Member member(ProtoReader reader, MemberUrls urls) throws MalformedMessageException {
         String id = "0";
         String name = "";
-        List<URI> peerUrls = new ArrayList<>();
-        List<URI> clientUrls = new ArrayList<>();
+        List<String> peerUrls = new ArrayList<>();
+        List<String> clientUrls = new ArrayList<>();
         boolean isLearner = false;
         while (reader.next()) {
             switch (reader.field()) {
                 case 1 -> id = Long.toHexString(reader.number());
                 case 2 -> name = reader.text();
-                case 3 -> peerUrls.add(url(reader));
-                case 4 -> clientUrls.add(url(reader));
+                case 3 -> peerUrls.add(reader.text());
+                case 4 -> clientUrls.add(reader.text());
                 case 5 -> isLearner = reader.flag();
                 default -> reader.skip();
             }
         }
-        return Member.of(id, name, peerUrls, clientUrls, isLearner);
-    }
-
-    private static URI url(ProtoReader reader) throws MalformedMessageException {
-        try {
-            return new URI(reader.text());
-        } catch (URISyntaxException notOne) {
-            throw new MalformedMessageException("a member has a URL that is none: " + notOne.getMessage());
-        }
+        return Member.of(id, name, urls.parse(id, peerUrls), urls.parse(id, clientUrls), isLearner);
     }
 }

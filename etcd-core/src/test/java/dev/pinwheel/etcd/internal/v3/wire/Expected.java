@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.DynamicMessage;
 import dev.pinwheel.etcd.Bytes;
+import dev.pinwheel.etcd.internal.protocol.MemberUrls;
 import dev.pinwheel.etcd.v3.admin.Maintenance.KvHash;
 import dev.pinwheel.etcd.v3.admin.Maintenance.Status;
 import dev.pinwheel.etcd.v3.admin.Members.Member;
@@ -16,7 +17,6 @@ import dev.pinwheel.etcd.v3.kv.OperationResult;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.kv.Txn;
 import dev.pinwheel.etcd.v3.lease.Leases.TimeToLive;
-import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -119,8 +119,8 @@ record Expected(DynamicMessage message) {
                 .map(member -> Member.of(
                         Long.toHexString(member.number("ID")),
                         member.text("name"),
-                        member.texts("peerURLs").stream().map(URI::create).toList(),
-                        member.texts("clientURLs").stream().map(URI::create).toList(),
+                        new MemberUrls().parse("", member.texts("peerURLs")),
+                        new MemberUrls().parse("", member.texts("clientURLs")),
                         member.flag("isLearner")))
                 .toList();
     }
