@@ -1,13 +1,18 @@
 package dev.pinwheel.etcd.internal.v3.admin;
 
+import dev.pinwheel.etcd.internal.cluster.Cluster;
+import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.failover.CallKind;
+import dev.pinwheel.etcd.internal.failover.Endpoints;
 import dev.pinwheel.etcd.internal.v3.GrpcCalls;
 import dev.pinwheel.etcd.internal.v3.GrpcCalls.MessageReader;
+import dev.pinwheel.etcd.internal.v3.MemberCalls;
+import dev.pinwheel.etcd.v3.admin.Members.Member;
+import java.net.URI;
+import java.util.List;
 
-/**
- * Runs the administrative calls that are one request to any member. The parameters are those of {@link GrpcCalls#of}.
- */
+/** Runs the administrative calls that are one request. The parameters are those of {@link GrpcCalls#of}. */
 final class AdminCalls {
 
     private AdminCalls() {}
@@ -20,5 +25,27 @@ final class AdminCalls {
     /** Sends a write that must not be repeated, and whose response says nothing. */
     static void change(Calls calls, String method, String subject, byte[] message) {
         GrpcCalls.observe(calls, GrpcCalls.of(method, message, CallKind.WRITE, subject, response -> response));
+    }
+
+    /** Sends a call to one endpoint, with credentials only if that endpoint belongs to the cluster (F10). */
+    static <T> T callAt(URI endpoint, Cluster cluster, Calls calls, String name, ApiCall<T> call) {
+        return calls.observe(
+                name,
+                call.request(),
+                on -> at(endpoint, cluster, on.withSharedDeadline()).await(call));
+    }
+
+    private static Calls at(URI endpoint, Cluster cluster, Calls together) {
+        URI normal = Endpoints.parse(endpoint);
+        return together.trusts(normal) || isMember(normal, cluster, together)
+                ? together.atMembers(List.of(normal))
+                : together.at(normal);
+    }
+
+    private static boolean isMember(URI endpoint, Cluster cluster, Calls together) {
+        // One member's own list needs no leader.
+        List<Member> members = together.await(MemberCalls.list(CallKind.LOCAL_READ, "list members"));
+        return cluster.endpointsOf(members.stream().map(MemberCalls::address).toList())
+                .contains(endpoint);
     }
 }

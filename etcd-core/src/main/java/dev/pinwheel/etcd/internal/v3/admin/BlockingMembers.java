@@ -10,6 +10,7 @@ import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.ViewText;
 import dev.pinwheel.etcd.internal.failover.CallKind;
+import dev.pinwheel.etcd.internal.failover.Endpoints;
 import dev.pinwheel.etcd.internal.protocol.Request;
 import dev.pinwheel.etcd.internal.v3.GrpcCalls;
 import dev.pinwheel.etcd.internal.v3.MemberCalls;
@@ -26,6 +27,13 @@ public record BlockingMembers(Calls calls, Cluster cluster) implements Members {
     @Override
     public List<Member> list() {
         return GrpcCalls.observe(calls, listing());
+    }
+
+    @Override
+    public List<Member> list(URI endpoint) {
+        ApiCall<List<Member>> local =
+                MemberCalls.list(CallKind.LOCAL_READ, "list members at " + Endpoints.parse(endpoint));
+        return AdminCalls.callAt(endpoint, cluster, calls, V3Names.CLUSTER_MEMBER_LIST, local);
     }
 
     private static ApiCall<List<Member>> listing() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pinwheel.etcd.Bytes;
+import dev.pinwheel.etcd.ClusterException;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.RefusedException.Reason;
 import dev.pinwheel.etcd.auth.PermissionType;
@@ -134,6 +135,26 @@ class AdministrationTest {
         }
     }
 
+    @Test
+    @Execution(ExecutionMode.CONCURRENT)
+    void listAtOneMember_withoutQuorum_returnsAllMembers() {
+        try (RealEtcd cluster = RealEtcd.startVersion(VERSION, 2);
+                EtcdClient etcd = client(cluster.endpoints()).build()) {
+            URI survivor = cluster.members().get(0).endpoint();
+            URI stopped = cluster.members().get(1).endpoint();
+            cluster.member(stopped).kill();
+            await().until(() -> etcd.maintenance().status(survivor).leaderId().equals("0"));
+
+            assertThat(etcd.members().list(survivor))
+                    .flatExtracting(Member::peerUrls)
+                    .containsExactlyInAnyOrder(
+                            cluster.member(survivor).peer(),
+                            cluster.member(stopped).peer());
+            assertThatThrownBy(() -> etcd.members().list(stopped)).isInstanceOf(ClusterException.class);
+            assertThatThrownBy(() -> etcd.members().list()).hasMessageContaining("no leader");
+        }
+    }
+
     @Test // F10
     @Execution(ExecutionMode.CONCURRENT)
     @Tag("slow")
@@ -206,7 +227,7 @@ class AdministrationTest {
             URI endpoint = cluster.members().get(0).endpoint();
             Maintenance.Status full = maintenance.status(endpoint);
             assertThat(full.errors()).isNotEmpty();
-            assertThat(full.dbSizeQuota()).isEqualTo(VERSION.compareTo("3.6") < 0 ? 0 : 8 << 20);
+            assertThat(full.dbSizeQuota()).isEqualTo(List.of("3.4", "3.5").contains(VERSION) ? 0 : 8 << 20);
             assertThat(full.raftTerm()).isPositive();
             assertThat(full.raftIndex()).isGreaterThanOrEqualTo(full.raftAppliedIndex());
             assertThat(full.raftAppliedIndex()).isGreaterThan(full.revision() - 2);
