@@ -14,6 +14,7 @@ import dev.pinwheel.etcd.internal.failover.Endpoints;
 import dev.pinwheel.etcd.internal.protocol.Request;
 import dev.pinwheel.etcd.internal.v3.GrpcCalls;
 import dev.pinwheel.etcd.internal.v3.MemberCalls;
+import dev.pinwheel.etcd.internal.v3.RestatedFailures;
 import dev.pinwheel.etcd.internal.v3.V3Names;
 import dev.pinwheel.etcd.internal.v3.wire.ClusterMessages;
 import dev.pinwheel.etcd.v3.admin.Members;
@@ -123,6 +124,10 @@ public record BlockingMembers(Calls calls, Cluster cluster) implements Members {
     }
 
     private static NoLeaderException noLeader(@Nullable ClusterException cause) {
+        if (cause != null && cause.getCause() != null) {
+            // The credentials supplier failed, so waiting for an election would not help.
+            return new NoLeaderException(RestatedFailures.headline(cause), cause);
+        }
         return new NoLeaderException("no endpoint knows a leader; try again when the members have elected one", cause);
     }
 

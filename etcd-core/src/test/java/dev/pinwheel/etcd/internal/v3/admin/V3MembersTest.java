@@ -43,6 +43,19 @@ class V3MembersTest {
         }
     }
 
+    @Test
+    void leader_whenTheCredentialsSupplierFails_namesTheSupplier() {
+        etcd.transport().onAny(request -> grpcError(3, "etcdserver: user name is empty"));
+        EtcdClient.Builder builder = etcd.builder().credentialsFrom(() -> {
+            throw new IllegalStateException("the vault is sealed");
+        });
+        try (EtcdClient client = builder.build()) {
+            assertThatThrownBy(client.members()::leader)
+                    .isInstanceOf(NoLeaderException.class)
+                    .hasMessageContaining("credentialsFrom");
+        }
+    }
+
     @Test // C2
     void syncWithoutLeader_fails() {
         etcd.transport().onAny(request -> switch (request.uri().getPath()) {
