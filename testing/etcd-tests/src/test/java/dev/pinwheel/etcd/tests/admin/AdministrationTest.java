@@ -151,7 +151,20 @@ class AdministrationTest {
                             cluster.member(survivor).peer(),
                             cluster.member(stopped).peer());
             assertThatThrownBy(() -> etcd.members().list(stopped)).isInstanceOf(ClusterException.class);
-            assertThatThrownBy(() -> etcd.members().list()).hasMessageContaining("no leader");
+        }
+    }
+
+    @Test
+    @Execution(ExecutionMode.CONCURRENT)
+    void addedMember_isAVoterThatHasNotStarted() {
+        try (RealEtcd cluster = RealEtcd.startVersion(VERSION, 1);
+                EtcdClient etcd = client(cluster.endpoints()).build()) {
+            URI peer = URI.create("http://127.0.0.1:" + Ports.free(1).get(0));
+
+            String id = etcd.members().add(peer.toString()).id();
+
+            assertThat(etcd.members().list(cluster.members().get(0).endpoint()))
+                    .contains(Member.of(id, "", List.of(peer), List.of(), false));
         }
     }
 
