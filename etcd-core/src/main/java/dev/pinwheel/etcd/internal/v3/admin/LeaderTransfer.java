@@ -16,6 +16,7 @@ import dev.pinwheel.etcd.internal.v3.RestatedFailures;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -35,6 +36,12 @@ final class LeaderTransfer {
     private final Supplier<List<URI>> leaderUrls;
     private boolean mayBeApplied;
 
+    /** The last round's failure if it could not reach an endpoint, which may have been the leader. */
+    private Optional<ClusterException> outage = Optional.empty();
+
+    /** The last failure at the leader's advertised URLs. */
+    private Optional<EtcdException> failureAtLeader = Optional.empty();
+
     /** {@code calls} must have a shared deadline. {@code leaderUrls} asks the cluster where its leader is. */
     LeaderTransfer(Calls calls, ApiCall<byte[]> move, Supplier<List<URI>> leaderUrls) {
         this.calls = calls;
@@ -43,9 +50,12 @@ final class LeaderTransfer {
     }
 
     void run() {
+        Deadline election = Deadline.in(calls.runtime(), Duration.ofNanos(FailoverPolicy.ELECTION_TIME));
         try {
-            runRounds();
-        } catch (EtcdException failure) {
+            runRounds(election);
+        } catch (EtcdException last) {
+            EtcdException failure = failureToReport(last, election);
+            failureAtLeader.ifPresent(failure::addSuppressed);
             if (mayBeApplied && failure.outcome() != Outcome.UNKNOWN) {
                 String message = move.request() + " may have been applied by an earlier attempt; after that, "
                         + RestatedFailures.headline(failure);
@@ -55,16 +65,22 @@ final class LeaderTransfer {
         }
     }
 
-    private void runRounds() {
-        Deadline election = Deadline.in(calls.runtime(), Duration.ofNanos(FailoverPolicy.ELECTION_TIME));
+    /** Like other calls, a transfer that spends its deadline waiting out an outage reports the endpoints' failures. */
+    private EtcdException failureToReport(EtcdException last, Deadline election) {
+        boolean hasWaited = outage.isPresent() && (election.hasPassed() || calls.waitsForReadyAfter(outage.get()));
+        return hasWaited && last instanceof DeadlineExceededException ? outage.get() : last;
+    }
+
+    private void runRounds(Deadline election) {
         while (true) {
-            boolean isElectionOver = election.left().isZero();
+            boolean isElectionOver = election.hasPassed();
             try {
                 send(calls);
                 return;
             } catch (ClusterException failed) {
                 boolean metFollower = move.request().wasRejectedByFollower(failed.failures());
-                if (!metFollower && !BlockingMembers.isUnprocessed(failed)) {
+                outage = BlockingMembers.isUnprocessed(failed) ? Optional.empty() : Optional.of(failed);
+                if (!metFollower && outage.isPresent()) {
                     throw failed;
                 }
                 boolean waitsForReady =
@@ -93,6 +109,7 @@ final class LeaderTransfer {
                     .orElse(atLeader));
             return true;
         } catch (ClusterException | DeadlineExceededException | InvalidResponseException retried) {
+            failureAtLeader = Optional.of(retried);
             return false;
         }
     }

@@ -91,6 +91,18 @@ class LeaderTransferTest {
                         failure -> assertThat(failure.outcome()).isEqualTo(outcome));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void leadersEndpointIsDownUntilTheDeadline_reportsTheOutage(boolean waitsForReady) {
+        transport.on("b", refuse()).on("leader", silenceWhileConnecting());
+        EtcdClient.Builder builder = etcd.builder().deadline(Duration.ofSeconds(waitsForReady ? 1 : 3));
+
+        assertThatThrownBy(() -> moveLeader(waitsForReady ? builder.waitForReady() : builder))
+                .isInstanceOf(ClusterException.class)
+                .hasMessageContaining("http://b:1")
+                .hasStackTraceContaining("http://leader:1");
+    }
+
     private static void moveLeader(EtcdClient.Builder builder) {
         try (EtcdClient client = builder.build()) {
             client.members().moveLeader("2");
