@@ -76,15 +76,29 @@ class KvTest {
     }
 
     @Test
-    void scan_guardPrefixEqualsNamespace_omitsGuards() {
+    void guardPrefixEqualsNamespace_hidesNoUserKey_andKeepsGuardNames() {
         try (EtcdClient tenant =
                 etcd.builder().namespace("app/").exactlyOncePrefix("app/").build()) {
+            tenant.kv().exactlyOnce().put("pinwheel/own", "1");
+
+            assertThat(tenant.kv().scan(Get.range(KeyRange.all())).stream())
+                    .map(KeyValue::key)
+                    .contains("pinwheel/own");
+            assertThat(etcd.store().entries().keySet()).anyMatch(key -> key.matches("app/[0-9a-f]+/1"));
+        }
+    }
+
+    @Test
+    void guardPrefixInsideNamespace_scanOmitsGuards() {
+        try (EtcdClient tenant = etcd.builder()
+                .namespace("app/")
+                .exactlyOncePrefix("app/pinwheel/")
+                .build()) {
             tenant.kv().exactlyOnce().put("own", "1");
 
             assertThat(tenant.kv().scan(Get.range(KeyRange.all())).stream())
                     .map(KeyValue::key)
                     .containsExactly("own");
-            assertThat(etcd.store().entries().keySet()).hasSize(2).allMatch(key -> key.startsWith("app/"));
         }
     }
 
