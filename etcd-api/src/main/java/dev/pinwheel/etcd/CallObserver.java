@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Sees every call of the application, for metrics and traces. The artifact {@code etcd-micrometer} has one.
+ * Sees the application's calls, for metrics and traces. The artifact {@code etcd-micrometer} has one.
  *
  * <pre>{@code
  * builder.observer(call -> {
@@ -15,7 +15,8 @@ import java.util.Optional;
  * }</pre>
  *
  * <p>A call is one observation, however many requests and attempts it needs. Only a scan has one for each page.
- * Watches, renewals of leases, probes and the client's other work in the background are not observed.
+ * Watches, renewals of leases, probes and the client's other work in the background are not observed. Neither are
+ * {@code Session.claim} and {@code Session.tryClaim}.
  *
  * <p>The methods run on the threads of the call, so they must be thread-safe and fast, and must not block. If one
  * throws an exception, the call goes on, and the client logs the first such exception.
