@@ -15,7 +15,12 @@ public interface ClusterClient extends AutoCloseable {
     List<URI> endpoints();
 
     /**
-     * Replaces the endpoints. Calls in flight continue with the old ones.
+     * Replaces the endpoints. A call, watch or lease that starts after this method returns does not use a removed
+     * endpoint, unless a later {@link #sync} finds it in the member list. Calls in flight may continue with the old
+     * endpoints, and open watches may still deliver events from them until they reconnect.
+     *
+     * <p>The new endpoints also replace the builder's as the fallback after a sync. A sync that is in flight changes
+     * nothing, and the client stops reading SRV records.
      *
      * <p>Setting the same endpoints again does not change their order. But a client with
      * {@link ClientBuilder#keepEndpointOrder} always takes the given order, and begins with the first endpoint that is
@@ -33,8 +38,11 @@ public interface ClusterClient extends AutoCloseable {
      * Replaces the endpoints with the client URLs of the cluster's current members, and returns them.
      *
      * <p>The client skips members that have not started, and reports each to the {@link ClientListener}. It keeps the
-     * old endpoints until one of the new ones has responded. The endpoints that the client was built with remain a last
-     * resort. Concurrent calls share one sync.
+     * old endpoints until one of the new ones has responded. The endpoints that you set last, in the builder or with
+     * {@link #setEndpoints}, remain the fallback if all members fail.
+     *
+     * <p>Concurrent calls share one sync. If you call {@code setEndpoints} during a sync, that sync leaves the
+     * endpoints unchanged, and the next call starts a new one.
      *
      * @throws NoLeaderException if {@link EndpointSelection#LEADER} was asked for and no leader is known
      * @throws InvalidResponseException if the member list has no usable URL, or no new endpoint responds

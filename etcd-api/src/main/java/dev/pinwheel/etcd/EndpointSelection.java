@@ -4,6 +4,10 @@ package dev.pinwheel.etcd;
 public enum EndpointSelection {
     /** A random one, so that many clients spread over the members. */
     RANDOM,
-    /** The leader's, which saves writes one hop. A sync fails with {@link NoLeaderException} if no leader is known. */
+    /**
+     * The leader's, which saves writes one hop. A sync fails with {@link NoLeaderException} if no leader is known.
+     *
+     * <p>If the leader's endpoint is suspect, the sync waits for a probe, and prefers the leader only if it responds.
+     */
     LEADER
 }

@@ -12,8 +12,8 @@ import java.util.concurrent.ConcurrentHashMap;
  * one attempt. So this class remembers the endpoints and addresses at which streams have failed, and puts them last.
  * Thread-safe.
  *
- * <p>The client can replace the endpoints from its builder with those in the cluster's member list. Streams, like
- * calls, then still use the builder's endpoints as a last resort (C3).
+ * <p>The client can replace its configured endpoints with those in the cluster's member list. Streams, like calls, then
+ * still use the configured endpoints as a last resort (C3).
  */
 public final class StreamTargets {
     private final RingHolder ringHolder;
@@ -47,8 +47,8 @@ public final class StreamTargets {
      * Notes that a stream has delivered a message. Normally this forgets all failures, so that new streams try the
      * endpoints in the client's usual order again.
      *
-     * <p>If the stream uses one of the builder's endpoints as a last resort, this forgets only that endpoint's failure.
-     * New streams then keep using that endpoint, instead of returning to those that have failed.
+     * <p>If the stream uses one of the configured endpoints as a last resort, this forgets only that endpoint's
+     * failure. New streams then keep using that endpoint, instead of returning to those that have failed.
      */
     public void served(URI target) {
         if (failed.isEmpty()) {

@@ -18,7 +18,7 @@ public final class RingHolder {
     private volatile Optional<RingHolder> follower = Optional.empty();
 
     private volatile Map<String, Addresses> addresses = Map.of();
-    private volatile Runnable whenChanged = () -> {};
+    private volatile Runnable whenAddressesChanged = () -> {};
 
     public RingHolder(EndpointRing first) {
         current = new AtomicReference<>(first);
@@ -40,9 +40,9 @@ public final class RingHolder {
         return follower.get();
     }
 
-    /** Sets the action that runs after the endpoints, their order or their addresses have been replaced. */
-    public void whenChanged(Runnable action) {
-        whenChanged = action;
+    /** Sets the action that runs after {@link #useAddresses} has changed the ring. */
+    public void whenAddressesChanged(Runnable action) {
+        whenAddressesChanged = action;
     }
 
     /**
@@ -68,6 +68,11 @@ public final class RingHolder {
         });
     }
 
+    /** Removes the bootstrap endpoints, so that calls and streams no longer fall back to them (C3). */
+    public void dropBootstrap() {
+        changeAll(same -> same, now -> now.fallingBackTo(List.of()));
+    }
+
     /** Returns the addresses of a name, as {@link #useAddresses} has set them. */
     public Addresses addressesOf(String name) {
         return addresses.getOrDefault(name, Addresses.NONE);
@@ -75,21 +80,18 @@ public final class RingHolder {
 
     /** Gives each IP address of these host names its own entry in the ring, also after later replacements (F18). */
     public void useAddresses(Map<String, Addresses> byName) {
-        changeAll(before -> Map.copyOf(byName), now -> now);
+        if (changeAll(before -> Map.copyOf(byName), now -> now)) {
+            whenAddressesChanged.run();
+        }
     }
 
     /** Changes this holder's ring, and the ring for streams. Returns whether this holder's ring has changed. */
-    private boolean changeAll(UnaryOperator<Map<String, Addresses>> ofAddresses, UnaryOperator<EndpointRing> ofRing) {
+    private synchronized boolean changeAll(
+            UnaryOperator<Map<String, Addresses>> ofAddresses, UnaryOperator<EndpointRing> ofRing) {
         UnaryOperator<EndpointRing> news = now -> ofRing.apply(now).withTargets(this::targetsOf);
-        boolean hasChanged;
-        synchronized (this) {
-            addresses = ofAddresses.apply(addresses);
-            hasChanged = change(null, news).isPresent();
-            follower.ifPresent(other -> other.change(null, news));
-        }
-        if (hasChanged) {
-            whenChanged.run();
-        }
+        addresses = ofAddresses.apply(addresses);
+        boolean hasChanged = change(null, news).isPresent();
+        follower.ifPresent(other -> other.change(null, news));
         return hasChanged;
     }
 

@@ -76,13 +76,14 @@ final class Renewals {
 
     private void send() {
         isCollecting.set(false);
-        List<URI> endpoints = streams.endpoints();
         List<Due> due = new ArrayList<>();
         for (Due next = waiting.poll(); next != null; next = waiting.poll()) {
             if (next.lease().isAlive()) {
                 due.add(next);
             }
         }
+        // Read the endpoints last, so that a lease granted after setEndpoints never gets the previous ones (C12).
+        List<URI> endpoints = streams.endpoints();
         Map<Target, List<Due>> byTarget = due.stream()
                 .collect(Collectors.groupingBy(one -> new Target(
                         one.lease().chooseEndpoint(endpoints),
