@@ -18,6 +18,7 @@ import java.net.SocketException;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -49,6 +50,14 @@ class DiscoveryTest {
                     .containsExactly(
                             URI.create("https://node1.example.test:2379"),
                             URI.create("http://node3.example.test:2379"));
+        }
+    }
+
+    @Test
+    void unlimitedTimeout_findsTheRecords() {
+        try (NameServer names = NameServer.start(SECURE_1)) {
+            assertThat(endpoints(under(names).withTimeout(ChronoUnit.FOREVER.getDuration())))
+                    .containsExactly(URI.create("https://node1.example.test:2379"));
         }
     }
 
