@@ -63,19 +63,22 @@ public final class ClusterIdentity {
     /**
      * Returns whether a response comes from the client's cluster, or has no cluster id. If the client has no id yet, it
      * adopts the id of this response.
+     *
+     * @param seen what the client knew when the caller chose or checked the endpoint. After a later {@link #reset}, the
+     *     id is not adopted, because the endpoint may have been removed (C12)
      */
-    public boolean accepts(Origin origin) {
+    public boolean accepts(Origin origin, Known seen) {
         if (origin.cluster() == 0) {
             return true;
         }
         Known now = known();
-        if (now.id() == 0) {
+        if (now.id() == 0 && now.changes() == seen.changes()) {
             if (known.compareAndSet(now, new Known(origin.cluster(), 0, now.changes()))
                     && now.before() != 0
                     && now.before() != origin.cluster()) {
                 changed();
             }
-            return accepts(origin);
+            return accepts(origin, seen);
         }
         if (now.id() != origin.cluster()) {
             return false;

@@ -62,7 +62,7 @@ final class ForeignMembers implements Health.Membership {
         if (isExempt) {
             return Optional.empty();
         }
-        if (identity.accepts(origin)) {
+        if (identity.accepts(origin, known)) {
             if (origin.cluster() != 0 && identity.addWitness(target, ringHolder.current()) && isChecked(target)) {
                 rounds.probeIfUnconfirmed();
             }

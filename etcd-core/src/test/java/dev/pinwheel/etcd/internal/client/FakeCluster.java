@@ -30,6 +30,7 @@ import java.util.stream.IntStream;
 final class FakeCluster {
     static final int MEMBERS = 3;
     private static final int LEASE_SECONDS = 6;
+    private static final Headers GRPC = Headers.of("Content-Type", "application/grpc");
 
     enum State {
         UP,
@@ -38,13 +39,16 @@ final class FakeCluster {
         DOWN
     }
 
+    private final String token;
     private final long id;
     private final List<URI> endpoints;
     private final Map<URI, State> states = new HashMap<>();
     private final List<String> received = new ArrayList<>();
     private int leader;
+    private boolean needsLogin;
 
     FakeCluster(String name, long id) {
+        this.token = "token-of-" + name;
         this.id = id;
         this.endpoints = IntStream.rangeClosed(0, MEMBERS)
                 .mapToObj(i -> URI.create("http://" + name + (i == MEMBERS ? "" : i) + ".test:2379"))
@@ -67,6 +71,11 @@ final class FakeCluster {
 
     void setAll(State state) {
         endpoints.forEach(endpoint -> states.put(endpoint, state));
+    }
+
+    /** Makes unary v3 calls require a token from this cluster. */
+    void requireLogin() {
+        needsLogin = true;
     }
 
     void elect(int member) {
@@ -107,9 +116,29 @@ final class FakeCluster {
             exchange.attach(this);
             if (!request.uri().getPath().startsWith("/etcdserverpb")) {
                 serveV2();
+            } else if (hasInvalidToken()) {
+                rejectToken();
             } else if (!request.hasOpenBody()) {
                 send(request.body().orElseThrow(), true);
             }
+        }
+
+        private boolean hasInvalidToken() {
+            boolean isCall = !request.hasOpenBody() && !FakeMember.is(request, "Authenticate");
+            return isCall
+                    && needsLogin
+                    && !request.headers().first("token").orElse("").equals(token);
+        }
+
+        private void rejectToken() {
+            received.add("call " + new String(request.body().orElseThrow(), ISO_8859_1));
+            Headers headers = request.headers().first("token").isPresent()
+                    ? GRPC.with("grpc-status", "16").with("grpc-message", "etcdserver: invalid auth token")
+                    : GRPC.with("grpc-status", "3").with("grpc-message", "etcdserver: user name is empty");
+            respond(() -> {
+                exchange.headers(new ResponseHead(200, "HTTP/2", headers));
+                exchange.complete();
+            });
         }
 
         private void serveV2() {
@@ -169,6 +198,7 @@ final class FakeCluster {
         private void serveV3(byte[] message) {
             String path = request.uri().getPath();
             switch (path.substring(path.lastIndexOf('/') + 1)) {
+                case "Authenticate" -> respondWith(answers.token(token));
                 case "MemberList" -> respondWith(answers.members(members()));
                 case "Status" -> respondWith(answers.status(leader + 1));
                 case "LeaseGrant" -> serveLease("grant ", FakeAnswers.number(message, 2));
@@ -199,7 +229,7 @@ final class FakeCluster {
             respond(() -> {
                 if (!hasHeaders) {
                     hasHeaders = true;
-                    exchange.headers(new ResponseHead(200, "HTTP/2", Headers.of("Content-Type", "application/grpc")));
+                    exchange.headers(new ResponseHead(200, "HTTP/2", GRPC));
                 }
                 exchange.data(ByteBuffer.wrap(message));
             });

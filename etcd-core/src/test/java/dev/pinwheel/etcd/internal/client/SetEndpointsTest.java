@@ -75,6 +75,23 @@ class SetEndpointsTest {
     }
 
     @Test
+    void laterCall_doesNotJoinALoginThatHangsInTheOldCluster() {
+        old.requireLogin();
+        next.requireLogin();
+        try (EtcdClient client = builder().credentials("user", "password").build()) {
+            CompletableFuture<?> hung = client.async().kv().get("key");
+            pass(Duration.ofMillis(1));
+            old.setAll(State.HUNG);
+            pass(Duration.ofMillis(10));
+            assertThat(hung).isNotDone();
+
+            set(client, balancerOf(next));
+
+            assertTakes(4, () -> client.kv().put("key", "value"));
+        }
+    }
+
+    @Test
     void listenerThatNarrowsTheEndpoints_doesNotRestartTheSync() {
         List<Integer> sizes = new ArrayList<>();
         try (EtcdClient client = builder().callbackExecutor(Runnable::run).build()) {

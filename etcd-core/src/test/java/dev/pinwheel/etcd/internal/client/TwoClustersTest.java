@@ -91,6 +91,11 @@ class TwoClustersTest {
             if (builder instanceof V3ClientBuilder v3 && random.nextBoolean()) {
                 v3.waitForReady();
             }
+            if (random.nextBoolean()) {
+                builder.credentials("user", "password");
+                current.requireLogin();
+                old.requireLogin();
+            }
             return builder.transport(new FakeClusters(List.of(current, old)))
                     .endpointSelection(oneOf(List.of(EndpointSelection.values())))
                     .random(new SplittableRandom(random.nextLong()))

@@ -30,6 +30,10 @@ public record FakeAnswers(long cluster, long member) {
         return response.toGrpcMessage();
     }
 
+    public byte[] token(String token) {
+        return response().text(2, token).toGrpcMessage();
+    }
+
     public byte[] status(long leader) {
         return response().text(2, "3.6.0").number(4, leader).toGrpcMessage();
     }
