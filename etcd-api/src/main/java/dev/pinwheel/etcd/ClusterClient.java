@@ -88,11 +88,11 @@ public interface ClusterClient extends AutoCloseable {
      * etcd.awaitAvailable(Duration.ofMinutes(2));
      * }</pre>
      *
-     * <p>The client logs in, and tries all endpoints again and again, with pauses of up to a second. It ignores alarms:
-     * {@link #health()} shows those.
+     * <p>The client tries all endpoints again and again, with pauses of up to a second. It ignores alarms:
+     * {@link #health()} shows those. A v3 client also logs in. A v2 client does not check its password here.
      *
      * @throws DeadlineExceededException if the time passes first; the message has the last failure
-     * @throws RefusedException at once, if etcd refuses the password
+     * @throws RefusedException immediately, if etcd rejects a v3 client's password
      * @throws CallCancelledException if the thread is interrupted, or the client is closed during a request
      * @throws IllegalArgumentException if the time is not positive
      * @throws IllegalStateException if the client is closed
