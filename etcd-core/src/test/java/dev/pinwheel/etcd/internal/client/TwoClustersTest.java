@@ -76,6 +76,11 @@ class TwoClustersTest {
             if (random.nextBoolean()) {
                 client.autoSync(Duration.ofSeconds(2));
             }
+            if (random.nextBoolean()) {
+                // Only an outage before the first setEndpoints triggers an SRV lookup.
+                setAll(current, State.DOWN);
+                put(newKey());
+            }
         }
 
         private ClusterClient build(SharedClientBuilder<?, ?> builder) {
