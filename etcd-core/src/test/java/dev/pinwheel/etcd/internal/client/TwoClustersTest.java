@@ -24,6 +24,7 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Moves a client back and forth between two clusters during syncs, SRV lookups, elections and outages. Use
  * {@code -Dmoves.seeds=1000} for a longer search.
  */
+@Tag("slow")
 class TwoClustersTest {
     private static final int STEPS = 60;
 
