@@ -24,8 +24,15 @@ final class PemText {
     /** The header of a key that older versions of OpenSSL have encrypted. */
     private static final String ENCRYPTED = "Proc-Type: 4,ENCRYPTED";
 
+    /** The start of a comment. The dashes are those left over from an earlier mark in the same line. */
+    private static final Pattern STARTS_WITH_HASH = Pattern.compile("[\\h\\p{Pd}]*+#");
+
+    /** A {@code #} directly before a mark. */
+    private static final Pattern ENDS_WITH_HASH = Pattern.compile("#[\\h\\p{Pd}]*+$");
+
     private final String name;
     private final String text;
+    private final boolean isOneLine;
 
     /**
      * Prepares the search.
@@ -35,6 +42,7 @@ final class PemText {
     PemText(String name, String text) {
         this.name = name;
         this.text = text;
+        this.isOneLine = text.strip().lines().count() == 1;
     }
 
     /** Decodes UTF-8, and UTF-16 as Windows writes it. */
@@ -50,7 +58,7 @@ final class PemText {
     }
 
     /**
-     * Returns all blocks.
+     * Returns all blocks, except those that are wholly or partly commented out with {@code #}. etcd skips those too.
      *
      * @throws IllegalArgumentException if one is not complete
      */
@@ -60,24 +68,43 @@ final class PemText {
         String open = null;
         int line = 1; // Where the last block begins.
         int start = 0;
+        int previousMarkEnd = 0;
+        boolean followsCommentedBegin = false;
         while (mark.find()) {
             String type = mark.group(2);
-            if (mark.group(1).equals("BEGIN")) {
+            String before = text.substring(previousMarkEnd, mark.start());
+            boolean isBegin = mark.group(1).equals("BEGIN");
+            boolean isCommented = endsInComment(before);
+            if (isBegin) {
                 requireClosed(open, line);
-                open = type;
+                open = isCommented ? null : type;
                 line += lineEnds(start, mark.start());
                 start = mark.end();
             } else if (type.equals(open)) {
-                blocks.add(block(type, text.substring(start, mark.start()), line));
+                if (!before.contains("#")) {
+                    blocks.add(block(type, before, line));
+                }
                 open = null;
-            } else {
+            } else if (open != null || !(isCommented || followsCommentedBegin)) {
                 requireClosed(open, line);
                 throw new IllegalArgumentException(name + ": line " + (line + lineEnds(start, mark.start()))
                         + " ends a " + PemBlock.readable(type) + " without a BEGIN line; copy the whole file again");
             }
+            previousMarkEnd = mark.end();
+            followsCommentedBegin = isBegin && isCommented;
         }
         requireClosed(open, line);
         return blocks;
+    }
+
+    /**
+     * Returns whether the mark that follows this text is commented out. If a file has lost its line breaks, a title
+     * such as "# Root CA" must not comment out everything after it.
+     */
+    private boolean endsInComment(String before) {
+        String lastLine = before.substring(Math.max(before.lastIndexOf('\n'), before.lastIndexOf('\r')) + 1);
+        return ENDS_WITH_HASH.matcher(lastLine).find()
+                || (!isOneLine && STARTS_WITH_HASH.matcher(lastLine).lookingAt());
     }
 
     private void requireClosed(@Nullable String type, int line) {

@@ -37,7 +37,8 @@ final class PrivateKeys {
         throw new IllegalArgumentException(file.name() + " has no private key; "
                 + (file.has("CERTIFICATE")
                         ? "it has a certificate: give the file with its key here"
-                        : "give a PEM file with a line such as -----BEGIN PRIVATE KEY-----, or a key in DER"));
+                        : "give a PEM file with a line such as -----BEGIN PRIVATE KEY-----, or a key in DER"
+                                + " (lines that start with # are ignored)"));
     }
 
     private static PrivateKey parse(String name, byte[] pkcs8) {
