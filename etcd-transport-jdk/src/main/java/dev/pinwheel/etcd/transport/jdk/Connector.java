@@ -7,6 +7,7 @@ import dev.pinwheel.etcd.spi.support.CertificateNames;
 import dev.pinwheel.etcd.spi.support.DefaultTls;
 import dev.pinwheel.etcd.spi.support.HttpUris;
 import dev.pinwheel.etcd.spi.support.ServerNames;
+import dev.pinwheel.etcd.spi.support.Timeouts;
 import dev.pinwheel.etcd.spi.support.TransportFailures;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -172,15 +173,14 @@ final class Connector {
     }
 
     private Duration left() {
-        Duration timeout = config.connectTimeout();
+        Duration timeout = Duration.ofMillis(Timeouts.millis(config.connectTimeout())); // Capped, so it fits in nanos.
         return timeout.isZero() ? Duration.ofDays(1) : timeout.minusNanos(System.nanoTime() - started);
     }
 
     private void await(SocketChannel channel, int operation, long deadline) throws IOException {
         long left = deadline - System.nanoTime();
         if (left <= 0) {
-            throw new SocketTimeoutException(
-                    "no answer within " + config.connectTimeout().toMillis() + " ms");
+            throw new SocketTimeoutException("no answer within " + Timeouts.millis(config.connectTimeout()) + " ms");
         }
         SelectionKey key = channel.register(selector, operation);
         if (!isGivenUp.getAsBoolean()) {

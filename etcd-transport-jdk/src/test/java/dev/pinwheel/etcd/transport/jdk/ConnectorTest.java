@@ -3,12 +3,16 @@ package dev.pinwheel.etcd.transport.jdk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.spi.HttpRequest;
+import dev.pinwheel.etcd.tck.fixture.Certificates;
+import dev.pinwheel.etcd.tck.server.Http2Peer;
+import dev.pinwheel.etcd.tck.server.RawServer;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -35,6 +39,19 @@ class ConnectorTest {
                     .cause()
                     .isInstanceOf(ConnectException.class)
                     .hasNoSuppressedExceptions();
+        }
+    }
+
+    @Test
+    void hugeConnectTimeout_doesNotOverflow() throws Exception {
+        Certificates certificates = Certificates.ofAnotherAuthority();
+        try (RawServer server =
+                        RawServer.tls(certificates.server().agreeingTo("h2"), Http2Peer.speaking(Scripted::answerAll));
+                JdkTransport transport = new JdkTransport(Scripted.config()
+                        .tls(certificates.client())
+                        .connectTimeout(Duration.ofMillis(Long.MAX_VALUE))
+                        .build())) {
+            Scripted.start(transport, Scripted.post(server)).awaitBody("");
         }
     }
 }
