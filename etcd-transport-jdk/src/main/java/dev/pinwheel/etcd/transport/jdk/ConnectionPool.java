@@ -107,7 +107,7 @@ final class ConnectionPool {
             return false;
         }
         boolean[] wasWaiting = new boolean[1];
-        change(() -> wasWaiting[0] = waiting.remove(stream) != null);
+        change(() -> wasWaiting[0] = waiting.remove(stream) != null, true);
         return wasWaiting[0];
     }
 
@@ -163,8 +163,17 @@ final class ConnectionPool {
         open.forEach(Connection::close);
     }
 
-    /** Changes the state, hands waiting exchanges to connections, and starts or gives up a connection as needed. */
     private void change(Runnable change) {
+        change(change, false);
+    }
+
+    /**
+     * Changes the state, hands waiting exchanges to connections, and starts or abandons a connection as needed.
+     *
+     * <p>A connection attempt continues if its exchanges have moved to another connection. That one is near its stream
+     * limit, so the next request would only start a new attempt.
+     */
+    private void change(Runnable change, boolean isCancellation) {
         List<Connection> changed = new ArrayList<>();
         Connection started = null;
         Connection givenUp = null;
@@ -180,7 +189,7 @@ final class ConnectionPool {
             }
             latest = connected.isEmpty() ? null : connected.get(connected.size() - 1);
             hasWaiting = !waiting.isEmpty();
-            if (!hasWaiting && connecting != null) {
+            if (!hasWaiting && connecting != null && (isCancellation || connected.isEmpty())) {
                 givenUp = connecting;
                 connecting = null;
             } else if (hasWaiting && connecting == null && !isClosed && hasRoom()) {

@@ -13,10 +13,12 @@ import dev.pinwheel.etcd.spi.TransportException.Kind;
 import dev.pinwheel.etcd.tck.fixture.RecordingListener;
 import dev.pinwheel.etcd.tck.server.Http2Peer;
 import dev.pinwheel.etcd.tck.server.RawServer;
+import dev.pinwheel.etcd.tck.server.Script;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +26,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The client keeps the server's limit of concurrent streams. */
 class StreamLimitTest {
+    /** Allows one stream, and never finishes a response. */
+    private static final Script ONE_OPEN_STREAM = Http2Peer.speaking(1, peer -> {
+        while (true) {
+            peer.head(peer.awaitRequest(), 0);
+        }
+    });
 
     @Test
     @Tag("real-time")
@@ -50,6 +58,50 @@ class StreamLimitTest {
                 Transport transport = Scripted.transport()) {
             start(transport, post(server)).awaitBody("");
             assertThat(server.accepted().availablePermits()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void waitingRequestMovesToFirstConnection_secondConnectionIsKept() throws Exception {
+        Semaphore handshakes = new Semaphore(1);
+        try (RawServer server = RawServer.plain(connection -> {
+                    handshakes.acquire();
+                    ONE_OPEN_STREAM.serve(connection);
+                });
+                Transport transport = Scripted.transport()) {
+            RecordingListener first = start(transport, post(server));
+            first.awaitHead();
+            RecordingListener waiting = start(transport, post(server));
+            await().until(handshakes::hasQueuedThreads);
+            first.cancel();
+            waiting.awaitHead();
+
+            handshakes.release(2);
+            start(transport, post(server)).awaitHead();
+
+            assertThat(server.accepted().availablePermits()).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void waitingRequestIsCancelled_secondConnectionIsAbandoned() throws Exception {
+        // T4.3
+        Semaphore handshakes = new Semaphore(1);
+        try (RawServer server = RawServer.plain(connection -> {
+                    if (handshakes.tryAcquire()) {
+                        ONE_OPEN_STREAM.serve(connection);
+                    } else {
+                        connection.stall();
+                    }
+                });
+                Transport transport = Scripted.transport()) {
+            start(transport, post(server)).awaitHead();
+            RecordingListener waiting = start(transport, post(server));
+            await().until(() -> server.openConnections() == 2);
+
+            waiting.cancel();
+
+            await().until(() -> server.openConnections() == 1);
         }
     }
 
