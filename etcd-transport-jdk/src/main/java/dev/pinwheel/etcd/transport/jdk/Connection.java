@@ -141,7 +141,12 @@ final class Connection {
 
     private void run() {
         try (Selector opened = socket.openSelector()) {
-            connect(opened);
+            try {
+                connect(opened);
+            } catch (OutOfMemoryError noBuffer) { // CONNECTION_LOST would blame the server.
+                ended.compareAndSet(null, new Failure(Kind.CONNECT_FAILED, noBuffer));
+                throw noBuffer;
+            }
             pool.connected(this);
             serve();
         } catch (Throwable failure) { // Also errors, such as one of a trust manager: callers wait for an end.
@@ -175,6 +180,7 @@ final class Connection {
         if (isLeaving) {
             throw new EOFException("the server takes no requests");
         }
+        socket.useDirectMemory();
     }
 
     private void serve() {

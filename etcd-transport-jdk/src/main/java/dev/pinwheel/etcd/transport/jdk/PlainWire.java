@@ -11,7 +11,15 @@ record PlainWire(SocketChannel channel) implements Wire {
 
     @Override
     public int read(ByteBuffer into) throws IOException {
-        return channel.read(into);
+        if (into.isDirect()) {
+            return channel.read(into);
+        }
+        int end = into.limit();
+        try {
+            return channel.read(into.limit(Math.min(end, into.position() + MAX_HEAP_READ)));
+        } finally {
+            into.limit(end);
+        }
     }
 
     @Override

@@ -20,7 +20,6 @@ final class SocketReader implements SocketWriter.Reader {
 
     /** Opens the selector, which the caller closes. {@link #wakeUp} works from now on. */
     Selector openSelector() throws IOException {
-        input = ByteBuffer.allocateDirect(INPUT);
         Selector opened = Selector.open();
         selector = opened;
         return opened;
@@ -28,7 +27,17 @@ final class SocketReader implements SocketWriter.Reader {
 
     void begin(Wire connected) throws IOException {
         wire = connected;
+        input = ByteBuffer.allocate(INPUT);
         connected.channel().register(requireNonNull(selector), SelectionKey.OP_READ);
+    }
+
+    /**
+     * Switches to direct buffers, once the connection is known to work. Only garbage collection frees them, so
+     * allocating them for every attempt would force full GCs during an outage.
+     */
+    void useDirectMemory() {
+        input = ByteBuffer.allocateDirect(INPUT).put(input.flip());
+        requireNonNull(wire).useDirectMemory();
     }
 
     boolean wasConnected() {

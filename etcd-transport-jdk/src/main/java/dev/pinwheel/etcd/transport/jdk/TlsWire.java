@@ -25,9 +25,10 @@ final class TlsWire implements Wire {
     private final ByteBuffer leaving;
 
     /**
-     * The socket fills this one. For a heap buffer, the JDK would keep as much direct memory for each caller's thread.
+     * The socket fills this one. It must be direct by the time callers read, because for a heap buffer the JDK would
+     * keep direct memory for each caller's thread.
      */
-    private final ByteBuffer incoming;
+    private ByteBuffer incoming = ByteBuffer.allocate(MAX_HEAP_READ);
 
     private boolean hasUnread;
     private int unanswered;
@@ -38,6 +39,10 @@ final class TlsWire implements Wire {
         int record = engine.getSession().getPacketBufferSize();
         arrived = ByteBuffer.allocate(4 * record).limit(0);
         leaving = ByteBuffer.allocate(record).limit(0);
+    }
+
+    @Override
+    public void useDirectMemory() {
         incoming = ByteBuffer.allocateDirect(arrived.capacity());
     }
 
@@ -128,7 +133,7 @@ final class TlsWire implements Wire {
     private int fill() throws IOException {
         arrived.compact();
         try {
-            int count = channel.read(incoming.clear().limit(arrived.remaining()));
+            int count = channel.read(incoming.clear().limit(Math.min(incoming.capacity(), arrived.remaining())));
             arrived.put(incoming.flip());
             return count;
         } finally {

@@ -6,6 +6,8 @@ import java.nio.channels.SocketChannel;
 
 /** The bytes of a connection, with or without TLS. One thread at a time reads, and one writes. Neither blocks. */
 interface Wire {
+    /** The largest read into a heap buffer. The JDK reads through a direct buffer that lives as long as the thread. */
+    int MAX_HEAP_READ = 2 * 1024;
 
     /** Returns the socket, which does not block. */
     SocketChannel channel();
@@ -30,6 +32,9 @@ interface Wire {
 
     /** Returns whether TLS itself has to send something, with the next call of {@link #write}. */
     boolean needsWrite();
+
+    /** Switches the wire's own read buffer, if it has one, to direct memory. */
+    default void useDirectMemory() {}
 
     /** Closes the socket, whatever is left to write. */
     default void close() {

@@ -8,17 +8,22 @@ import dev.pinwheel.etcd.tck.fixture.Certificates;
 import dev.pinwheel.etcd.tck.fixture.RecordingListener;
 import dev.pinwheel.etcd.tck.server.Http2Peer;
 import dev.pinwheel.etcd.tck.server.RawServer;
+import dev.pinwheel.etcd.tck.server.ServerConnection;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
+import java.net.URI;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Containers often allow a JVM only 10 MB of direct memory, and a web server has 200 threads. */
 @Tag("slow")
 class DirectMemoryTest {
     private static final int THREADS = 100;
+    private static final int ATTEMPTS = 10;
     private static final int CALLS = 3; // The connection's own thread may read the first response.
 
     @Test
@@ -40,6 +45,31 @@ class DirectMemoryTest {
             assertThat((directMemory() - before) / THREADS).isLessThan(16 * 1024);
         } finally {
             callers.shutdownNow();
+        }
+    }
+
+    /** A load balancer without backends accepts each connection and closes it, before or after the TLS handshake. */
+    @ParameterizedTest
+    @ValueSource(strings = {"refused", "cleartext", "before handshake", "after handshake"})
+    void failedConnectionAttempts_leaveNoDirectMemory(String outage) throws Exception {
+        Certificates certificates = Certificates.ofAnotherAuthority();
+        try (RawServer server = outage.equals("after handshake")
+                        ? RawServer.tls(certificates.server().agreeingTo("h2"), ServerConnection::readByte)
+                        : RawServer.plain(ServerConnection::readByte);
+                Transport transport = new JdkTransport(
+                        Scripted.config().tls(certificates.client()).build())) {
+            URI uri = URI.create((outage.equals("cleartext") ? "http://" : "https://") + server.authority());
+            if (outage.equals("refused")) {
+                server.refuse();
+            }
+            long growth = 0;
+            for (int i = 0; i < ATTEMPTS; i++) {
+                long before = directMemory();
+                Scripted.start(transport, HttpRequest.builder("POST", uri)).awaitFailure();
+                growth += Math.max(0, directMemory() - before); // A garbage collection hides only one attempt.
+            }
+
+            assertThat(growth / ATTEMPTS).isLessThan(32 * 1024);
         }
     }
 
