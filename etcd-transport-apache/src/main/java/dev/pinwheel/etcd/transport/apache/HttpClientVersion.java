@@ -40,10 +40,15 @@ final class HttpClientVersion {
 
     private static void checkHttp2(String h2, ClassLoader loader) {
         StackVersions.require(H2, h2, "HTTP/2", OLDEST_H2, NEWEST_CORE);
-        if (h2.startsWith("5.5")) { // With an older HttpCore, a missing class ends the I/O thread.
+        if (!isBefore55(h2)) { // With an older HttpCore, a missing class ends the I/O thread.
             StackVersions.find(CORE, loader)
+                    .filter(HttpClientVersion::isBefore55)
                     .ifPresent(core -> StackVersions.require(CORE, core, "httpcore5-h2 " + h2, "5.5", NEWEST_CORE));
         }
+    }
+
+    private static boolean isBefore55(String version) {
+        return version.matches("5\\.[0-4]\\b.*");
     }
 
     private static String oldestCoreFor(String client) {

@@ -15,9 +15,11 @@ import org.apache.hc.client5.http.HttpRoute;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Isolated
 class HttpClientVersionTest {
     private static final String CLIENT = "org.apache.httpcomponents.client5:httpclient5";
     private static final String CORE = "org.apache.httpcomponents.core5:httpcore5";
@@ -38,10 +40,10 @@ class HttpClientVersionTest {
     @ParameterizedTest
     @CsvSource({
         "5.4.4, 5.3.4, '" + CLIENT + " has the version 5.4.4 on the class path, but this transport needs 5.5 to 5.7'",
-        "5.8, 5.5, '" + CLIENT + " has the version 5.8 on the class path, but this transport needs 5.5 to 5.7'",
+        "5.8, 5.5, '" + CLIENT + " 5.8 is newer than'",
         "5.6.5, 5.3.4, '" + CORE + " has the version 5.3.4 on the class path, but httpclient5 5.6.5 needs 5.4 to 5.5'",
         "5.7, 5.4.4, '" + CORE + " has the version 5.4.4 on the class path, but httpclient5 5.7 needs 5.5'",
-        "5.6.5, 5.6, '" + CORE + " has the version 5.6 on the class path, but httpclient5 5.6.5 needs 5.4 to 5.5'"
+        "5.6.5, 5.6, '" + CORE + " 5.6 is newer than'"
     })
     void anotherVersion_isRefused(String client, String core, String message) throws Exception {
         try (URLClassLoader loader = classPathWith(client, core, core)) {
@@ -79,7 +81,7 @@ class HttpClientVersionTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"5.3.3, 5.3.3", "5.4.4, 5.2.5", "5.5, 5.6"})
+    @CsvSource({"5.3.3, 5.3.3", "5.4.4, 5.2.5"})
     void versionOfH2ThatFails_isRefusedForHttp2(String core, String h2) throws Exception {
         try (URLClassLoader loader = classPathWith("5.5.2", core, h2)) {
             assertThatIllegalStateException()
@@ -95,6 +97,28 @@ class HttpClientVersionTest {
         try (URLClassLoader loader = classPathWith("5.5.2", "5.4.4", h2)) {
             assertThat(HttpClientVersion.refusalOfAsynchronousClient(loader).isPresent())
                     .isEqualTo(isRefused);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "5.8, 5.6, 5.6, ''",
+        "5.7, 5.5, 5.7, httpcore5-h2 5.7 is newer than",
+        "5.8, 5.4.4, 5.4.4, httpclient5 5.8 needs 5.5",
+        "5.6.5, 5.4.4, 5.6, httpcore5-h2 5.6 needs 5.5"
+    })
+    void untestedVersionsAllowed_brokenCombinationsAreStillRejected(String client, String core, String h2, String error)
+            throws Exception {
+        System.setProperty("pinwheel.allowUntestedVersions", "httpclient5:5.8,httpcore5:5.6,httpcore5:5.4.4");
+        try (URLClassLoader loader = classPathWith(client, core, h2)) {
+            var result = assertThatCode(() -> HttpClientVersion.check(Http2.PRIOR_KNOWLEDGE, loader));
+            if (error.isEmpty()) {
+                result.doesNotThrowAnyException();
+            } else {
+                result.hasMessageContaining(error);
+            }
+        } finally {
+            System.clearProperty("pinwheel.allowUntestedVersions");
         }
     }
 

@@ -2,7 +2,9 @@ package dev.pinwheel.etcd.transport.jetty;
 
 import dev.pinwheel.etcd.spi.Http2;
 import dev.pinwheel.etcd.spi.support.StackVersions;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * The versions of Jetty that this transport supports. Over HTTP/2, older ones than 12.1.14 lose responses: 12.1.0 those
@@ -26,8 +28,10 @@ final class JettyVersion {
     static void check(Http2 mode, ClassLoader loader) {
         String user = mode == Http2.OFF ? "this transport" : "HTTP/2 with this transport";
         String oldest = mode == Http2.OFF ? "12.1" : "12.1.14";
+        Set<String> checked = new HashSet<>(); // An untested version gets one warning, not one per artifact.
         for (String artifact : ARTIFACTS) {
             StackVersions.find(artifact, loader)
+                    .filter(checked::add)
                     .ifPresent(version -> StackVersions.require(artifact, version, user, oldest, "12.1"));
         }
     }

@@ -35,7 +35,7 @@ class JettyVersionTest {
     @ParameterizedTest
     @CsvSource({
         "12.0.36, 12.1.14, " + CLIENT + " has the version 12.0.36 on the class path",
-        "12.2.0, 12.2.0, but this transport needs 12.1",
+        "12.2.0, 12.2.0, -Dpinwheel.allowUntestedVersions=jetty:12.2.0",
         "12.1.14, 12.0.36, " + HTTP2 + " has the version 12.0.36 on the class path"
     })
     void anotherVersionOrAMixture_isRefused(String client, String http2, String message) throws Exception {
