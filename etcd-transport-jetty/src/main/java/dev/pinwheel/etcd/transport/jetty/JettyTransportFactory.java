@@ -30,6 +30,8 @@ import org.eclipse.jetty.client.HttpClient;
  * their request. A call's response has a window of 1 MiB. It gets a larger one while a request of 16 KiB or more is
  * open on the same connection, so that large ranges and puts do not block each other in a proxy.
  *
+ * <p>The URI and headers of a v2 request are limited to 1 MiB, or to 64 KiB if HTTP/2 is enabled.
+ *
  * <p>Immutable, and safe for use by many threads.
  */
 public final class JettyTransportFactory implements TransportFactory {

@@ -7,18 +7,48 @@ import static dev.pinwheel.etcd.tck.server.Scripts.ok;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.spi.Headers;
+import dev.pinwheel.etcd.spi.Http2;
 import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.Route;
 import dev.pinwheel.etcd.spi.Transport;
+import dev.pinwheel.etcd.tck.fixture.Certificates;
+import dev.pinwheel.etcd.tck.fixture.Fixture;
+import dev.pinwheel.etcd.tck.server.Http2Peer;
 import dev.pinwheel.etcd.tck.server.RawServer;
 import dev.pinwheel.etcd.tck.server.ReceivedRequest;
+import dev.pinwheel.etcd.tck.server.Script;
 import java.net.InetAddress;
 import java.net.URI;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** What Jetty sends, and on which connection, as far as the certification suite does not check it. */
 class WireTest {
+
+    @ParameterizedTest
+    @EnumSource(names = {"OFF", "NEGOTIATE"})
+    void longUri_isSent(Http2 mode) throws Exception {
+        String target = "/v2/keys/a?prevValue=" + "x".repeat(12_000);
+        Script echo = mode == Http2.OFF
+                ? connection -> connection.write(ok(connection.readRequest().target()))
+                : Http2Peer.speaking(peer -> {
+                    int stream = peer.awaitRequest();
+                    peer.head(stream, 0);
+                    peer.data(stream, Http2Peer.END_STREAM, peer.path(stream));
+                    peer.stall();
+                });
+        try (Fixture fixture = Given.fixture()) {
+            Certificates certificates = fixture.certificates();
+            RawServer server = mode == Http2.OFF
+                    ? fixture.plain(echo)
+                    : fixture.tls(certificates.server().agreeingTo("h2"), echo);
+            Transport transport =
+                    fixture.transport(options -> options.http2(mode).tls(certificates.client()));
+            fixture.execute(transport, get(server.uri(target))).awaitBody(target);
+        }
+    }
 
     @Test
     void dotSegments_areSentVerbatim() throws Exception {
