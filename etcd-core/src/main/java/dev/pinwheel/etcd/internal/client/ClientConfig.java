@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.internal.client;
 import dev.pinwheel.etcd.internal.cluster.ClusterSettings;
 import dev.pinwheel.etcd.internal.engine.Engine;
 import dev.pinwheel.etcd.internal.engine.Settings;
+import dev.pinwheel.etcd.internal.explain.VersionConflicts;
 import dev.pinwheel.etcd.internal.failover.RingHolder;
 import dev.pinwheel.etcd.internal.health.HealthChecks;
 import dev.pinwheel.etcd.internal.protocol.Protocol;
@@ -35,8 +36,12 @@ record ClientConfig(
                     "the transport \"" + factory.name() + "\" cannot apply Tls.withServerName;"
                             + " choose another transport, or use the name of the certificate in the endpoints");
         }
-        return factory.create(
-                transport.toBuilder().bodyLimit(settings.bodyLimit()).build());
+        try {
+            return factory.create(
+                    transport.toBuilder().bodyLimit(settings.bodyLimit()).build());
+        } catch (LinkageError error) {
+            throw new LinkageError(VersionConflicts.explain(error), error);
+        }
     }
 
     Engine newEngine(Transport over, Protocol protocol) {

@@ -29,6 +29,15 @@ class ConnectionFailuresTest {
     private static final URI SECURE = URI.create("https://etcd-1:2379/v2/keys/foo");
 
     @Test
+    void linkageError_pointsToVersionConflict() {
+        Exception wrapped = new IOException(new NoClassDefFoundError("okio/Socket"));
+        for (Kind kind : List.of(Kind.OTHER, Kind.CONNECT_FAILED, Kind.TLS, Kind.CONNECTION_LOST)) {
+            assertThat(explain(SECURE, kind, wrapped))
+                    .contains("NoClassDefFoundError: okio/Socket", "version conflict");
+        }
+    }
+
+    @Test
     void unknownHost_isNamed() {
         assertThat(explain(PLAIN, Kind.CONNECT_FAILED, new UnknownHostException("etcd-1")))
                 .isEqualTo("cannot connect: the host etcd-1 is not known; check its name and the name service");
