@@ -24,6 +24,7 @@ import org.apache.hc.core5.http.nio.NHttpMessageParser;
 import org.apache.hc.core5.http.nio.SessionInputBuffer;
 import org.apache.hc.core5.http.protocol.HttpProcessorBuilder;
 import org.apache.hc.core5.reactor.IOEventHandler;
+import org.apache.hc.core5.reactor.IOSession;
 import org.apache.hc.core5.reactor.ProtocolIOSession;
 import org.jspecify.annotations.Nullable;
 
@@ -52,7 +53,22 @@ final class AsyncConnection extends ClientHttp1StreamDuplexer {
 
     /** Returns the handler for a new session. Unlike HttpClient's own, it logs no headers (T1.6). */
     static IOEventHandler on(ProtocolIOSession session) {
-        return new ClientHttp1IOEventHandler(new AsyncConnection(session, new Heads()));
+        return new ClientHttp1IOEventHandler(new AsyncConnection(session, new Heads())) {
+            @Override
+            public void connected(IOSession ready) throws IOException {
+                IoStep.runGuarded(() -> super.connected(ready));
+            }
+
+            @Override
+            public void inputReady(IOSession ready, @Nullable ByteBuffer source) throws IOException {
+                IoStep.runGuarded(() -> super.inputReady(ready, source));
+            }
+
+            @Override
+            public void outputReady(IOSession ready) throws IOException {
+                IoStep.runGuarded(() -> super.outputReady(ready));
+            }
+        };
     }
 
     @Override

@@ -21,6 +21,7 @@ import org.apache.hc.core5.concurrent.Cancellable;
 import org.apache.hc.core5.concurrent.FutureCallback;
 import org.apache.hc.core5.http.HttpHost;
 import org.apache.hc.core5.http.protocol.HttpContext;
+import org.apache.hc.core5.io.CloseMode;
 import org.apache.hc.core5.net.NamedEndpoint;
 import org.apache.hc.core5.reactor.ConnectionInitiator;
 import org.apache.hc.core5.reactor.IOEventHandler;
@@ -141,7 +142,13 @@ final class AsyncConnector implements AsyncClientConnectionOperator {
         return new CallbackContribution<>(next) {
             @Override
             public void completed(IOSession session) {
-                session.upgrade(protocol.apply((ProtocolIOSession) session));
+                try {
+                    session.upgrade(protocol.apply((ProtocolIOSession) session));
+                } catch (LinkageError error) {
+                    session.close(CloseMode.IMMEDIATE);
+                    next.failed(Failures.asException(error));
+                    return;
+                }
                 connected.accept(session);
                 next.completed(session);
             }

@@ -129,7 +129,7 @@ final class CallerExchange implements SerialExchange.Stack {
         int count;
         try {
             count = body.read(bytes);
-        } catch (IOException | RuntimeException failure) {
+        } catch (IOException | RuntimeException | LinkageError failure) {
             failed(failure);
             return;
         }

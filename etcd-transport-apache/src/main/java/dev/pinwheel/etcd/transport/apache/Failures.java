@@ -35,6 +35,11 @@ record Failures(URI asked) {
                 "a customizer tried to repeat the request, which the server may have processed; remove its retries");
     }
 
+    /** Wraps a version conflict. An Error would kill HttpCore's I/O thread, and no exchange would learn the cause. */
+    static IOException asException(LinkageError error) {
+        return new IOException(error);
+    }
+
     /** Describes why HttpClient did not accept a request. */
     TransportException unsendable(Throwable refused) {
         return TransportFailures.notAccepted(asked, refused);

@@ -45,12 +45,6 @@ final class Http2Connection extends ClientH2IOEventHandler {
         void failed(Exception failure);
     }
 
-    /** A part of the handling of an event. */
-    @FunctionalInterface
-    private interface Step {
-        void run() throws IOException;
-    }
-
     private enum State {
         CONNECTING,
         CONNECTED,
@@ -127,6 +121,9 @@ final class Http2Connection extends ClientH2IOEventHandler {
 
     void submit(Command command, Command.Priority priority) {
         session.enqueue(command, priority);
+        if (hasEnded) { // HttpCore 5.3 drains its queue before it closes the session, and may never look again.
+            CommandSupport.cancelCommands(session);
+        }
     }
 
     /** Resets a stream, if it is still open. */
@@ -201,7 +198,7 @@ final class Http2Connection extends ClientH2IOEventHandler {
         handle(ready, () -> super.outputReady(ready));
     }
 
-    private void handle(IOSession ready, Step step) throws IOException {
+    private void handle(IOSession ready, IoStep step) throws IOException {
         session.begin();
         try {
             if (hasSentPreface(ready)) {
@@ -212,6 +209,8 @@ final class Http2Connection extends ClientH2IOEventHandler {
                     super.outputReady(ready); // Once, which is enough if no stream waits for the server.
                 }
             }
+        } catch (LinkageError error) {
+            throw Failures.asException(error);
         } finally {
             session.end();
         }
