@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Passes each event on to several listeners, in their order. OkHttp has such a class only since version 5.3. */
 final class EventListeners extends EventListener {
-    private final List<EventListener> listeners = new ArrayList<>(6);
+    private final List<EventListener> listeners = new ArrayList<>(7);
 
     EventListeners(EventListener... listeners) {
         for (EventListener listener : listeners) {
