@@ -1,4 +1,4 @@
-# Watches only the HTTP stacks: an application can bring a new version that an adapter refuses. See docs/internals/adapters.md.
+# Watches the HTTP stacks and Jackson, whose versions the application chooses, and the GitHub actions. See docs/internals/adapters.md.
 version: 2
 updates:
   - package-ecosystem: maven
@@ -11,3 +11,8 @@ updates:
       - dependency-name: "org.apache.httpcomponents.core5:*"
       - dependency-name: "org.eclipse.jetty:*"
       - dependency-name: "org.eclipse.jetty.http2:*"
+      - dependency-name: "tools.jackson.core:*"
+  - package-ecosystem: github-actions
+    directory: /
+    schedule:
+      interval: weekly
