@@ -34,6 +34,8 @@ class ConnectionFailuresTest {
         for (Kind kind : List.of(Kind.OTHER, Kind.CONNECT_FAILED, Kind.TLS, Kind.CONNECTION_LOST)) {
             assertThat(explain(SECURE, kind, wrapped))
                     .contains("NoClassDefFoundError: okio/Socket", "version conflict");
+            assertThat(ConnectionFailures.isEndedByServer(new TransportException(kind, true, "", wrapped)))
+                    .isFalse();
         }
     }
 
