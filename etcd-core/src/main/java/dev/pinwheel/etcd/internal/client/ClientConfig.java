@@ -40,7 +40,9 @@ record ClientConfig(
             return factory.create(
                     transport.toBuilder().bodyLimit(settings.bodyLimit()).build());
         } catch (LinkageError error) {
-            throw new LinkageError(VersionConflicts.explain(error), error);
+            // Don't wrap the error: callers may catch its subtype, or read the missing class from its message.
+            error.addSuppressed(new IllegalStateException(VersionConflicts.explain(error)));
+            throw error;
         }
     }
 

@@ -47,16 +47,15 @@ class LinkageErrorTest {
     }
 
     @Test
-    void errorInBuild_pointsToVersionConflict() {
+    void errorInBuild_keepsItsTypeAndPointsToVersionConflict() {
         ApacheTransportFactory factory = new ApacheTransportFactory().customize(client -> failToLink());
         try (RawServer server = RawServer.plain(answering(ok("")))) {
             assertThatThrownBy(() -> EtcdClient.builder()
                             .endpoints(server.authority())
                             .transport(factory)
                             .build())
-                    .isInstanceOf(LinkageError.class)
-                    .hasMessageContaining("version conflict")
-                    .hasCause(error);
+                    .isSameAs(error)
+                    .hasStackTraceContaining("version conflict");
         }
     }
 
