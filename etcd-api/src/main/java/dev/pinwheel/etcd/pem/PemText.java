@@ -70,18 +70,21 @@ final class PemText {
         int start = 0;
         int previousMarkEnd = 0;
         boolean followsCommentedBegin = false;
+        boolean isLineCommented = false;
         while (mark.find()) {
             String type = mark.group(2);
             String before = text.substring(previousMarkEnd, mark.start());
             boolean isBegin = mark.group(1).equals("BEGIN");
             boolean isCommented = endsInComment(before);
+            boolean continuesLine = !isOneLine && lastLine(before).equals(before);
+            isLineCommented = isCommented || (isLineCommented && continuesLine);
             if (isBegin) {
                 requireClosed(open, line);
                 open = isCommented ? null : type;
                 line += lineEnds(start, mark.start());
                 start = mark.end();
             } else if (type.equals(open)) {
-                if (!before.contains("#")) {
+                if (!isLineCommented && !before.contains("#")) {
                     blocks.add(block(type, before, line));
                 }
                 open = null;
@@ -102,9 +105,13 @@ final class PemText {
      * such as "# Root CA" must not comment out everything after it.
      */
     private boolean endsInComment(String before) {
-        String lastLine = before.substring(Math.max(before.lastIndexOf('\n'), before.lastIndexOf('\r')) + 1);
+        String lastLine = lastLine(before);
         return ENDS_WITH_HASH.matcher(lastLine).find()
                 || (!isOneLine && STARTS_WITH_HASH.matcher(lastLine).lookingAt());
+    }
+
+    private static String lastLine(String text) {
+        return text.substring(Math.max(text.lastIndexOf('\n'), text.lastIndexOf('\r')) + 1);
     }
 
     private void requireClosed(@Nullable String type, int line) {

@@ -24,6 +24,7 @@ class CommentedBlocksTest {
                 "#<\nAQ==\n#>\n",
                 "<\n#AQ==\n>\n",
                 "# retired: < AQ== >\n",
+                "# retired chain: < AQ== > < AQ== >\n",
                 "# paste everything from <\n",
                 "# up to >\n"
             })
