@@ -11,6 +11,8 @@ import org.eclipse.jetty.io.RetainableByteBuffer;
  * bytes. With a view for each use, the late change does no harm.
  */
 final class BufferViewPool extends ByteBufferPool.Wrapper {
+    /** Buffers this large are not pooled. As direct memory, they would force full GCs under a container's limit. */
+    private static final int MIN_HEAP_SIZE = 1024 * 1024;
 
     BufferViewPool(ByteBufferPool pool) {
         super(pool);
@@ -18,7 +20,7 @@ final class BufferViewPool extends ByteBufferPool.Wrapper {
 
     @Override
     public RetainableByteBuffer.Mutable acquire(int size, boolean direct) {
-        RetainableByteBuffer.Mutable pooled = super.acquire(size, direct);
+        RetainableByteBuffer.Mutable pooled = super.acquire(size, direct && size < MIN_HEAP_SIZE);
         return RetainableByteBuffer.wrap(pooled.getByteBuffer().duplicate(), pooled);
     }
 }

@@ -28,6 +28,7 @@ final class NativeClient {
     private static final int THREAD_IDLE_MILLIS = 60_000;
     private static final int THREADS_STOP_MILLIS = 2_000;
     private static final int MAX_RESPONSE_HEAD = 64 * 1024;
+    private static final int HTTP1_REQUEST_BUFFER = 8 * 1024; // A longer head takes a buffer of the maximum size.
     private static final int MAX_HTTP1_REQUEST_HEAD = 1024 * 1024; // etcd's own limit.
     private static final int MAX_HTTP2_REQUEST_HEAD = 64 * 1024; // Every request borrows a pooled buffer of this size.
 
@@ -116,9 +117,12 @@ final class NativeClient {
         client.setMaxConnectionsPerDestination(config.maxConnectionsPerEndpoint());
         client.setMaxRequestsQueuedPerDestination(Integer.MAX_VALUE);
         client.setMaxResponseHeadersSize(MAX_RESPONSE_HEAD);
-        if (config.http2() != Http2.PRIOR_KNOWLEDGE) { // Only the v2 API puts keys and expected values in the URI.
-            client.setMaxRequestHeadersSize(
-                    config.http2() == Http2.OFF ? MAX_HTTP1_REQUEST_HEAD : MAX_HTTP2_REQUEST_HEAD);
+        // The v2 API puts keys and expected values in the URI. The v3 API, which uses prior knowledge, does not.
+        if (config.http2() == Http2.OFF) {
+            client.setRequestBufferSize(HTTP1_REQUEST_BUFFER);
+            client.setMaxRequestHeadersSize(MAX_HTTP1_REQUEST_HEAD);
+        } else if (config.http2() == Http2.NEGOTIATE) {
+            client.setMaxRequestHeadersSize(MAX_HTTP2_REQUEST_HEAD);
         }
         // The sizes are those of Jetty's own pool.
         client.setByteBufferPool(new BufferViewPool(new ArrayByteBufferPool(0, 2048, 65_536, MAX_THREADS / 2)));

@@ -19,9 +19,14 @@ import dev.pinwheel.etcd.tck.server.ReceivedRequest;
 import dev.pinwheel.etcd.tck.server.Script;
 import java.net.InetAddress;
 import java.net.URI;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.eclipse.jetty.io.ByteBufferPool;
+import org.eclipse.jetty.io.RetainableByteBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** What Jetty sends, and on which connection, as far as the certification suite does not check it. */
@@ -48,6 +53,34 @@ class WireTest {
                     fixture.transport(options -> options.http2(mode).tls(certificates.client()));
             fixture.execute(transport, get(server.uri(target))).awaitBody(target);
         }
+    }
+
+    /** Allocating 1 MiB of direct memory per request would force full GCs under a container's limit. */
+    @ParameterizedTest
+    @CsvSource({"7000, 0", "100000, 1"})
+    void longUri_takesALargeBufferOnlyAbove8KibAndFromTheHeap(int length, int largeBuffers) throws Exception {
+        List<RetainableByteBuffer> large = new CopyOnWriteArrayList<>();
+        JettyTransportFactory factory = new JettyTransportFactory()
+                .customize(client -> client.setByteBufferPool(new ByteBufferPool.Wrapper(client.getByteBufferPool()) {
+                    @Override
+                    public RetainableByteBuffer.Mutable acquire(int size, boolean direct) {
+                        RetainableByteBuffer.Mutable buffer = super.acquire(size, direct);
+                        if (size > 64 * 1024) {
+                            large.add(buffer);
+                        }
+                        return buffer;
+                    }
+                }));
+        try (Fixture fixture = Given.fixture(factory)) {
+            RawServer server = fixture.plain(answering(ok("")));
+            Transport transport = fixture.transport(options -> options.http2(Http2.OFF));
+            fixture.execute(transport, get(server.uri("/" + "x".repeat(length))))
+                    .awaitBody("");
+        }
+        assertThat(large)
+                .extracting(RetainableByteBuffer::isDirect)
+                .hasSize(largeBuffers)
+                .doesNotContain(true);
     }
 
     @Test
