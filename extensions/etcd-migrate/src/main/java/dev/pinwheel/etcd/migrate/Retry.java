@@ -22,8 +22,14 @@ record Retry(Duration timeout, Consumer<Optional<String>> problems) {
 
     private static final Duration PAUSE = Duration.ofMillis(250);
 
+    /** Backoff for a tree over the body limit, which is unlikely to shrink soon. Each read of it blocks v2's writes. */
+    private static final Duration MIN_BACKOFF = Duration.ofSeconds(2);
+
+    private static final Duration MAX_BACKOFF = Duration.ofMinutes(1);
+
     <T> T get(Supplier<T> call) {
         long firstFailure = 0;
+        Duration delay = Duration.ZERO;
         for (boolean isFirst = true; ; isFirst = false) {
             try {
                 T result = call.get();
@@ -36,9 +42,20 @@ record Retry(Duration timeout, Consumer<Optional<String>> problems) {
                     throw failed;
                 }
                 problems.accept(Optional.ofNullable(failed.getMessage()));
+                delay = nextDelay(delay, failed);
             }
-            pause(PAUSE);
+            pause(delay);
         }
+    }
+
+    /** Returns how long to wait after this failure. An outage gets no backoff, so that the copy resumes promptly. */
+    static Duration nextDelay(Duration previous, EtcdException failed) {
+        // Only the message distinguishes an oversized response from a timeout.
+        if (!String.valueOf(failed.getMessage()).contains("body limit")) {
+            return PAUSE;
+        }
+        long doubled = Math.max(MIN_BACKOFF.toMillis(), 2 * previous.toMillis());
+        return Duration.ofMillis(Math.min(doubled, MAX_BACKOFF.toMillis()));
     }
 
     static void pause(Duration time) {
