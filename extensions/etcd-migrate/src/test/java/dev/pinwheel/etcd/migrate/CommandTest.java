@@ -51,6 +51,8 @@ class CommandTest extends WithCluster {
                 "--from /a --to-prefix x | ends with a slash",
                 "--from /a --to-prefix pinwheel/ | does not overlap",
                 "--from /a --hidden /b/_x | such as /a/_x",
+                "--from /a --to-prefix /z\uFFFD\uFFFDrich/ | could not decode the value of --to-prefix",
+                "--from /a --hidden=/a/_secret\uFFFD | LC_ALL",
                 "--from /a --timeout 0 | from 1 to 9999",
                 "--from /a --password=secret | there is no option --password",
                 "--from /a --user root secret | argument 7 is not an option",

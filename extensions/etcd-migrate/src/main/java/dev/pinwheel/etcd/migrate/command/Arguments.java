@@ -71,6 +71,11 @@ final class Arguments {
                 require(!rest.isEmpty() && !rest.element().startsWith("--"), "option " + name + " has no value");
                 value = rest.remove();
             }
+            // The JVM substitutes U+FFFD for bytes that are invalid in the locale's encoding.
+            require(
+                    value.indexOf('\uFFFD') < 0,
+                    "Java could not decode the value of " + name
+                            + "; pass it as UTF-8 and set a UTF-8 locale, such as LC_ALL=C.UTF-8");
             values.computeIfAbsent(name, first -> new ArrayList<>()).add(value);
         }
         List<String> steps = Stream.of("--verify", "--delete-source", "--check-upgrade")
