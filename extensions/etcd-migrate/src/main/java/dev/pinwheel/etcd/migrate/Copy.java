@@ -25,6 +25,9 @@ final class Copy {
     private static final Duration MAX_SILENCE = Duration.ofSeconds(2);
     private static final Duration MAX_PAUSE = Duration.ofSeconds(10);
 
+    /** A watch delivers every change or reports a gap, so only a long outage reaches this limit. */
+    private static final Duration MAX_DELETION_WAIT = Duration.ofMinutes(1);
+
     private final Queue<CompletableFuture<Boolean>> requests = new ConcurrentLinkedQueue<>();
     private final AtomicReference<Progress> progress = new AtomicReference<>(Progress.START);
     private final Retry retry = new Retry(
@@ -67,14 +70,17 @@ final class Copy {
 
     /** Runs until the thread is interrupted, or the copy cannot go on. */
     void run() {
-        while (!Thread.currentThread().isInterrupted()) {
-            try (Watches watches = new Watches()) {
-                follow(copySnapshot(watches), watches);
-                target.flush();
-            } catch (Target.StaleException stale) {
-                progress.updateAndGet(now -> now.behind(false, 1));
-                leases.renew();
-                target = new Target(ownership.store(), ownership.reload(), progress);
+        try (Watches watches = new Watches()) {
+            while (!Thread.currentThread().isInterrupted()) {
+                try {
+                    follow(copySnapshot(watches), watches);
+                    target.flush();
+                } catch (Target.StaleException stale) {
+                    watches.clear();
+                    progress.updateAndGet(now -> now.behind(false, 1));
+                    leases.renew();
+                    target = new Target(ownership.store(), ownership.reload(), progress);
+                }
             }
         }
     }
@@ -84,7 +90,7 @@ final class Copy {
         progress.updateAndGet(now -> now.behind(false, Math.max(hasFailed ? 1 : 0, now.changesBehind())));
     }
 
-    /** Copies a snapshot, and adds the watches that continue after it. */
+    /** Copies a snapshot, and replaces the watches with ones that continue after it. */
     private Rules copySnapshot(Watches watches) {
         progress.updateAndGet(now -> now.behind(false, Math.max(1, now.changesBehind())));
         while (requests.isEmpty() && System.nanoTime() - nextSnapshot < 0) {
@@ -94,6 +100,10 @@ final class Copy {
         Source.Snapshot snapshot = readSnapshot();
         ownership.check();
         Rules rules = new Rules(source.scope(), snapshot.ttls(), target, ttl -> retry.get(() -> leases.idFor(ttl)));
+        if (!watches.isEmpty() && rules.isEmptied(snapshot)) {
+            applyPendingDeletions(rules, watches);
+        }
+        watches.clear();
         leaseWarning.beforeCopying(
                 snapshot.keys().stream().filter(rules::getsLease).count());
         rules.apply(snapshot, remaining -> progress.updateAndGet(now -> now.behind(false, remaining)));
@@ -110,6 +120,22 @@ final class Copy {
         return rules;
     }
 
+    /**
+     * Applies the events that emptied the directory, for example when consumers drained a queue. To guard against
+     * accidents, a snapshot alone is not allowed to empty v3.
+     */
+    private void applyPendingDeletions(Rules rules, Watches watches) {
+        long deadline = System.nanoTime() + MAX_DELETION_WAIT.toNanos();
+        try {
+            while (target.hasPermanentKeys() && System.nanoTime() - deadline < 0) {
+                watches.next(EVENT_WAIT).ifPresent(rules::applyIfDeletion);
+                target.flush();
+            }
+        } catch (WatchGapException gap) {
+            // The events are lost. Applying the snapshot now ends the copy, and tells the user what to do.
+        }
+    }
+
     /** A read of the whole tree delays the applications' writes, so the next one waits four times as long. */
     private Source.Snapshot readSnapshot() {
         long start = System.nanoTime();
@@ -119,13 +145,17 @@ final class Copy {
         return snapshot;
     }
 
-    /** Applies changes until a new snapshot is needed. */
+    /** Applies changes until a new snapshot is needed. Clears the watches if a change was lost or not applied. */
     private void follow(Rules rules, Watches watches) {
         while (true) {
             long goal = source.index();
             long end = System.nanoTime() + CHECK_INTERVAL.toNanos();
             while (System.nanoTime() - end < 0) {
-                if (!requests.isEmpty() || !applyBatch(rules, watches)) {
+                if (!requests.isEmpty()) {
+                    return;
+                }
+                if (!applyBatch(rules, watches)) {
+                    watches.clear();
                     return;
                 }
             }

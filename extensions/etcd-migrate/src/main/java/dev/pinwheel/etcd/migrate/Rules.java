@@ -41,9 +41,8 @@ record Rules(Scope scope, Ttls ttls, Target target, Function<Duration, Long> lea
         String path = node.key();
         boolean isRemoval = REMOVALS.contains(change.action());
         boolean wasDirectory = change.prevNode().filter(Node::dir).isPresent();
-        if (isRemoval && !path.startsWith(Scope.below(scope.from()))) {
-            target.flush();
-            throw sourceGone();
+        if (isRemoval) {
+            requireInsideSource(path);
         }
         target.advanceTo(change.index());
         if (wasDirectory && !isRemoval) {
@@ -66,6 +65,24 @@ record Rules(Scope scope, Ttls ttls, Target target, Function<Duration, Long> lea
         return true;
     }
 
+    /** Returns whether the directory still exists, but has no keys. */
+    boolean isEmptied(Source.Snapshot snapshot) {
+        return snapshot.nodes().containsKey(scope.from()) && snapshot.keys().isEmpty();
+    }
+
+    /** Deletes the keys that a change removed, and ignores writes. Only correct if a later snapshot has no keys. */
+    void applyIfDeletion(WatchEvent.Change change) {
+        String path = change.node().key();
+        boolean isKeyReplaced = change.node().dir()
+                && change.prevNode().filter(old -> !old.dir()).isPresent();
+        if (REMOVALS.contains(change.action()) || isKeyReplaced) {
+            requireInsideSource(path);
+            target.advanceTo(change.index());
+            target.copiedKeys(scope.v3Key(path) + "/").forEach(target::delete);
+            target.delete(scope.v3Key(path));
+        }
+    }
+
     boolean isCopied(Node key) {
         return Source.isReadable(key) && (scope.copiesTtl() || ttls.of(key).isEmpty());
     }
@@ -82,6 +99,14 @@ record Rules(Scope scope, Ttls ttls, Target target, Function<Duration, Long> lea
                     ttls.of(key).map(leases).orElse(0L));
         } else {
             target.delete(scope.v3Key(key.key()));
+        }
+    }
+
+    /** Ends the copy if the source directory itself, or one of its parents, was removed. */
+    private void requireInsideSource(String removed) {
+        if (!removed.startsWith(Scope.below(scope.from()))) {
+            target.flush();
+            throw sourceGone();
         }
     }
 

@@ -43,9 +43,21 @@ final class Watches implements AutoCloseable {
         return index - reached;
     }
 
+    boolean isEmpty() {
+        return watchers.isEmpty();
+    }
+
+    /** Closes and removes all watches. */
+    void clear() {
+        watchers.forEach(Watcher::close);
+        watchers.clear();
+        busy.clear();
+        last = 0;
+    }
+
     @Override
     public void close() {
-        watchers.forEach(Watcher::close);
+        clear();
     }
 
     private Optional<WatchEvent.Change> take(int number, Duration atMost) {

@@ -1,0 +1,67 @@
+package dev.pinwheel.etcd.migrate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pinwheel.etcd.v2.keys.DeleteOptions;
+import dev.pinwheel.etcd.v2.keys.GetOptions;
+import dev.pinwheel.etcd.v2.keys.KeysApi;
+import dev.pinwheel.etcd.v2.keys.SetOptions;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The directory becomes empty just before awaitCaughtUp reads it, so the copy has not seen the deletions yet. */
+@Tag("slow")
+class EmptiedSourceTest extends WithCluster {
+    private final AtomicReference<Runnable> beforeSnapshot = new AtomicReference<>(() -> {});
+    private final MigrationPlan intercepted = withKeys(replace(KeysApi.class, keys, "get", arguments -> {
+        if (arguments[1].equals(GetOptions.recursive().withQuorum())) {
+            beforeSnapshot.getAndSet(() -> {}).run();
+        }
+        return keys.get((String) arguments[0], (GetOptions) arguments[1]);
+    }));
+
+    @Test
+    void drainedQueue_isEmptiedInV3_andTheCopyContinues() {
+        set("a=1", "d/b=1", "_x/c=1", "replaced=1");
+        V2Migration copy = follow(intercepted.hidden("/app/_x"));
+        beforeSnapshot.set(() -> {
+            set("last=1");
+            Stream.of("a", "d", "_x/c", "last").forEach(name -> keys.delete("/app/" + name, DeleteOptions.recursive()));
+            keys.set("/app/replaced", "", SetOptions.dir());
+        });
+
+        copy.awaitCaughtUp(LIMIT);
+
+        assertThat(inV3()).isEmpty();
+        set("a=2");
+        awaitInV3("a=2");
+    }
+
+    @Test
+    void directoryDeletedAndRecreated_leavesV3() {
+        set("a=1");
+        V2Migration copy = follow(intercepted);
+        beforeSnapshot.set(() -> {
+            keys.delete("/app", DeleteOptions.recursive());
+            keys.makeDir("/app");
+        });
+
+        assertRefused(() -> copy.awaitCaughtUp(LIMIT), "deleted or emptied");
+        assertThat(inV3()).containsExactly("a=1");
+    }
+
+    @Test
+    void emptiedByDeleteSource_leavesV3() {
+        set("a=1", "_keepsTheDirectory=1");
+        V2Migration copy = follow(intercepted);
+        beforeSnapshot.set(() -> {
+            plan.verify();
+            plan.deleteSource();
+        });
+
+        assertRefused(() -> copy.awaitCaughtUp(LIMIT), "is finished");
+        assertThat(inV3()).containsExactly("a=1");
+    }
+}
