@@ -7,10 +7,12 @@ import dev.pinwheel.etcd.v2.keys.Node;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongFunction;
 
 /** The result of {@link MigrationPlan#verify()}. Lists have sorted v2 paths, except for {@link #extra()}. Immutable. */
@@ -24,10 +26,12 @@ public final class Comparison {
     private final List<String> unreadable = new ArrayList<>();
     private final List<String> withTtl = new ArrayList<>();
     private final List<String> emptyDirectories = new ArrayList<>();
+    private final Set<String> expiringInV2 = new HashSet<>();
+    private final Set<String> expiringInV3 = new HashSet<>();
     private final List<String> hiddenNotFound;
     private final long compared;
 
-    Comparison(Scope scope, Source.Snapshot v2, Iterable<KeyValue> v3, LongFunction<Duration> leaseTimes) {
+    Comparison(Scope scope, Source.Snapshot v2, Iterable<KeyValue> v3, LongFunction<Duration> leaseTimes, State state) {
         Map<Bytes, Node> expected = new LinkedHashMap<>();
         for (Node node : v2.nodes().values()) {
             if (node.dir()) {
@@ -46,16 +50,30 @@ public final class Comparison {
         for (KeyValue key : v3) {
             Node node = expected.remove(key.keyBytes());
             if (node == null) {
-                extra.add(new String(key.keyBytes().toByteArray(), UTF_8));
+                extra.add(nameOf(key));
+                if (state.hasLease(key.leaseId())) {
+                    expiringInV3.add(nameOf(key));
+                }
             } else if (!key.valueBytes().equals(Bytes.utf8(node.value()))
                     || !expiresAlike(v2.ttls().of(node), key.leaseId(), leaseTimes)) {
-                different.add(node.key());
+                addDifference(different, node, v2.ttls());
             }
         }
-        expected.values().forEach(node -> missing.add(node.key()));
+        expected.values().forEach(node -> addDifference(missing, node, v2.ttls()));
         hiddenNotFound = scope.hidden().stream()
                 .filter(path -> !v2.nodes().containsKey(path))
                 .toList();
+    }
+
+    private Comparison(Comparison original) {
+        missing.addAll(original.missing);
+        different.addAll(original.different);
+        extra.addAll(original.extra);
+        unreadable.addAll(original.unreadable);
+        withTtl.addAll(original.withTtl);
+        emptyDirectories.addAll(original.emptyDirectories);
+        hiddenNotFound = original.hiddenNotFound;
+        compared = original.compared;
     }
 
     /** Returns whether no key is missing, different, extra or unreadable. */
@@ -101,6 +119,37 @@ public final class Comparison {
     /** Returns the hidden paths of the plan that v2 does not have. They are not differences, but may be misspelled. */
     public List<String> hiddenNotFound() {
         return hiddenNotFound;
+    }
+
+    /** Returns the missing and different keys that have a TTL in v2. */
+    Set<String> expiringInV2() {
+        return expiringInV2;
+    }
+
+    /** Returns the extra keys that were copied with a TTL. */
+    Set<String> expiringInV3() {
+        return expiringInV3;
+    }
+
+    /** Returns the final result, in which these keys are not differences. */
+    Comparison without(Set<String> v2Paths, Set<String> v3Keys) {
+        Comparison result = new Comparison(this);
+        result.missing.removeAll(v2Paths);
+        result.different.removeAll(v2Paths);
+        result.extra.removeAll(v3Keys);
+        return result;
+    }
+
+    /** Decodes leniently, because another program's key may not be UTF-8. */
+    static String nameOf(KeyValue key) {
+        return new String(key.keyBytes().toByteArray(), UTF_8);
+    }
+
+    private void addDifference(List<String> paths, Node node, Ttls ttls) {
+        paths.add(node.key());
+        if (ttls.of(node).isPresent()) {
+            expiringInV2.add(node.key());
+        }
     }
 
     /** No watch sees a refresh, so a key can have a far longer time to live than when it was copied. */

@@ -75,6 +75,9 @@ public final class MigrationPlan {
     /**
      * Compares all keys; stop the writers first. If none is missing or different in v3, records that for
      * {@link #deleteSource()}.
+     *
+     * <p>Keys that expire during the comparison are not differences. With {@link KeysWithTtl#LEASE}, keep the copy
+     * running so that it deletes expired keys from v3. This method waits several seconds for those deletions.
      */
     public Comparison verify() {
         return new Verification(v2, v3.leases(), connect()).run();

@@ -87,6 +87,11 @@ record State(Scope scope, String cluster, long index, String owner, Map<Long, Lo
         return new State(scope, cluster, index, owner, checksums, OptionalLong.of(checksum));
     }
 
+    /** Returns whether the copy has attached keys to this lease. */
+    boolean hasLease(long id) {
+        return id != 0 && checksums.containsKey(id);
+    }
+
     boolean isFinished() {
         return owner.equals(FINISHED);
     }

@@ -36,14 +36,16 @@ record StateStore(Kv kv, Scope scope, Retry retry) {
     }
 
     Optional<Stored> read() {
-        return retry.get(() -> kv.get(stateKey(scope))).map(found -> {
-            State state = State.parse(found);
-            if (!state.scope().from().equals(scope.from())) {
-                throw new MigrationException(scope.prefix() + " has the copy of "
-                        + state.scope().from() + ", not of " + scope.from() + "; check --from and --to-prefix");
-            }
-            return new Stored(state, found.createRevision(), found.modRevision());
-        });
+        return retry.get(() -> kv.get(stateKey(scope))).map(this::parse);
+    }
+
+    Stored parse(KeyValue found) {
+        State state = State.parse(found);
+        if (!state.scope().from().equals(scope.from())) {
+            throw new MigrationException(scope.prefix() + " has the copy of "
+                    + state.scope().from() + ", not of " + scope.from() + "; check --from and --to-prefix");
+        }
+        return new Stored(state, found.createRevision(), found.modRevision());
     }
 
     /** Returns the record of the last comparison, unless it is from before the migration started over. */
@@ -69,8 +71,12 @@ record StateStore(Kv kv, Scope scope, Retry retry) {
     }
 
     Stored require() {
-        return read().orElseThrow(() -> new MigrationException("v3 has no key " + stateKey(scope)
-                + ", so it knows of no such copy; check --from, --to-prefix and --to-endpoints, or copy first"));
+        return read().orElseThrow(this::noSuchCopy);
+    }
+
+    MigrationException noSuchCopy() {
+        return new MigrationException("v3 has no key " + stateKey(scope)
+                + ", so it knows of no such copy; check --from, --to-prefix and --to-endpoints, or copy first");
     }
 
     /** Changes the state. No transaction that was sent before can take effect afterwards. */

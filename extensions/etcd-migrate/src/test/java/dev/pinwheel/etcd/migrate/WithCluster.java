@@ -14,8 +14,10 @@ import dev.pinwheel.etcd.v3.kv.Txn;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -30,7 +32,11 @@ abstract class WithCluster {
     static final Duration HOUR = Duration.ofHours(1);
     static final String STATE = "pinwheel/migrate-v2/state:/app/";
 
-    final EmbeddedEtcd etcd = EmbeddedEtcd.start(1);
+    private final AtomicLong secondsSkipped = new AtomicLong();
+    final EmbeddedEtcd etcd = EmbeddedEtcd.builder()
+            .members(1)
+            .clock(() -> Instant.now().plusSeconds(secondsSkipped.get()))
+            .start();
     final EtcdV2Client v2 = EtcdV2Client.builder()
             .endpoints(etcd.endpoints())
             .responseTimeout(LIMIT)
@@ -66,6 +72,12 @@ abstract class WithCluster {
             assertThat(copy.progress().isFollowing()).isTrue();
         });
         return copy;
+    }
+
+    /** Advances the cluster's clock, so that keys and leases expire. */
+    void skip(Duration time) {
+        secondsSkipped.addAndGet(time.toSeconds());
+        etcd.expireDue();
     }
 
     Command run(String... options) {

@@ -1,0 +1,235 @@
+package dev.pinwheel.etcd.migrate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pinwheel.etcd.v2.EtcdV2Client;
+import dev.pinwheel.etcd.v2.keys.GetOptions;
+import dev.pinwheel.etcd.v2.keys.KeysApi;
+import dev.pinwheel.etcd.v2.keys.Node;
+import dev.pinwheel.etcd.v2.keys.PrevExist;
+import dev.pinwheel.etcd.v2.keys.SetOptions;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.v3.kv.Get;
+import dev.pinwheel.etcd.v3.kv.Kv;
+import dev.pinwheel.etcd.v3.kv.Put;
+import dev.pinwheel.etcd.v3.kv.Txn;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Verification with --ttl, while keys keep expiring. */
+@Tag("slow")
+class ExpiringKeysTest extends WithCluster {
+    private static final int SESSIONS = 6;
+    private static final Duration SECOND = Duration.ofSeconds(1);
+
+    private final MigrationPlan withTtl = plan.keysWithTtl(KeysWithTtl.LEASE);
+    private int expired;
+
+    /** The points of a verification at which a test can interfere. */
+    private enum Point {
+        AFTER_V2_READ,
+        BEFORE_V3_SCAN,
+        BEFORE_RECORD
+    }
+
+    @BeforeEach
+    void fill() {
+        set("a=1", "d/b=1");
+        IntStream.range(0, SESSIONS).forEach(i -> keys.set("/app/s" + i, "1", SetOptions.ttl(HOUR)));
+    }
+
+    @Test
+    void keysExpireAtEveryPoint_areNotDifferences() {
+        follow(withTtl);
+
+        Comparison found = verify(point -> expireAndAwaitCopy());
+
+        assertThat(found.isEqual()).isTrue();
+        assertThat(plan.deleteSource().keysDeleted()).isEqualTo(2);
+    }
+
+    @Test
+    void keysExpireBeforeEachRecord_nextToAnUnrelatedLeasedKey_allowTheDeletion() {
+        kv.put(Put.of("/app/other", "1").withTtl(HOUR));
+        follow(withTtl.overwrite());
+
+        Comparison found = verify(point -> {
+            if (point == Point.BEFORE_RECORD) {
+                expireAndAwaitCopy();
+            }
+        });
+
+        assertThat(found.extra()).containsExactly("/app/other");
+        assertThat(plan.deleteSource().keysDeleted()).isEqualTo(2);
+    }
+
+    @Test
+    void expiredKey_isExtraOnlyIfNoCopyDeletesIt() {
+        follow(withTtl).close();
+        expire();
+        assertThat(plan.verify().extra()).containsExactly("/app/s0");
+        AtomicInteger scans = new AtomicInteger();
+
+        Comparison found = verify(point -> {
+            if (point == Point.BEFORE_V3_SCAN && scans.incrementAndGet() == 2) {
+                follow(withTtl);
+            }
+        });
+
+        assertThat(found.isEqual()).isTrue();
+    }
+
+    @Test
+    void missingKeyThatHasNotExpired_isADifference() {
+        follow(withTtl).close();
+        keys.set("/app/late", "1", SetOptions.ttl(HOUR));
+        keys.set("/app/s0", "2", SetOptions.ttl(HOUR));
+
+        Comparison found = plan.verify();
+
+        assertThat(found.missing()).containsExactly("/app/late");
+        assertThat(found.different()).containsExactly("/app/s0");
+        assertRefused(plan::deleteSource, "run --verify first");
+    }
+
+    @Test
+    void laggingCopyWritesAnOldValueAfterTheScan_allowsNoDeletion() {
+        AtomicReference<Txn> inFlight = new AtomicReference<>();
+        AtomicBoolean crashes = new AtomicBoolean();
+        V2Migration copy = follow(committingWith(txn -> {
+                    if (crashes.get()) {
+                        inFlight.set(txn);
+                        throw new MigrationException("crash");
+                    }
+                    return kv.commit(txn);
+                })
+                .keysWithTtl(KeysWithTtl.LEASE));
+        crashes.set(true);
+        set("a=2");
+        assertRefused(() -> copy.followFor(LIMIT), "crash");
+        set("a=1");
+
+        Comparison found = verify(point -> {
+            if (point == Point.BEFORE_RECORD && crashes.getAndSet(false)) {
+                assertThat(kv.commit(inFlight.get()).succeeded()).isTrue();
+            }
+        });
+
+        assertThat(found.different()).containsExactly("/app/a");
+        assertRefused(plan::deleteSource, "run --verify first");
+    }
+
+    static IntStream seeds() {
+        return IntStream.range(0, Integer.getInteger("pinwheel.migrate.seeds", 20));
+    }
+
+    /** The copy runs only when the seed says so, which makes each history repeatable. */
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void strayWriter_losesNoKeyThatIsMissingOrDifferentInV3(int seed) {
+        SplittableRandom random = new SplittableRandom(seed);
+        follow(withTtl).close();
+        writeStray(random);
+        Runnable disturb = () -> {
+            if (random.nextInt(3) == 0) {
+                writeStray(random);
+            }
+            if (random.nextBoolean() && expired < SESSIONS) {
+                expire();
+                follow(withTtl).close();
+            }
+        };
+        disturb.run();
+        tolerating("during each comparison", () -> verify(point -> disturb.run()));
+        disturb.run();
+        writeStray(random);
+        Map<String, String> deleted = inV2();
+
+        tolerating("run --verify first", plan::deleteSource);
+
+        deleted.keySet().removeAll(inV2().keySet());
+        deleted.forEach((path, value) -> assertThat(kv.get(path)).as(path).hasValueSatisfying(copied -> {
+            assertThat(copied.value()).isEqualTo(value);
+            assertThat(copied.leaseId()).isZero();
+        }));
+    }
+
+    private void writeStray(SplittableRandom random) {
+        String path = List.of("/app/a", "/app/d/b", "/app/d/c", "/app/new").get(random.nextInt(4));
+        String value = String.valueOf(random.nextInt(1, 3));
+        SetOptions directory = SetOptions.dir().withPrevExist(PrevExist.YES);
+        switch (random.nextInt(5)) {
+            case 0 -> keys.set("/app/d", "", directory.withTtl(HOUR));
+            case 1 -> keys.set("/app/d", "", directory);
+            case 2 -> keys.set(path, value, SetOptions.ttl(HOUR));
+            default -> keys.set(path, value);
+        }
+    }
+
+    private static void tolerating(String reason, Runnable step) {
+        try {
+            step.run();
+        } catch (MigrationException rejected) {
+            assertThat(rejected).hasMessageContaining(reason);
+        }
+    }
+
+    private Map<String, String> inV2() {
+        Map<String, String> values = new HashMap<>();
+        collect(keys.get("/", GetOptions.recursive()).node(), values);
+        return values;
+    }
+
+    private static void collect(Node node, Map<String, String> values) {
+        node.nodes().forEach(child -> collect(child, values));
+        if (!node.dir()) {
+            values.put(node.key(), node.value());
+        }
+    }
+
+    /** Lets the next session expire. Watches do not see the refresh, only the expiry. */
+    private void expire() {
+        keys.refresh("/app/s" + expired++, SECOND);
+        skip(SECOND);
+    }
+
+    private void expireAndAwaitCopy() {
+        if (expired < SESSIONS) {
+            String path = "/app/s" + expired;
+            expire();
+            eventually(() -> assertThat(kv.get(path)).isEmpty());
+        }
+    }
+
+    private Comparison verify(Consumer<Point> action) {
+        KeysApi reading = replace(KeysApi.class, keys, "get", arguments -> {
+            Object response = keys.get((String) arguments[0], (GetOptions) arguments[1]);
+            action.accept(Point.AFTER_V2_READ);
+            return response;
+        });
+        Kv scanning = replace(Kv.class, kv, "scan", arguments -> {
+            action.accept(Point.BEFORE_V3_SCAN);
+            return kv.scan((Get) arguments[0]);
+        });
+        Kv recording = replace(Kv.class, scanning, "commit", arguments -> {
+            action.accept(Point.BEFORE_RECORD);
+            return kv.commit((Txn) arguments[0]);
+        });
+        return V2Migration.from(replace(EtcdV2Client.class, v2, "keys", none -> reading), "/app")
+                .to(replace(EtcdClient.class, v3, "kv", none -> recording))
+                .verify();
+    }
+}
