@@ -11,7 +11,8 @@ public interface Worker extends AutoCloseable {
 
     /**
      * Interrupts the jobs, waits until they have ended, and lets the other workers take over. If one of the jobs calls
-     * it, it does not wait. Closing twice does no harm.
+     * it, it does not wait. A job that has called {@link System#exit} is treated as ended, so a shutdown hook can close
+     * the worker. Closing twice does no harm.
      *
      * <p>After the end of the jobs, it waits for etcd at most for the deadline for calls, and at most 3 s if the
      * cluster serves nothing. The other workers then take over when etcd is back, or when the lease has expired.

@@ -1,0 +1,114 @@
+package dev.pinwheel.etcd.recipes;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pinwheel.etcd.v3.EtcdClient;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Jobs call System.exit, and a shutdown hook waits for them to stop. */
+@Tag("slow")
+class ExitingJobsTest extends WithCluster {
+    private static final int STATUS = 7;
+
+    @Test
+    void jobsCallExit_processEnds_afterASlowJobHasFinished(@TempDir Path dir) throws Exception {
+        Path log = dir.resolve("output");
+        Process process = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        Application.class.getName(),
+                        cluster.endpoints().get(0).toString())
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        try {
+            assertThat(process.waitFor(50, SECONDS)).as(Files.readString(log)).isTrue();
+            assertThat(process.exitValue()).as(Files.readString(log)).isEqualTo(STATUS);
+            assertThat(entries("saved")).hasSize(1);
+            assertThat(entries("jobs/")).isEmpty();
+        } finally {
+            process.destroyForcibly().waitFor();
+        }
+    }
+
+    /** Runs every kind of job in one JVM. Any of them could block the hook. */
+    static final class Application {
+        private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+        /** Counts the five jobs, and the installation of the hook. */
+        private final CountDownLatch ready = new CountDownLatch(6);
+
+        private final EtcdClient etcd;
+
+        private Application(String endpoint) {
+            etcd = EtcdClient.builder()
+                    .endpoints(endpoint)
+                    .deadline(TIMEOUT)
+                    .responseTimeout(TIMEOUT)
+                    .livenessProbeAfter(Duration.ZERO)
+                    .build();
+        }
+
+        public static void main(String[] args) {
+            new Application(args[0]).run();
+        }
+
+        private void run() {
+            Worker worker = Recipes.of(etcd).shards("jobs/shards", 3, shard -> {
+                switch (shard.number()) {
+                    case 0 -> exit();
+                    case 1 -> etcd.locks().whileHeld("jobs/nested", lock -> exit());
+                    default -> etcd.locks().whileHeld("jobs/slow", lock -> saveSlowly(shard));
+                }
+            });
+            List<Thread> callers = List.of(
+                    threadFor(() -> etcd.locks().whileHeld("jobs/lock", lock -> exit())),
+                    new Thread(() -> etcd.elections().lead("jobs/leader", "me", leadership -> exit())));
+            callers.forEach(Thread::start);
+            Runtime.getRuntime().addShutdownHook(threadFor(() -> {
+                worker.close();
+                for (Thread caller : callers) {
+                    caller.interrupt();
+                    caller.join();
+                }
+                etcd.close();
+                return true;
+            }));
+            ready.countDown();
+        }
+
+        private boolean exit() throws InterruptedException {
+            ready.countDown();
+            ready.await();
+            System.exit(STATUS);
+            return true;
+        }
+
+        private boolean saveSlowly(Shard shard) throws InterruptedException {
+            ready.countDown();
+            try {
+                new CountDownLatch(1).await();
+            } catch (InterruptedException stop) {
+                Thread.sleep(2500); // Work that outlasts two checks for an exit.
+                etcd.kv().guardedBy(shard).put("saved", "");
+            }
+            return true;
+        }
+
+        private static Thread threadFor(Callable<Boolean> work) {
+            return new Thread(new FutureTask<>(work));
+        }
+    }
+}
