@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.spring;
 import dev.pinwheel.etcd.spring.internal.client.SetupException;
 import dev.pinwheel.etcd.spring.internal.discovery.DiscoveryProperties;
 import dev.pinwheel.etcd.spring.internal.discovery.LookupConfiguration;
+import dev.pinwheel.etcd.spring.internal.discovery.OtherRegistryWarning;
 import dev.pinwheel.etcd.spring.internal.discovery.RegistrationConfiguration;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -24,10 +25,9 @@ import org.springframework.context.annotation.Lazy;
  * event. If etcd does not answer at a shutdown, the starter waits 5 s for the deletion of the key, and the client tries
  * for up to 3 more seconds when Spring closes it.
  *
- * <p>If the application has its own {@code AutoServiceRegistration} bean, the starter does not register it. The starter
- * has no {@code ServiceRegistry} or {@code Registration} bean, and publishes no {@code InstancePreRegisteredEvent}.
- * Spring Cloud's {@code auto-registration.fail-fast} does not wait for etcd, so the application also starts with it
- * while etcd is away.
+ * <p>The starter has no {@code ServiceRegistry} or {@code Registration} bean, and does not publish an
+ * {@code InstancePreRegisteredEvent}. Spring Cloud's {@code auto-registration.fail-fast} does not wait for etcd, so the
+ * application still starts while etcd is unreachable.
  *
  * <h2>Discovery</h2>
  *
@@ -36,10 +36,8 @@ import org.springframework.context.annotation.Lazy;
  * Callers skip an instance whose value cannot be read, with one warning. After an outage of etcd, they keep an instance
  * whose key disappears for {@code outage-grace}, unless the starter has shut that instance down in good order.
  *
- * <p>If the application has its own discovery client, the starter adds none. If another registry, such as Eureka, knows
- * a name, Spring Cloud uses the instances from that registry. With Spring Cloud's default
- * {@code LoadBalancerCacheManager}, instances from etcd bypass the cache. A manager of your own caches them, and so may
- * offer an instance that has left.
+ * <p>With Spring Cloud's default {@code LoadBalancerCacheManager}, instances from etcd bypass the cache. A manager of
+ * your own caches them, and so may offer an instance that has left.
  *
  * <p>Once the application has looked up the instances of a service, {@code getServices()} and {@code probe()} throw
  * while etcd refuses the first read. In an application that has registered, that turns Spring Cloud's health indicator
@@ -48,6 +46,19 @@ import org.springframework.context.annotation.Lazy;
  *
  * <p>Escapes in the JSON of an instance's metadata need Jackson or Gson, because Boot's simple parser does not decode
  * them.
+ *
+ * <h2>Other registries</h2>
+ *
+ * <p>The starter does not look up services if a {@code DiscoveryClient} or {@code ReactiveDiscoveryClient} bean is
+ * already defined, and does not register the application if an {@code AutoServiceRegistration} bean is. It then logs
+ * one warning at startup. This applies to your own beans, and to the beans of any auto-configuration that runs before
+ * this one. By default, Boot sorts auto-configurations by class name, so a registry in a {@code com.*} package runs
+ * first.
+ *
+ * <p>A registry that is configured later, such as Eureka, works alongside etcd. If it knows a service name, Spring
+ * Cloud uses its instances. To enforce that order, list an empty class in your {@code AutoConfiguration.imports} file,
+ * and annotate it with {@code @AutoConfiguration(after = EtcdDiscoveryAutoConfiguration.class, before =
+ * OtherRegistryAutoConfiguration.class)}.
  */
 @AutoConfiguration(
         after = EtcdAutoConfiguration.class,
@@ -64,7 +75,7 @@ import org.springframework.context.annotation.Lazy;
 @ConditionalOnBooleanProperty(DiscoveryProperties.PREFIX + ".enabled")
 @ConditionalOnBooleanProperty(name = "spring.cloud.discovery.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(DiscoveryProperties.class)
-@Import({LookupConfiguration.class, RegistrationConfiguration.class})
+@Import({LookupConfiguration.class, RegistrationConfiguration.class, OtherRegistryWarning.class})
 public final class EtcdDiscoveryAutoConfiguration {
     EtcdDiscoveryAutoConfiguration() {}
 
