@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
@@ -101,7 +102,13 @@ class JobShutdownTest extends ApplicationFixture {
     void lockThatIsLeftToExpire_delaysTheShutdownOnlyUntilThen(CapturedOutput output) {
         ConfigurableApplicationContext context = start(NAME, SHEDLOCK, TIMEOUT + "40s");
         LockConfiguration times = new LockConfiguration(Instant.now(), "once", Duration.ofMillis(500), Duration.ZERO);
-        assertThat(context.getBean(LockProvider.class).lock(times)).isPresent();
+        // Stop the clock, so that a slow first write cannot outlast the lock.
+        ClockProvider.setClock(Clock.fixed(times.getLockAtLeastUntil(), ZoneOffset.UTC));
+        try {
+            assertThat(context.getBean(LockProvider.class).lock(times)).isPresent();
+        } finally {
+            ClockProvider.setClock(Clock.systemUTC());
+        }
 
         assertThat(closeInBackground(context)).succeedsWithin(LIMIT);
 

@@ -18,6 +18,7 @@ import dev.pinwheel.etcd.v3.kv.Put;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -159,6 +160,24 @@ class LockProviderTest {
         })) {
             assertThat(new EtcdLockProvider(slow, "jobs/").lock(times)).isEmpty();
         }
+    }
+
+    @Test
+    void lockExpiresBeforeTheRead_isNeitherAcquiredNorStored() {
+        try (EtcdClient slow = delayedBy(() -> setMinute(10))) {
+            assertThat(lock(new EtcdLockProvider(slow, "jobs/"), ZERO)).isEmpty();
+        }
+        assertThat(etcd.kv().get("jobs/report")).isEmpty();
+    }
+
+    @Test
+    void lockExpiresDuringTheWrite_isNotAcquired() {
+        InstantSource jumpsAtTheWrite =
+                () -> etcd.kv().get("jobs/report").isEmpty() ? START : START.plus(ofMinutes(10));
+        ClockProvider.setClock(jumpsAtTheWrite.withZone(ZoneOffset.UTC));
+
+        assertThat(lock(first, ZERO)).isEmpty();
+        assertThat(lock(second, ZERO)).isPresent();
     }
 
     /** Returns a client that runs an action before its first call. */

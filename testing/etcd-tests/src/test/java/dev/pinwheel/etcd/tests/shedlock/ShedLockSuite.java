@@ -7,9 +7,15 @@ import dev.pinwheel.etcd.spring.EtcdLockProvider;
 import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.net.URI;
+import java.time.Clock;
 import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Optional;
+import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.test.support.AbstractExtensibleLockProviderIntegrationTest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -17,11 +23,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** ShedLock's own tests of a provider, unchanged. They sleep. */
+/** ShedLock's own tests of a provider. They sleep. */
 @Tag("slow")
 @Timeout(value = 10, unit = MINUTES) // In one test, eight threads ask for two locks without a pause.
 abstract class ShedLockSuite extends AbstractExtensibleLockProviderIntegrationTest {
     private EtcdClient etcd;
+    private boolean stopsClock;
 
     abstract List<URI> endpoints();
 
@@ -59,9 +66,36 @@ abstract class ShedLockSuite extends AbstractExtensibleLockProviderIntegrationTe
         super.shouldBeAbleToExtendMultipleTimes();
     }
 
+    // The next two tests expect to acquire locks of 50 ms and 2 ms, which can expire before etcd responds.
+
+    @Test
+    @Override
+    public void shouldTimeout() throws InterruptedException {
+        stopsClock = true;
+        super.shouldTimeout();
+    }
+
+    @Test
+    @Override
+    public void shouldNotBeAbleToExtendExpiredLock() {
+        stopsClock = true;
+        super.shouldNotBeAbleToExtendExpiredLock();
+    }
+
     @Override
     protected ExtensibleLockProvider getLockProvider() {
-        return new EtcdLockProvider(etcd, "jobs/");
+        EtcdLockProvider provider = new EtcdLockProvider(etcd, "jobs/");
+        return stopsClock ? times -> lockWithStoppedClock(provider, times) : provider;
+    }
+
+    private static Optional<SimpleLock> lockWithStoppedClock(EtcdLockProvider provider, LockConfiguration times) {
+        Instant created = times.getLockAtMostUntil().minus(times.getLockAtMostFor());
+        ClockProvider.setClock(Clock.fixed(created, ZoneOffset.UTC));
+        try {
+            return provider.lock(times);
+        } finally {
+            ClockProvider.setClock(Clock.systemUTC());
+        }
     }
 
     @Override

@@ -15,11 +15,13 @@ public final class RunningJobs {
     /** The latest time at which the lock of each owner can end. */
     private final Map<String, Instant> ends = new HashMap<>();
 
+    private int addsUntilSweep;
     private boolean isClosed;
 
     /** Adds an owner, and returns true unless the provider is closed. */
     public synchronized boolean add(String owner, Instant end) {
         if (!isClosed) {
+            forgetExpired();
             ends.put(owner, end);
         }
         return !isClosed;
@@ -60,7 +62,15 @@ public final class RunningJobs {
         return locks.size();
     }
 
-    /** Leaves out the locks that have ended. Some applications never release a lock, but let it end. */
+    /** Some applications let their locks expire instead of releasing them. Takes amortized constant time. */
+    private void forgetExpired() {
+        if (--addsUntilSweep < 0) {
+            ends.values().removeIf(ClockProvider.now()::isAfter);
+            addsUntilSweep = ends.size();
+        }
+    }
+
+    /** Returns the time left for each lock that has not expired. */
     private List<Long> nanosUntilEnds() {
         Instant now = ClockProvider.now();
         return ends.values().stream()
