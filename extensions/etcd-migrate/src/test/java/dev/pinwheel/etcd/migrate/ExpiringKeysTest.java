@@ -18,9 +18,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -107,11 +107,11 @@ class ExpiringKeysTest extends WithCluster {
 
     @Test
     void laggingCopyWritesAnOldValueAfterTheScan_allowsNoDeletion() {
-        AtomicReference<Txn> inFlight = new AtomicReference<>();
+        CompletableFuture<Txn> inFlight = new CompletableFuture<>();
         AtomicBoolean crashes = new AtomicBoolean();
         V2Migration copy = follow(committingWith(txn -> {
                     if (crashes.get()) {
-                        inFlight.set(txn);
+                        inFlight.complete(txn);
                         throw new MigrationException("crash");
                     }
                     return kv.commit(txn);
@@ -124,7 +124,7 @@ class ExpiringKeysTest extends WithCluster {
 
         Comparison found = verify(point -> {
             if (point == Point.BEFORE_RECORD && crashes.getAndSet(false)) {
-                assertThat(kv.commit(inFlight.get()).succeeded()).isTrue();
+                assertThat(kv.commit(inFlight.join()).succeeded()).isTrue();
             }
         });
 
@@ -142,17 +142,18 @@ class ExpiringKeysTest extends WithCluster {
     void strayWriter_losesNoKeyThatIsMissingOrDifferentInV3(int seed) {
         SplittableRandom random = new SplittableRandom(seed);
         follow(withTtl).close();
-        writeStray(random);
+        int copyRuns = seed % 4; // The copy then stays down, or it would repair every difference before the deletion.
         Runnable disturb = () -> {
             if (random.nextInt(3) == 0) {
                 writeStray(random);
             }
-            if (random.nextBoolean() && expired < SESSIONS) {
+            if (random.nextBoolean() && expired < copyRuns) {
                 expire();
                 follow(withTtl).close();
             }
         };
         disturb.run();
+        writeStray(random);
         tolerating("during each comparison", () -> verify(point -> disturb.run()));
         disturb.run();
         writeStray(random);
