@@ -25,7 +25,7 @@ record RangeReads(Calls calls, KvOperations operations, KeyRange range, Optional
     /** Returns what a watch of the range needs. */
     static WatchedRange of(KeyRange range, Calls calls, KvOperations operations, Optional<KeyRange> hidden) {
         RangeReads reads = new RangeReads(calls, operations, range, hidden);
-        return new WatchedRange(range, operations.namespace(), reads, hidden);
+        return new WatchedRange(range, operations.namespace(), reads, hidden, false);
     }
 
     @Override

@@ -48,7 +48,7 @@ final class LeaderObservation implements Elections.Observation {
     }
 
     private WatchedRange range() {
-        return queues.operations().watched(queue.contenders(), queues.calls());
+        return queues.operations().watched(queue.contenders(), queues.calls()).asInternal();
     }
 
     private void follow(Mirror opened) {

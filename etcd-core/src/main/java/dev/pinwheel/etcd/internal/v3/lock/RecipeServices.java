@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.v3.lock;
 
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.internal.engine.BackgroundWork;
+import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import dev.pinwheel.etcd.internal.runtime.Pauses;
 import dev.pinwheel.etcd.internal.v3.Retries;
@@ -9,7 +10,9 @@ import dev.pinwheel.etcd.internal.v3.hold.HeldPlace;
 import dev.pinwheel.etcd.internal.v3.hold.Queues;
 import dev.pinwheel.etcd.provider.QueueRules;
 import dev.pinwheel.etcd.provider.RecipeSupport;
+import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.v3.lock.Lock;
+import dev.pinwheel.etcd.v3.watch.Mirror;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -83,6 +86,12 @@ record RecipeServices(Queues queues) implements RecipeSupport {
                 retries.succeeded();
             }
         };
+    }
+
+    @Override
+    public Mirror mirror(KeyRange range) {
+        Calls calls = queues.calls().withoutWaiting();
+        return queues.watches().mirror(queues.operations().watched(range, calls).asInternal(), calls);
     }
 
     @Override

@@ -10,14 +10,21 @@ import java.util.Optional;
  *
  * @param keys the range without the namespace
  * @param hidden keys whose changes are left out
+ * @param isInternal whether the client mirrors the range for its own use, and reopens that mirror if it fails
  */
-public record WatchedRange(KeyRange keys, Namespace namespace, RangeReader reader, Optional<KeyRange> hidden) {
+public record WatchedRange(
+        KeyRange keys, Namespace namespace, RangeReader reader, Optional<KeyRange> hidden, boolean isInternal) {
 
     /** Rejects a range whose end equals its start, because no key can be in it. */
     public WatchedRange {
         if (keys.end().equals(keys.start())) {
             throw new IllegalArgumentException("the range " + keys + " has no keys, so nothing can change in it");
         }
+    }
+
+    /** Returns a copy whose mirror is not reported to the application when it ends. */
+    public WatchedRange asInternal() {
+        return new WatchedRange(keys, namespace, reader, hidden, true);
     }
 
     /** Returns whether the changed key is in {@code hidden}, so that the watch must not deliver the change. */
