@@ -143,7 +143,7 @@ final class Registrar implements SmartLifecycle, ApplicationListener<Availabilit
                 boolean unused = changes.tryAcquire(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
                 return;
             }
-            knownUntil = System.nanoTime() + properties.shutdownDelay().toNanos();
+            knownUntil = System.nanoTime() + TimeUnit.NANOSECONDS.convert(properties.shutdownDelay());
         }
 
         /**
