@@ -15,22 +15,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record Headers(List<Field> fields) {
     private static final Headers NONE = new Headers(List.of());
-
-    /** The headers whose values are safe to print. An application may put a secret in any other header. */
-    private static final Set<String> PRINTABLE = Set.of(
-            "accept",
-            "accept-encoding",
-            "connection",
-            "content-encoding",
-            "content-length",
-            "content-type",
-            "grpc-status",
-            "grpc-timeout",
-            "hasleader",
-            "host",
-            "te",
-            "transfer-encoding",
-            "user-agent");
+    private static final Set<String> SECRET =
+            Set.of("authorization", "proxy-authorization", "token", "cookie", "set-cookie", "www-authenticate");
 
     /**
      * One header field.
@@ -91,10 +77,25 @@ public record Headers(List<Field> fields) {
             return false;
         }
 
-        /** Returns the field with "***" as its value, unless it is a protocol header such as {@code Content-Type}. */
+        /** Returns the field as it is sent, or with "***" as its value if that is a secret. */
         @Override
         public String toString() {
-            return name + ": " + (PRINTABLE.contains(name.toLowerCase(Locale.ROOT)) ? value : "***");
+            return name + ": " + (isSecret() ? "***" : value);
+        }
+
+        private boolean isSecret() {
+            String lower = name.toLowerCase(Locale.ROOT);
+            boolean hasMixedCase = !name.equals(lower) && !name.equals(name.toUpperCase(Locale.ROOT));
+            return SECRET.contains(lower) || (hasMixedCase && name.equals(secretName()));
+        }
+
+        /**
+         * Returns the spelling that marks a secret, such as "x-API-KEY". A flag would be clearer, but adding a
+         * component to a released record breaks record patterns. HTTP ignores the case of names, and the mark survives
+         * when a transport copies the field.
+         */
+        private String secretName() {
+            return Character.toLowerCase(name.charAt(0)) + name.substring(1).toUpperCase(Locale.ROOT);
         }
     }
 
@@ -134,6 +135,21 @@ public record Headers(List<Field> fields) {
         List<Field> more = new ArrayList<>(fields);
         more.add(new Field(name, value));
         return new Headers(more);
+    }
+
+    /**
+     * Like {@link #with}, but {@code toString()} masks the value. This may change the case of the name.
+     *
+     * @throws IllegalArgumentException if the field is malformed, or if the name doesn't start with a letter and
+     *     contain at least two letters
+     */
+    public Headers withSecret(String name, String value) {
+        String marked = new Field(name, value).secretName();
+        if (!new Field(marked, value).isSecret()) {
+            throw new IllegalArgumentException(
+                    "header name is \"" + name + "\"; start it with a letter, and use at least two letters");
+        }
+        return with(marked, value);
     }
 
     /** Returns the first value of a header, if there is one. */

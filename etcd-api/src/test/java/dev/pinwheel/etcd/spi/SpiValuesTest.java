@@ -41,6 +41,28 @@ class SpiValuesTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"x-api-key", "X-API-KEY", "id"})
+    void secretHeader_isMasked_evenInACopy(String name) {
+        Headers.Field secret = Headers.none().withSecret(name, "hush").fields().get(0);
+        Headers copy = Headers.of(secret.name(), secret.value());
+
+        assertThat(copy.first(name)).contains("hush");
+        assertThat(copy.toString()).isEqualToIgnoringCase("[" + name + ": ***]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "x", "x-1", "1-key"})
+    void secretHeaderThatCannotBeMasked_isRejected(String name) {
+        assertThatThrownBy(() -> Headers.none().withSecret(name, "hush")).isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"grpc-message", "X-Etcd-Index", "X-REQUEST-ID", "ETag", "TE", "A", "a", "x-1"})
+    void ordinaryHeader_isPrinted(String name) {
+        assertThat(Headers.of(name, "v")).hasToString("[" + name + ": v]");
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"", "a b", "a:b", "a\r\nb", "ä"})
     void invalidHeaderName_isRefused(String name) {
         assertThatThrownBy(() -> Headers.of(name, "v")).isInstanceOf(IllegalArgumentException.class);

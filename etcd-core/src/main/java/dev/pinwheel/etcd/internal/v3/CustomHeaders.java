@@ -20,7 +20,7 @@ public record CustomHeaders(Headers headers) {
     private static final Pattern NAME = Pattern.compile("[a-z0-9_.-]+");
     private static final Pattern VALUE = Pattern.compile("[ -~]+");
 
-    /** Must include every name whose value {@link Field#toString} shows. */
+    /** The names that HTTP, gRPC or the client sets. */
     private static final Pattern RESERVED = Pattern.compile("(grpc|pinwheel|content)-.*|token|hasleader|user-agent|host"
             + "|te|trailer|expect|accept(-encoding)?|(proxy-)?connection|keep-alive|transfer-encoding|upgrade");
 
@@ -44,9 +44,9 @@ public record CustomHeaders(Headers headers) {
                     "the value of the header " + key + " is empty or invalid; use printable ASCII");
         }
         Headers others = new Headers(headers.fields().stream()
-                .filter(field -> !field.name().equals(key))
+                .filter(field -> !field.name().equalsIgnoreCase(key))
                 .toList());
-        return new CustomHeaders(others.with(key, value.strip()));
+        return new CustomHeaders(others.withSecret(key, value.strip()));
     }
 
     boolean isEmpty() {

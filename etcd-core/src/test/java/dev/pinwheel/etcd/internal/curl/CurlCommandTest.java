@@ -22,12 +22,12 @@ class CurlCommandTest {
     void get_hasOnlyItsUrl() {
         HttpRequest request = HttpRequest.builder(
                         "GET", URI.create("http://[::1]:2379/v2/keys/a%20b?recursive=true&sorted=true"))
-                .headers(Headers.of("Accept-Encoding", "identity", "User-Agent", "x", "Accept", "it's"))
+                .headers(Headers.of("Accept-Encoding", "identity", "User-Agent", "x", "X-More", "it's"))
                 .build();
 
         assertThat(COMMAND.of(request))
                 .isEqualTo("curl -g 'http://[::1]:2379/v2/keys/a%20b?recursive=true&sorted=true'"
-                        + " -H 'Accept: it'\\''s'");
+                        + " -H 'X-More: it'\\''s'");
     }
 
     @Test
