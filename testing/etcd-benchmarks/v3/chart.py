@@ -20,8 +20,8 @@ def first_cell(text, row_name, column_name, table_name=""):
 
 
 def pauses(text, fault):
-    """Returns each client's pause of reads, such as "0.8–1.0"."""
-    cells = {client: first_cell(text, fault, client, "pause of reads") for client in CLIENTS}
+    """Returns each client's read downtime, such as "0.8–1.0"."""
+    cells = {client: first_cell(text, fault, client, "read downtime") for client in CLIENTS}
     return {client: cell for client, cell in cells.items() if cell}
 
 
@@ -70,8 +70,8 @@ def main():
     print(f'<svg xmlns="http://www.w3.org/2000/svg" width="{WIDTH}" height="{height}" viewBox="0 0 {WIDTH} {height}" '
           'font-family="sans-serif" font-size="15" fill="#1f2328">',
           f'<rect width="{WIDTH}" height="{height}" rx="8" fill="#f6f8fa"/>',  # Keeps the text readable on a dark page.
-          *panel(0, "Pause of reads when a member hangs for 15 s", hang, " s", highest(hang, crash)),
-          *panel(PANEL_HEIGHT, "Pause of reads when a member crashes", crash, " s", highest(hang, crash)),
+          *panel(0, "Read downtime when a member hangs for 15 s", hang, " s", highest(hang, crash)),
+          *panel(PANEL_HEIGHT, "Read downtime when a member crashes", crash, " s", highest(hang, crash)),
           *panel(2 * PANEL_HEIGHT, "Gets per second with 64 callers, relative to clientv3", rate, "", highest(rate)),
           "</svg>", sep="\n")
 

@@ -10,13 +10,13 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** The README's chart has the figures of the pages that it cites. */
+/** The README's chart must match the tables in the manual. */
 class ChartTest {
     private static final Pattern FIGURE = Pattern.compile(">([\\d.–]+)(?: s)?</text>");
     private static final int COLUMN_OF_64_GETS = 2;
 
     @Test
-    void chart_hasTheFiguresOfThePages() throws IOException {
+    void chart_matchesTheTables() throws IOException {
         List<String> expected = new ArrayList<>(figures("faults.md", "`pause-follower`"));
         expected.addAll(figures("faults.md", "`kill-follower`"));
         expected.add(figures("performance.md", "**Pinwheel**").get(COLUMN_OF_64_GETS));
@@ -31,7 +31,7 @@ class ChartTest {
         assertThat(drawn).as("the figures that bin/bench-v3 chart has drawn").isEqualTo(expected);
     }
 
-    /** Returns the figures of the first row with this name. The first table of faults.md is that of reads. */
+    /** Returns the values or ranges in the first row with this name. In faults.md, read downtime comes first. */
     private static List<String> figures(String page, String name) throws IOException {
         String row = read(page)
                 .lines()
