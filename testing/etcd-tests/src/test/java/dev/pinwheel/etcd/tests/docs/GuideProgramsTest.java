@@ -51,10 +51,10 @@ class GuideProgramsTest {
     void readmeProgram_writesWatchesRegistersAndLocks() throws Exception {
         try (EmbeddedEtcd cluster = EmbeddedEtcd.start(1)) {
             String endpoint = cluster.endpoints().get(0).toString();
-            Path program = Path.of(save("README.md", "Tour.java"));
+            Path program = Path.of(save("README.md", "Example.java"));
             Files.writeString(program, Files.readString(program).replace("http://localhost:2379", endpoint));
 
-            assertThat(java(program.toString())).contains("a worker has arrived: Put[", "workers/7");
+            assertThat(java(program.toString())).contains("new worker: workers/7");
 
             try (EtcdClient etcd = V3Clients.builder().endpoints(endpoint).build()) {
                 assertThat(etcd.kv().get("greeting")).map(KeyValue::value).contains("hello");
