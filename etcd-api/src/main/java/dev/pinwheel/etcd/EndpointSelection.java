@@ -7,7 +7,8 @@ public enum EndpointSelection {
     /**
      * The leader's, which saves writes one hop. A sync fails with {@link NoLeaderException} if no leader is known.
      *
-     * <p>If the leader's endpoint is suspect, the sync waits for a probe, and prefers the leader only if it responds.
+     * <p>If the leader's endpoint is suspect, the client prefers it only after it responds to a probe, which can be
+     * after the sync has returned.
      */
     LEADER
 }

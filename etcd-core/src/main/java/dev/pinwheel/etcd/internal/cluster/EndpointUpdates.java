@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pinwheel.etcd.internal.failover.EndpointRing;
 import dev.pinwheel.etcd.internal.failover.RingChange;
 import dev.pinwheel.etcd.internal.failover.RingHolder;
+import dev.pinwheel.etcd.internal.failover.Targets;
 import dev.pinwheel.etcd.internal.runtime.SingleFlight;
 import java.net.URI;
 import java.util.List;
@@ -29,6 +30,10 @@ final class EndpointUpdates {
     /** The endpoints that were last set or discovered, which remain the fallback after a sync (C3). */
     @GuardedBy("this")
     private List<URI> bootstrap;
+
+    /** The leader that the latest sync has found. */
+    @GuardedBy("this")
+    private Optional<URI> leader = Optional.empty();
 
     /**
      * The period until the next {@code setEndpoints}.
@@ -82,8 +87,15 @@ final class EndpointUpdates {
         return isCurrent(startedIn) && ringHolder.replace(members.fallingBackTo(bootstrap));
     }
 
-    /** Pins the leader that a sync has found, unless the sync is outdated. Returns the change, if there is one. */
-    synchronized Optional<RingChange> pinLeader(Generation startedIn, URI leader) {
-        return isCurrent(startedIn) ? ringHolder.pin(leader) : Optional.empty();
+    synchronized void onLeaderFound(Generation startedIn, URI endpoint) {
+        if (isCurrent(startedIn)) {
+            leader = Optional.of(endpoint);
+        }
+    }
+
+    /** Pins a target if it is still the leader's and the sync is not outdated. Returns the change, if there is one. */
+    synchronized Optional<RingChange> pinLeader(Generation startedIn, URI target) {
+        boolean isLeader = leader.equals(Optional.of(Targets.endpointOf(target)));
+        return isLeader && isCurrent(startedIn) ? ringHolder.pin(target) : Optional.empty();
     }
 }

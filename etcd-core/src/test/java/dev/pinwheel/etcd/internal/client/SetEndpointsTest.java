@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code setEndpoints} wins over everything else that chooses endpoints (C12). */
@@ -58,6 +59,31 @@ class SetEndpointsTest {
             set(client, old.members());
 
             assertThat(join(sync)).isEqualTo(old.members());
+        }
+    }
+
+    @ParameterizedTest // C2.1
+    @CsvSource({"nothing, 2", "setEndpoints, 0", "election, 1"})
+    void slowProbeOfASuspectLeader_pinsItUnlessOutdated(String duringProbe, int pinned) {
+        old.elect(2);
+        old.set(2, State.DOWN);
+        try (EtcdClient client = builder()
+                .keepEndpointOrder()
+                .endpointSelection(EndpointSelection.LEADER)
+                .build()) {
+            client.sync();
+            old.set(2, State.SLOW);
+            assertThat(client.sync()).endsWith(old.members().get(2));
+
+            if (duringProbe.equals("setEndpoints")) {
+                set(client, old.members());
+            } else if (duringProbe.equals("election")) {
+                old.elect(1);
+                client.sync();
+            }
+            pass(Duration.ofSeconds(1));
+
+            assertThat(client.endpoints()).startsWith(old.members().get(pinned));
         }
     }
 
