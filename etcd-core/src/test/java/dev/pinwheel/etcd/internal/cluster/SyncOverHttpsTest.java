@@ -76,6 +76,17 @@ class SyncOverHttpsTest {
     }
 
     @Test
+    void sync_afterSettingAnHttpEndpoint_takesNoOtherHttpEndpoints() {
+        transport.onPath("a", "/v2/members", members("http://a:2379", "http://b:2379"));
+        try (EtcdV2Client client = secure().build()) {
+            client.setEndpoints("http://a:2379");
+
+            assertThat(client.sync()).containsExactly(URI.create("http://a:2379"));
+            assertThat(transport.hosts()).containsOnly("a");
+        }
+    }
+
+    @Test
     void sync_whenOnlyTheLeaderAdvertisesHttp_keepsTheEndpoints() {
         transport
                 .onPath("seed", "/v2/members", members("https://a:2379", "http://b:2379"))
