@@ -48,8 +48,7 @@ public record BlockingMembers(Calls calls, Cluster cluster) implements Members {
 
     private static Member leader(Calls together) {
         try {
-            String id = together.await(MemberCalls.status(CallKind.READ, "find the leader"))
-                    .leaderId();
+            String id = leaderId(together);
             return together.await(listing()).stream()
                     .filter(member -> member.id().equals(id))
                     .findFirst()
@@ -112,11 +111,29 @@ public record BlockingMembers(Calls calls, Cluster cluster) implements Members {
     }
 
     private void moveLeader(ApiCall<byte[]> move, Calls together) {
-        new LeaderTransfer(together, move, () -> endpointsOf(leader(together))).run();
+        new LeaderTransfer(together, move, () -> leaderUrls(together)).run();
     }
 
-    private List<URI> endpointsOf(Member member) {
-        return cluster.endpointsOf(List.of(MemberCalls.address(member)));
+    /**
+     * Returns the leader's URLs, or none during an election. Reads the list first, because that waits for a quorum:
+     * until then, a follower's status may still name a leader that has hung.
+     */
+    private List<URI> leaderUrls(Calls together) {
+        try {
+            List<Member> members = together.await(listing());
+            String id = leaderId(together);
+            return cluster.endpointsOf(members.stream()
+                    .filter(member -> member.id().equals(id))
+                    .map(MemberCalls::address)
+                    .toList());
+        } catch (ClusterException failed) {
+            throw isUnprocessed(failed) ? noLeader(failed) : failed;
+        }
+    }
+
+    private static String leaderId(Calls together) {
+        return together.await(MemberCalls.status(CallKind.READ, "find the leader"))
+                .leaderId();
     }
 
     static boolean isUnprocessed(ClusterException failed) {

@@ -23,6 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -101,6 +102,34 @@ class LeaderTransferTest {
                 .isInstanceOf(ClusterException.class)
                 .hasMessageContaining("http://b:1")
                 .hasStackTraceContaining("http://leader:1");
+    }
+
+    @Test
+    void leaderHangs_onlyItsSuccessorIsAsked() {
+        Reaction both = success("\22\23\10\1\42\17http://leader:1" + "\22\21\10\3\42\15http://hung:1");
+        transport.on("hung", silenceWhileConnecting()).on("leader", DONE);
+        transport.onAny(request -> switch (request.uri().getPath()) {
+            case MOVE -> NOT_LEADER;
+            case "/etcdserverpb.Cluster/MemberList" -> new Reaction.Late(Duration.ofMillis(200), both);
+            default -> VirtualTime.elapsed().toMillis() < 200 ? success("\12\0\40\3") : STATUS;
+        });
+
+        moveLeader(etcd.builder());
+
+        assertThat(transport.hosts()).contains("leader").doesNotContain("hung");
+    }
+
+    @Test
+    void electionStartsDuringTheLookup_isWaitedOut() {
+        transport.on("leader", DONE).onAny(request -> switch (request.uri().getPath()) {
+            case MOVE -> NOT_LEADER;
+            case "/etcdserverpb.Cluster/MemberList" -> MEMBERS;
+            default -> VirtualTime.elapsed().toSeconds() < 1 ? success("\12\0") : STATUS;
+        });
+
+        moveLeader(etcd.builder());
+
+        assertThat(transport.count("leader", MOVE)).isOne();
     }
 
     private static void moveLeader(EtcdClient.Builder builder) {
