@@ -17,7 +17,10 @@ import dev.pinwheel.etcd.internal.v3.MemberCalls;
 import dev.pinwheel.etcd.internal.v3.RestatedFailures;
 import dev.pinwheel.etcd.internal.v3.V3Names;
 import dev.pinwheel.etcd.internal.v3.wire.ClusterMessages;
+import dev.pinwheel.etcd.internal.v3.wire.KvRequests;
+import dev.pinwheel.etcd.internal.v3.wire.Namespace;
 import dev.pinwheel.etcd.v3.admin.Members;
+import dev.pinwheel.etcd.v3.kv.Get;
 import java.net.URI;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -115,11 +118,15 @@ public record BlockingMembers(Calls calls, Cluster cluster) implements Members {
     }
 
     /**
-     * Returns the leader's URLs, or none during an election. Reads the list first, because that waits for a quorum:
-     * until then, a follower's status may still name a leader that has hung.
+     * Returns the leader's URLs, or none during an election. Starts with a linearizable read, because a follower names
+     * a hung leader until the election. The member list is not enough for that: etcd 3.4 serves it locally.
      */
     private List<URI> leaderUrls(Calls together) {
         try {
+            // Any response will do, because etcd waits for the quorum before it checks permissions.
+            byte[] count = new KvRequests(Namespace.NONE).get(Get.key("health").countOnly());
+            Request read = GrpcCalls.request(V3Names.KV_RANGE, count, CallKind.READ, "find the leader");
+            together.await(new ApiCall<>(read, (request, response) -> response));
             List<Member> members = together.await(listing());
             String id = leaderId(together);
             return cluster.endpointsOf(members.stream()

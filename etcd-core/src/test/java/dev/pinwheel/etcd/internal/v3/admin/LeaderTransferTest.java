@@ -110,7 +110,9 @@ class LeaderTransferTest {
         transport.on("hung", silenceWhileConnecting()).on("leader", DONE);
         transport.onAny(request -> switch (request.uri().getPath()) {
             case MOVE -> NOT_LEADER;
-            case "/etcdserverpb.Cluster/MemberList" -> new Reaction.Late(Duration.ofMillis(200), both);
+            case "/etcdserverpb.Cluster/MemberList" -> both;
+            case "/etcdserverpb.KV/Range" ->
+                new Reaction.Late(Duration.ofMillis(200), grpcError(7, "etcdserver: permission denied"));
             default -> VirtualTime.elapsed().toMillis() < 200 ? success("\12\0\40\3") : STATUS;
         });
 
