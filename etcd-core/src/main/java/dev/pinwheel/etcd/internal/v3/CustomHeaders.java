@@ -27,6 +27,9 @@ public record CustomHeaders(Headers headers) {
     /** Bounds the cost of masking. Messages quote far less of an error page. */
     private static final int MAX_ERROR_PAGE = 64 * 1024;
 
+    /** Short values, such as "0" or "no", occur in other words by chance, so they are masked only as whole words. */
+    private static final int MAX_SHORT_VALUE = 7;
+
     /** Returns a copy with this header, which replaces any header of the same name. */
     public CustomHeaders with(String name, String value) {
         String key = name.toLowerCase(Locale.ROOT);
@@ -83,8 +86,13 @@ public record CustomHeaders(Headers headers) {
                 .map(Field::value)
                 .flatMap(value -> Stream.of(value, value.substring(value.indexOf(' ') + 1)))
                 .sorted(Comparator.comparing(String::length).reversed())
-                .map(Pattern::quote)
+                .map(CustomHeaders::patternOf)
                 .collect(Collectors.joining("|")));
+    }
+
+    private static String patternOf(String value) {
+        String literal = Pattern.quote(value);
+        return value.length() > MAX_SHORT_VALUE ? literal : "(?<!\\p{Alnum})" + literal + "(?!\\p{Alnum})";
     }
 
     private static Headers maskMessage(Headers received, Pattern secrets) {

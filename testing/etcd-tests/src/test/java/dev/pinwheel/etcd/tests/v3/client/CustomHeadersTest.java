@@ -132,6 +132,23 @@ class CustomHeadersTest {
     }
 
     @Test
+    void shortValue_isNotMaskedInsideOtherWords() {
+        cluster.faults()
+                .always()
+                .matching(Requests.path("/etcdserverpb.KV/Put"))
+                .inject(Fault.status(5, "Key%20long-hush gives 404: canary=no not found"));
+        builder.header("x-canary", "no").header("x-shard", "0").header("x-key", "Key long-hush");
+        try (EtcdClient etcd = builder.build()) {
+            assertThatThrownBy(() -> etcd.kv().put("a", "1"))
+                    .hasMessageContaining("404: canary=*** not found")
+                    .hasMessageNotContaining("hush")
+                    .isInstanceOfSatisfying(
+                            RefusedException.class,
+                            refused -> assertThat(refused.reason()).isEqualTo(RefusedException.Reason.NOT_FOUND));
+        }
+    }
+
+    @Test
     void valueThatOccursInAnEtcdError_doesNotChangeItsReason() {
         cluster.faults()
                 .always()
