@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.internal.v3.admin;
 import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.ClusterException;
 import dev.pinwheel.etcd.DeadlineExceededException;
+import dev.pinwheel.etcd.EndpointFailure;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.InvalidResponseException;
 import dev.pinwheel.etcd.Outcome;
@@ -86,6 +87,9 @@ final class LeaderTransfer {
                 boolean waitsForReady =
                         calls.waitsForReadyAfter(failed) && calls.newDeadline().isPresent();
                 List<URI> leader = leaderUrls.get();
+                if (election.hasPassed() && !waitsForReady && couldNotConnect(leader, failed)) {
+                    throw failed;
+                }
                 if (!metFollower || (isElectionOver && !waitsForReady)) {
                     if (leader.isEmpty()) {
                         throw failed;
@@ -99,6 +103,15 @@ final class LeaderTransfer {
             }
             pause();
         }
+    }
+
+    /** Whether this round has already failed to connect to every URL of the leader. */
+    private static boolean couldNotConnect(List<URI> leader, ClusterException round) {
+        List<URI> unreachable = round.failures().stream()
+                .filter(EndpointFailure.NotSent.class::isInstance)
+                .map(EndpointFailure::endpoint)
+                .toList();
+        return !leader.isEmpty() && unreachable.containsAll(leader);
     }
 
     /** Uses at most half of the remaining time, so that an unreachable URL leaves time for another round. */

@@ -105,6 +105,16 @@ class LeaderTransferTest {
     }
 
     @Test
+    void leaderIsAnEndpointThatDropsPackets_failsAfterOneTimeout() {
+        moves.put("leader", () -> silenceWhileConnecting());
+        EtcdClient.Builder builder = etcd.builder().endpoints("http://a:1", "http://leader:1");
+
+        assertThatThrownBy(() -> moveLeader(builder)).isInstanceOf(ClusterException.class);
+
+        assertThat(transport.count("leader", MOVE)).isOne();
+    }
+
+    @Test
     void leaderHangs_onlyItsSuccessorIsAsked() {
         Reaction both = success("\22\23\10\1\42\17http://leader:1" + "\22\21\10\3\42\15http://hung:1");
         transport.on("hung", silenceWhileConnecting()).on("leader", DONE);
