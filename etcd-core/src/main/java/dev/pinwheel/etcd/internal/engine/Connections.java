@@ -12,6 +12,7 @@ import java.net.URI;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -29,6 +30,7 @@ public final class Connections {
     private final ClientRuntime runtime;
     private final Map<URI, Connection> current = new ConcurrentHashMap<>();
     private final AtomicLong generations = new AtomicLong();
+    private final Set<URI> trusted = ConcurrentHashMap.newKeySet();
 
     Connections(Transport transport, Settings settings, RingHolder ringHolder) {
         this.transport = transport;
@@ -47,6 +49,7 @@ public final class Connections {
         // Members and addresses come and go, so drop the connections to former ones before the map grows large.
         if (current.size() > used.size() + MAX_UNUSED) {
             current.keySet().retainAll(used);
+            trusted.retainAll(List.of(target));
         }
         return current.computeIfAbsent(
                 target,
@@ -98,6 +101,23 @@ public final class Connections {
     /** Returns those of the client's current endpoints and addresses to which this engine has sent requests. */
     public List<URI> used() {
         return ringHolder.current().all().stream().filter(current::containsKey).toList();
+    }
+
+    /**
+     * Records that calls to these members carry the application's headers, even if the members aren't among the
+     * client's endpoints. If one of those calls is slow, the monitor's probes need the headers too (K1.2).
+     */
+    public void trust(List<URI> members) {
+        trusted.addAll(members);
+    }
+
+    /** Undoes {@link #trust} before a call to a server that may no longer be a member. */
+    public void distrust(URI endpoint) {
+        trusted.remove(endpoint);
+    }
+
+    boolean isTrusted(URI endpoint) {
+        return trusted.contains(endpoint);
     }
 
     boolean isCurrent(Connection connection) {

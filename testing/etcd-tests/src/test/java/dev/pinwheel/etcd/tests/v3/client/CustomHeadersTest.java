@@ -79,7 +79,30 @@ class CustomHeadersTest {
         }
 
         assertThat(cluster.endpoints())
-                .allSatisfy(member -> assertThat(sentTo(member)).first().matches(CustomHeadersTest::hasKey));
+                .allSatisfy(member -> assertThat(sentTo(member)).isNotEmpty().allMatch(CustomHeadersTest::hasKey));
+    }
+
+    @Test
+    void namedMemberIsSlow_itsProbesCarryTheHeaders() {
+        URI member = cluster.endpoints().get(1);
+        cluster.members().get(1).pause();
+        try (EtcdClient etcd = builder.build()) {
+            var unused = CompletableFuture.runAsync(() -> etcd.maintenance().defragment(member));
+            awaitProbeOf(member);
+
+            assertThat(sentTo(member)).allMatch(CustomHeadersTest::hasKey);
+        }
+    }
+
+    @Test
+    void healthOfAnotherServer_omitsTheHeaders_evenIfAnEarlierCallTrustedIt() {
+        URI other = cluster.endpoints().get(1);
+        try (EtcdClient etcd = builder.build()) {
+            etcd.maintenance().status(other);
+            etcd.health(other);
+
+            assertThat(sentTo(other)).anyMatch(request -> !hasKey(request));
+        }
     }
 
     @Test
@@ -93,9 +116,7 @@ class CustomHeadersTest {
             // A slow call makes the client probe its server.
             other.members().get(0).pause();
             var unused = CompletableFuture.runAsync(() -> etcd.maintenance().defragment(stranger));
-            await().until(() -> sentTo(stranger).stream()
-                    .anyMatch(
-                            request -> request.headers().first("pinwheel-probe").isPresent()));
+            awaitProbeOf(stranger);
 
             assertThat(sentTo(stranger)).noneMatch(CustomHeadersTest::hasKey);
         }
@@ -168,6 +189,13 @@ class CustomHeadersTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> builder.header(name, value))
                 .withMessageNotContaining("hush");
+    }
+
+    private void awaitProbeOf(URI endpoint) {
+        await().atMost(Duration.ofSeconds(30))
+                .until(() -> sentTo(endpoint).stream()
+                        .anyMatch(request ->
+                                request.headers().first("pinwheel-probe").isPresent()));
     }
 
     private List<HttpRequest> sentTo(URI endpoint) {
