@@ -6,7 +6,7 @@ import dev.pinwheel.etcd.spi.TransportFactory;
  *
  * <p>To use it, declare a transport such as {@code etcd-transport-jdk}, which depends on this module and on the engine.
  */
-@SuppressWarnings("module") // The modules that see the provider are compiled later.
+@SuppressWarnings("module") // The targets of the qualified exports are compiled after this module.
 module dev.pinwheel.etcd.api {
     requires static transitive org.jspecify;
 

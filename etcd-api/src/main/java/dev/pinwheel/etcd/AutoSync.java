@@ -4,7 +4,7 @@ package dev.pinwheel.etcd;
 @FunctionalInterface
 public interface AutoSync extends AutoCloseable {
 
-    /** Starts no further sync. One that is running continues. */
+    /** Stops scheduling syncs. A sync that is already running continues. */
     @Override
     void close();
 }

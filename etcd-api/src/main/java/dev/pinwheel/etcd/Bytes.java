@@ -8,13 +8,11 @@ import java.nio.charset.CharacterCodingException;
 import java.util.Arrays;
 import java.util.HexFormat;
 
-/**
- * An immutable sequence of bytes: a key or a value that need not be text. Sorts as etcd sorts keys, by unsigned bytes.
- */
+/** An immutable sequence of bytes, for binary keys and values. Sorts by unsigned bytes, as etcd sorts keys. */
 public final class Bytes implements Comparable<Bytes> {
     private static final Bytes EMPTY = new Bytes(new byte[0]);
 
-    /** What decoding puts in the place of bytes that are not UTF-8. */
+    /** The character that the decoder substitutes for malformed UTF-8. */
     private static final char REPLACEMENT = '\uFFFD';
 
     private static final int SHOWN_BYTES = 16;
@@ -35,7 +33,7 @@ public final class Bytes implements Comparable<Bytes> {
      *
      * @param from the index of the first byte
      * @param to the index after the last byte
-     * @throws IndexOutOfBoundsException if the array has no such part
+     * @throws IndexOutOfBoundsException if the range is out of bounds
      */
     public static Bytes of(byte[] bytes, int from, int to) {
         if (from < 0 || to < from || to > bytes.length) {
@@ -51,7 +49,7 @@ public final class Bytes implements Comparable<Bytes> {
     }
 
     /**
-     * Returns the text in UTF-8.
+     * Encodes the string as UTF-8.
      *
      * @throws IllegalArgumentException if the text has an unpaired surrogate, which UTF-8 cannot represent
      */
@@ -93,7 +91,7 @@ public final class Bytes implements Comparable<Bytes> {
     }
 
     /**
-     * Returns the bytes as text.
+     * Decodes the bytes as UTF-8.
      *
      * @throws IllegalStateException if they are not valid UTF-8
      */
@@ -131,7 +129,7 @@ public final class Bytes implements Comparable<Bytes> {
     }
 
     /**
-     * Returns one line for a log: the text in quotation marks, shortened to 200 characters, or the first bytes in
+     * Returns a one-line description: the text in quotation marks, shortened to 200 characters, or the first bytes in
      * hexadecimal.
      */
     @Override

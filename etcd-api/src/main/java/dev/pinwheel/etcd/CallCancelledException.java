@@ -4,10 +4,11 @@ import java.io.Serial;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The thread was interrupted (its interrupt flag stays set), or the client was closed during the call. Or the client
- * itself could not go on, for example after an {@link OutOfMemoryError}, which is then the cause.
+ * Thrown if the thread is interrupted (its interrupt flag stays set) or the client is closed during a call. Also thrown
+ * after an internal failure such as an {@link OutOfMemoryError}, which is then the cause.
  *
- * <p>Closing the client usually ends the wait for a lock or a leadership with an {@link IllegalStateException} instead.
+ * <p>A call that is waiting for a lock or leadership usually throws an {@link IllegalStateException} instead when the
+ * client is closed.
  */
 public final class CallCancelledException extends ContextException {
     @Serial
@@ -18,12 +19,12 @@ public final class CallCancelledException extends ContextException {
         super(message, outcome);
     }
 
-    /** Creates an exception for a call that a failure inside the client has ended. */
+    /** Creates an exception for a call that was ended by an internal failure. */
     public CallCancelledException(String message, Outcome outcome, Throwable cause) {
         super(message, outcome, cause);
     }
 
-    /** Creates an exception for a write with an unknown outcome, about which the client will learn more. */
+    /** Creates an exception for a write whose outcome the client is still determining. */
     public CallCancelledException(String message, CompletableFuture<Boolean> wasApplied) {
         super(message, wasApplied);
     }

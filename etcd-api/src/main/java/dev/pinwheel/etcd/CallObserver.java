@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Sees the application's calls, for metrics and traces. The artifact {@code etcd-micrometer} has one.
+ * Observes the application's calls, for metrics and tracing. {@code etcd-micrometer} provides an implementation.
  *
  * <pre>{@code
  * builder.observer(call -> {
@@ -14,12 +14,12 @@ import java.util.Optional;
  * });
  * }</pre>
  *
- * <p>A call is one observation, however many requests and attempts it needs. Only a scan has one for each page.
- * Watches, renewals of leases, probes and the client's other work in the background are not observed. Neither are
- * {@code Session.claim} and {@code Session.tryClaim}.
+ * <p>Each call is one observation, however many requests and attempts it takes, except that a scan has one per page.
+ * Watches, lease renewals, probes and other background work are not observed. Neither are {@code Session.claim} and
+ * {@code Session.tryClaim}.
  *
- * <p>The methods run on the threads of the call, so they must be thread-safe and fast, and must not block. If one
- * throws an exception, the call goes on, and the client logs the first such exception.
+ * <p>The methods run on the threads that process the call, so they must be thread-safe and fast, and must not block. An
+ * exception from one of them does not affect the call. The client logs only the first such exception.
  */
 @FunctionalInterface
 public interface CallObserver {
@@ -31,26 +31,31 @@ public interface CallObserver {
      */
     Observation started(Call call);
 
-    /** A call of the application. Only the client implements this interface; later versions may add methods. */
+    /** A call made by the application. Only the client implements this interface; later versions may add methods. */
     interface Call {
 
-        /** Returns one of a fixed set of names, such as {@code KV/Put}. It has no key, so it can be a metric's tag. */
+        /**
+         * Returns one of a fixed set of names, such as {@code KV/Put}. It contains no key, so it is safe as a metric
+         * tag.
+         */
         String operation();
 
-        /** Returns a text for people, such as {@code put "a"}. It has keys, but no values and no passwords. */
+        /**
+         * Returns a human-readable description, such as {@code put "a"}. It includes keys, but not values or passwords.
+         */
         String description();
 
         /**
-         * Returns whether the call waits for a lock or a leadership. Then its duration depends on other processes, and
-         * says little about the cluster.
+         * Returns whether the call waits for a lock or leadership. If so, its duration depends on other processes and
+         * says little about the cluster's latency.
          */
         boolean waitsForLock();
     }
 
-    /** Receives the end of one call. */
+    /** Is notified when a call ends. */
     @FunctionalInterface
     interface Observation {
-        /** Ignores the end. */
+        /** An observation that does nothing. */
         Observation NONE = result -> {};
 
         /**
@@ -63,10 +68,10 @@ public interface CallObserver {
     /** How a call has ended. Immutable. Only the client implements this interface; later versions may add methods. */
     interface Result {
 
-        /** Returns the endpoint that sent the call's last response, also if that was a refusal. */
+        /** Returns the endpoint that sent the call's last response, even if that response was a rejection. */
         Optional<URI> endpoint();
 
-        /** Returns the first 16 attempts that have failed, in their order. A successful call can have some, too. */
+        /** Returns the first 16 failed attempts, in order. A successful call can also have failed attempts. */
         List<EndpointFailure> failedAttempts();
 
         /**
@@ -75,7 +80,7 @@ public interface CallObserver {
          */
         Optional<Throwable> failure();
 
-        /** Returns whether a {@code tryAcquire} has ended without the lock, because others held it. */
+        /** Returns whether a {@code tryAcquire} gave up because someone else held the lock. */
         boolean gaveUp();
     }
 }

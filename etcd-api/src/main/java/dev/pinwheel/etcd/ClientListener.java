@@ -5,41 +5,43 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Receives events that no caller would otherwise learn of, for metrics and alerts. Every method does nothing by
- * default.
+ * Receives background events, for metrics and alerts. Every method does nothing by default.
  *
- * <p>The client calls the methods one after the other on {@link ClientBuilder#callbackExecutor}, so they may block and
- * may use the client. If they are slower than the events, the client drops events and logs a warning. It also logs
- * exceptions that they throw.
+ * <p>The methods are called one at a time on the {@link ClientBuilder#callbackExecutor}, so they may block and may use
+ * the client. If a listener falls too far behind, the client drops events and logs a warning. It also logs any
+ * exception that a listener throws.
  *
- * <p>The client logs the same events under the name {@code dev.pinwheel.etcd}: failed attempts at level DEBUG, changes
- * of the endpoints' state and recoveries at level INFO, and outages and losses at level WARNING.
+ * <p>The same events go to the {@code dev.pinwheel.etcd} logger: failed attempts at DEBUG, endpoint state changes and
+ * recoveries at INFO, and outages and losses at WARNING.
  */
 public interface ClientListener {
 
     /**
-     * Called once when no endpoint has served this client's requests for five seconds: the members do not respond, or
-     * have no quorum. A client that sends nothing does not notice an outage. During one, it probes the endpoints every
-     * few seconds.
+     * Called once when no endpoint has served this client's requests for five seconds, because the members are
+     * unresponsive or have no quorum. An idle client does not notice an outage. During an outage, the client probes the
+     * endpoints every few seconds.
      *
-     * @param since how long requests have failed
-     * @param reason the last failure of each endpoint, in one line for people
+     * @param since how long requests have been failing
+     * @param reason a one-line summary of each endpoint's last failure
      */
     default void unavailable(Duration since, String reason) {}
 
     /**
      * Called once when the cluster works again after {@link #unavailable}.
      *
-     * @param after how long the outage has lasted
+     * @param after how long the outage lasted
      */
     default void available(Duration after) {}
 
-    /** Called when a lease that the client kept alive has ended without being closed. Its keys are gone. */
+    /**
+     * Called when a lease that the client was keeping alive is lost. Its keys can still exist at this point, because
+     * the client reports the loss before etcd can expire the lease.
+     */
     default void leaseLost(long id, Duration ttl, String reason) {}
 
     /**
-     * Called when a registration has lost its key: its lease has ended, or the key was deleted, has an older value, or
-     * was written by another process. The reason says when the client writes it again.
+     * Called when a registration loses its key, because its lease was lost or the key was deleted, reverted to an older
+     * value, or overwritten by another process. The reason states when the client will rewrite the key.
      */
     default void registrationLost(String key, String reason) {}
 
@@ -47,51 +49,50 @@ public interface ClientListener {
     default void registrationRestored(String key) {}
 
     /**
-     * Called when a lock, a leadership or an exclusive key has ended without being closed. Another process may hold it
-     * now.
+     * Called when a lock, leadership or exclusive key is lost. Another process may hold it now.
      *
-     * <p>The client calls this for every loss. The log can show fewer, because a session logs at most ten lines a
-     * minute about its keys, and further ones only at DEBUG.
+     * <p>This is called for every loss. The log can show fewer, because a session logs at most ten lines per minute
+     * about its keys, and the rest only at DEBUG.
      */
     default void lockLost(String name, String reason) {}
 
     /**
-     * Called when a watch or a mirror may have missed changes, whether it goes on or not.
+     * Called when a watch or mirror may have missed changes, whether or not it continues.
      *
-     * <p>A mirror also reports {@link GapReason#HISTORY_CLEARED} if it has loaded its range again because its watch was
-     * silent. The log says which of the two causes it was.
+     * <p>A mirror also reports {@link GapReason#HISTORY_CLEARED} when it reloads its range because its watch has
+     * stalled. The log distinguishes the two causes.
      *
-     * @param range the watched keys, in words for people
+     * @param range a human-readable description of the watched keys
      */
     default void watchGap(String range, GapReason reason) {}
 
     /**
-     * Called when a mirror has ended without being closed, for example because the user may no longer read its range.
-     * Its methods throw the reason, and it no longer calls its listeners.
+     * Called when a mirror fails permanently, for example because the user may no longer read its range. The mirror's
+     * methods then throw {@code reason}, and it stops calling its listeners.
      *
-     * @param range the mirrored keys, in words for people
+     * @param range a human-readable description of the mirrored keys
      */
     default void mirrorEnded(String range, RuntimeException reason) {}
 
     /**
      * Called when an attempt has failed. The call may continue at another endpoint.
      *
-     * <p>This includes members that refuse connections, and the long polls of watches.
+     * <p>This includes refused connections and failed long polls of watches.
      *
-     * @param event the endpoint that was tried; the duration is that of the attempt
+     * @param event the endpoint that was tried, and how long the attempt took
      */
     default void attemptFailed(EndpointEvent event) {}
 
     /**
-     * Called when an endpoint has answered a call after at least one other had failed. Later calls start there.
+     * Called when an endpoint responds to a call after at least one other has failed. Later calls start there.
      *
-     * @param event the endpoint that answered; the duration is that of the call with all attempts, and the reason names
+     * @param event the endpoint that responded; the duration covers all of the call's attempts, and the reason names
      *     the endpoints that failed
      */
     default void failedOver(EndpointEvent event) {}
 
     /**
-     * Called when an endpoint does not respond, or is cut off from the cluster. The client tries it last until it
+     * Called when an endpoint is unresponsive or partitioned from the cluster. The client tries it last until it
      * recovers.
      *
      * @param event the suspect; the duration is how long the client waited for a response
@@ -133,24 +134,24 @@ public interface ClientListener {
     default void endpointsChanged(List<URI> endpoints) {}
 
     /**
-     * Called when a sync of {@link ClusterClient#autoSync} has failed. The endpoints stay as they are, and the next
-     * sync follows after the usual interval.
+     * Called when a sync started by {@link ClusterClient#autoSync} fails. The endpoints are unchanged, and the next
+     * sync runs after the usual interval.
      */
     default void syncFailed(RuntimeException failure) {}
 
-    /** Called when a sync has left out a member. */
+    /** Called when a sync skips a member. */
     default void memberSkipped(MemberAddress member, String reason) {}
 
     /**
-     * Called when the application has lost a resource of the v3 API, such as a watcher, without closing it. The client
-     * closes a watcher or a mirror. A lease, a registration, a session or a lock stays until the client is closed. A
-     * resource with an action or a listener is in use, and is not reported.
+     * Called when a v3 resource, such as a watcher, is garbage collected without having been closed. The client closes
+     * leaked watchers and mirrors, but keeps leases, registrations, sessions and locks until it is closed itself. A
+     * resource with a registered action or listener is considered in use, and is not reported.
      *
      * @param what the resource
      * @param openedHere its stack trace shows where the resource was opened
      */
     default void notClosed(String what, Throwable openedHere) {}
 
-    /** Called when one of the application's callbacks has thrown an exception. The client will go on calling it. */
+    /** Called when an application callback throws an exception. The client keeps calling that callback. */
     default void callbackFailed(Throwable failure) {}
 }

@@ -3,13 +3,13 @@ package dev.pinwheel.etcd;
 import java.time.Duration;
 
 /**
- * The state of a client at one moment, for gauges. It includes all views of the client.
+ * A snapshot of a client's state, for gauges. It covers all views of the client.
  *
  * <p>Immutable. Only the client implements this interface; later versions may add methods.
  */
 public interface ClientStats {
 
-    /** Returns whether the client is closed. Then the other values mean nothing. */
+    /** Returns whether the client is closed, in which case the other values are meaningless. */
     boolean isClosed();
 
     /** Returns false from {@link ClientListener#unavailable} until {@link ClientListener#available}. */
@@ -18,21 +18,21 @@ public interface ClientStats {
     /** Returns the number of endpoints, including the suspects. */
     int endpoints();
 
-    /** Returns how many endpoints calls try last, because they have failed. */
+    /** Returns the number of suspects: endpoints that calls try last because they have failed. */
     int suspects();
 
-    /** Returns how many calls are in flight and count for {@link ClientBuilder#maxConcurrentCalls}. */
+    /** Returns the number of calls in flight that count toward {@link ClientBuilder#maxConcurrentCalls}. */
     int callsRunning();
 
-    /** Returns how many calls wait because of {@link ClientBuilder#maxConcurrentCalls}. */
+    /** Returns the number of calls queued by {@link ClientBuilder#maxConcurrentCalls}. */
     int callsWaiting();
 
     /** Returns the number of open watches, including those of mirrors. */
     int watches();
 
     /**
-     * Returns the longest time for which an open watch has not been current: it has had no connection to a working
-     * cluster, or an event has waited for its consumer. Zero if all watches are current.
+     * Returns the largest lag of any open watch: how long it has been without a connection to a working cluster, or how
+     * long an event has been waiting for its consumer. Zero if all watches are current.
      */
     Duration oldestWatch();
 
@@ -42,6 +42,6 @@ public interface ClientStats {
     /** Returns how many locks and leaderships the client holds. */
     int locksHeld();
 
-    /** Returns how many calls wait for a lock, a leadership or a permit. */
+    /** Returns how many calls are waiting for a lock, leadership or permit. */
     int locksWaiting();
 }

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The methods that the clients of all API versions share: the endpoints of a cluster, and their health.
+ * Endpoint management and health checks, shared by v2 and v3 clients.
  *
  * <p>Clients are thread-safe. Create one per cluster, share it, and close it when the application ends.
  */
@@ -23,13 +23,13 @@ public interface ClusterClient extends AutoCloseable {
      * nothing, and the client stops reading SRV records.
      *
      * <p>Setting the same endpoints again does not change their order. But a client with
-     * {@link ClientBuilder#keepEndpointOrder} always takes the given order, and begins with the first endpoint that is
+     * {@link ClientBuilder#keepEndpointOrder} always takes the given order, and starts with the first endpoint that is
      * not suspect.
      *
      * <p>After you have switched a proxy to another cluster, call this method, even if the endpoints are the same.
      * Otherwise the calls of a v3 client fail as long as one of its connections still reaches the old cluster.
      *
-     * @throws IllegalArgumentException if there is no endpoint, or one of them is not usable; then nothing changes
+     * @throws IllegalArgumentException if there is no endpoint, or one of them is invalid; then nothing changes
      * @throws IllegalStateException if the client is closed
      */
     void setEndpoints(String... endpoints);
@@ -52,46 +52,47 @@ public interface ClusterClient extends AutoCloseable {
     List<URI> sync();
 
     /**
-     * Syncs now, and then again and again until the result or the client is closed. Returns at once.
+     * Starts syncing in the background, immediately and then periodically, until the returned handle or the client is
+     * closed.
      *
-     * <p>A failed sync is reported to the {@link ClientListener} and does not end the repetition.
+     * <p>A failed sync is reported to the {@link ClientListener} and does not stop later syncs.
      *
-     * @param interval from the end of one sync to the start of the next, with a random tenth more or less
+     * @param interval the delay between the end of one sync and the start of the next, with up to 10% jitter either way
      * @throws IllegalArgumentException if the interval is not positive
      * @throws IllegalStateException if the client is closed
      */
     AutoSync autoSync(Duration interval);
 
     /**
-     * Asks every endpoint for its health. An endpoint that does not respond is part of the result, not an exception:
-     * the result comes shortly before the deadline passes. So a probe that has to answer within a second calls
+     * Checks the health of every endpoint. An unresponsive endpoint is reported in the result rather than as an
+     * exception, and the method returns before the deadline. For a probe that must respond within a second, call
      * {@code withDeadline(Duration.ofSeconds(1)).health()}.
      *
-     * @throws EtcdException if the thread is interrupted, or the client is closed meanwhile
+     * @throws EtcdException if the thread is interrupted, or the client is closed during the call
      * @throws IllegalStateException if the client is closed
      */
     ClusterHealth health();
 
     /**
-     * Asks one endpoint for its health. It need not be one of this client's endpoints.
+     * Checks the health of one endpoint, which does not have to be one of this client's.
      *
-     * @throws IllegalArgumentException if the endpoint is not usable
+     * @throws IllegalArgumentException if the endpoint is invalid
      * @throws EtcdException as for {@link #health()}
      * @throws IllegalStateException if the client is closed
      */
     EndpointHealth health(URI endpoint);
 
     /**
-     * Waits until a quorum of the members answers, for example while the cluster starts together with the application.
+     * Waits until the cluster has a quorum and responds. Useful if etcd starts at the same time as the application.
      *
      * <pre>{@code
      * etcd.awaitAvailable(Duration.ofMinutes(2));
      * }</pre>
      *
-     * <p>The client tries all endpoints again and again, with pauses of up to a second. It ignores alarms:
-     * {@link #health()} shows those. A v3 client also logs in. A v2 client does not check its password here.
+     * <p>The client keeps trying all endpoints, with a backoff of up to a second. It ignores alarms, which
+     * {@link #health()} reports. A v3 client also logs in, but a v2 client does not verify its password here.
      *
-     * @throws DeadlineExceededException if the time passes first; the message has the last failure
+     * @throws DeadlineExceededException if the wait times out; the message includes the last failure
      * @throws RefusedException immediately, if etcd rejects a v3 client's password
      * @throws CallCancelledException if the thread is interrupted, or the client is closed during a request
      * @throws IllegalArgumentException if the time is not positive
@@ -103,9 +104,9 @@ public interface ClusterClient extends AutoCloseable {
     }
 
     /**
-     * Adds a listener to the running client, as {@link ClientBuilder#listener} does to a new one. It receives the
-     * events of all views from now on. During an outage it first gets {@link ClientListener#unavailable}; no other
-     * event is repeated.
+     * Adds a listener to the running client, like {@link ClientBuilder#listener}. It receives subsequent events from
+     * all views. If added during an outage, it first receives {@link ClientListener#unavailable}; no other event is
+     * replayed.
      *
      * @throws IllegalStateException if the client is closed
      */
@@ -115,23 +116,23 @@ public interface ClusterClient extends AutoCloseable {
     }
 
     /**
-     * Removes a listener, however often it was added, and drops the events that wait for it. Does not wait for a call
-     * of it that has begun. Does nothing if the client does not have the listener.
+     * Removes every registration of a listener, and drops its queued events. Does not wait for a callback that is
+     * already running. Does nothing if the listener is not registered.
      */
     default void removeListener(ClientListener listener) {
         throw new UnsupportedOperationException(
                 getClass().getName() + " does not implement removeListener(); if it wraps a client, pass the call on");
     }
 
-    /** Returns the state of the client now. Sends no request, and also works after {@link #close()}. */
+    /** Returns the client's current state without sending a request. Also works after {@link #close()}. */
     default ClientStats clientStats() {
         throw new UnsupportedOperationException(
                 getClass().getName() + " does not implement clientStats(); if it wraps a client, pass the call on");
     }
 
     /**
-     * Cancels all calls and watches, and releases every connection and thread. Closing twice does nothing. Closing a
-     * view, such as that of {@code withDeadline}, does nothing either.
+     * Cancels all calls and watches, and releases every connection and thread. Closing twice does nothing, nor does
+     * closing a view, such as one returned by {@code withDeadline}.
      */
     @Override
     void close();

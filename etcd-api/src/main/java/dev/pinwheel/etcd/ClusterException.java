@@ -22,7 +22,7 @@ public final class ClusterException extends EtcdException {
     @Serial
     private static final long serialVersionUID = 1L;
 
-    // Not a List, which would not promise to be serializable.
+    // Declared as ArrayList because the List interface is not Serializable.
     private final ArrayList<EndpointFailure> failures;
 
     /** Creates an exception whose message starts with the headline and lists the failures. */
@@ -30,7 +30,7 @@ public final class ClusterException extends EtcdException {
         this(headline, failures, outcome, null);
     }
 
-    /** Creates such an exception with a cause that lies outside the endpoints. */
+    /** Creates an exception that also has a cause unrelated to the endpoints. */
     public ClusterException(
             String headline, List<EndpointFailure> failures, Outcome outcome, @Nullable Throwable cause) {
         super(describe(headline, failures), outcome, cause);
@@ -45,8 +45,8 @@ public final class ClusterException extends EtcdException {
     }
 
     /**
-     * Creates an exception for a write without a result, of which the client knows or will learn whether it was
-     * applied.
+     * Creates an exception for a write whose result is missing, but for which the client knows, or will find out,
+     * whether it was applied.
      */
     public ClusterException(String message, CompletableFuture<Boolean> wasApplied) {
         super(message, wasApplied);

@@ -4,15 +4,15 @@ import java.io.Serial;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The caller's side has ended the call: its deadline has passed, its thread was interrupted, or the client was closed.
- * Go's client returns the error of the context in these cases.
+ * The call was ended on the client side: its deadline passed, its thread was interrupted, or the client was closed.
+ * This corresponds to a context error in the Go client.
  */
 public abstract sealed class ContextException extends EtcdException
         permits CallCancelledException, DeadlineExceededException {
     @Serial
     private static final long serialVersionUID = 1L;
 
-    /** Creates an exception of the family. */
+    /** Constructor for subclasses. */
     protected ContextException(String message, Outcome outcome) {
         super(message, outcome, null);
     }

@@ -6,23 +6,23 @@ import static java.util.Objects.requireNonNull;
  * A user name and a password. With the v3 API the client logs in with them; with the v2 API it sends them with every
  * request.
  *
- * <p>It sends them only to its own endpoints, not to a server that a redirect leads to. Use https: over http anyone on
- * the network path can read them.
+ * <p>The client sends them only to its own endpoints, not to other servers that it is redirected to. Use https, because
+ * over http anyone on the network path can read them.
  *
- * <p>When its token has expired, a v3 client logs in again by itself, at most twice for one call. If etcd refuses both
- * new tokens, that call fails, and you can try it again. A v2 client with {@link ClientBuilder#credentialsFrom} retries
- * a request that etcd has refused with status 401, if the supplier then returns other credentials.
+ * <p>When its token expires, a v3 client logs in again automatically, at most twice per call. If etcd rejects both new
+ * tokens, the call fails, and you can retry it. A v2 client with {@link ClientBuilder#credentialsFrom} retries a
+ * request after status 401 if the supplier then returns different credentials.
  *
- * <p>A login is expensive for etcd, which has to hash the password. So if etcd refuses the same credentials twice, a v3
- * client waits before it tries them again: briefly at first, and then longer, up to 5 s. Meanwhile, calls and lease
- * renewals fail with the last refusal, even if etcd would accept the password again. The client still asks a supplier
- * for these calls, and tries new credentials at once. Let an expensive supplier cache its result for a moment.
+ * <p>Logins are expensive because etcd has to hash the password. If etcd rejects the same credentials twice, a v3
+ * client therefore backs off, for up to 5 s, before trying them again. In the meantime, calls and lease renewals fail
+ * with the last rejection, even if etcd would now accept the password. These calls still invoke a credentials supplier,
+ * and try new credentials immediately, so an expensive supplier should cache its result briefly.
  *
  * <p>Credentials override the user of a client certificate. etcd would run a request without a token as the
  * certificate's user, so a v3 client that has both sends its first request with the token {@code not-logged-in}. etcd
  * then logs the harmless warning "invalid auth token".
  *
- * @param userName the user's name; the v2 API cannot carry a colon in it
+ * @param userName the user's name; for the v2 API, it must not contain a colon
  * @param password the password; may be empty
  */
 public record Credentials(String userName, String password) {

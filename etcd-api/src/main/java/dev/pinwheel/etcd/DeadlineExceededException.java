@@ -4,10 +4,10 @@ import java.io.Serial;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The call took longer than its deadline. Attempts that had failed before are attached as a suppressed exception. If
- * the cluster has served nothing for the last 2 s, a v3 call usually throws a {@link ClusterException} instead.
+ * The call exceeded its deadline. Earlier failed attempts are attached as a suppressed exception. If the cluster has
+ * not served any request in the last 2 s, a v3 call usually throws a {@link ClusterException} instead.
  *
- * <p>The message names the option that changes the time, and says if the call was waiting for a login.
+ * <p>The message names the option that sets the deadline, and mentions if the call was waiting for a login.
  */
 public final class DeadlineExceededException extends ContextException {
     @Serial
@@ -18,7 +18,7 @@ public final class DeadlineExceededException extends ContextException {
         super(message, outcome);
     }
 
-    /** Creates an exception for a write with an unknown outcome, about which the client will learn more. */
+    /** Creates an exception for a write whose outcome the client is still determining. */
     public DeadlineExceededException(String message, CompletableFuture<Boolean> wasApplied) {
         super(message, wasApplied);
     }

@@ -16,9 +16,9 @@ public interface EndpointEvent {
     /** Returns the method and path of the request, such as {@code GET /v2/keys/foo}, without query and body. */
     String call();
 
-    /** Returns a duration whose meaning depends on the method of {@link ClientListener}. */
+    /** Returns a duration. Each {@link ClientListener} method documents what it measures. */
     Duration duration();
 
-    /** Returns what happened, in one line for people, without credentials. */
+    /** Returns a one-line description of what happened, without credentials. */
     String reason();
 }

@@ -9,7 +9,7 @@ import java.net.URI;
  *
  * @param endpoint the endpoint, as it was configured
  * @param status whether reads and writes work there
- * @param description the server's response, or why there is none; one line for people
+ * @param description a one-line summary of the server's response, or of why there was none
  */
 public record EndpointHealth(URI endpoint, Status status, String description) {
 
@@ -18,9 +18,9 @@ public record EndpointHealth(URI endpoint, Status status, String description) {
         /** The member responds, and is part of a working cluster. */
         HEALTHY,
         /**
-         * The member has no leader or no quorum. Then only reads without a quorum work there, and their data may be out
-         * of date. Or the cluster has an alarm, for example because the database has reached its quota. Then reads and
-         * deletions work, and other writes do not.
+         * The member has no leader or quorum, or the cluster has an alarm. Without a quorum, only non-quorum
+         * (serializable) reads work, and they may be stale. If the database has reached its quota, reads and deletes
+         * work, but other writes fail. A corruption alarm also blocks deletes.
          */
         UNHEALTHY,
         /** The endpoint does not respond, or its response is not from etcd. */

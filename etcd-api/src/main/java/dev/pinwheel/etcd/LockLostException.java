@@ -3,9 +3,9 @@ package dev.pinwheel.etcd;
 import java.io.Serial;
 
 /**
- * A lock or a leadership was lost, so another process may hold it now. If a guarded write throws this with the outcome
- * {@link Outcome#NOT_APPLIED}, etcd has not applied the write. After a job of {@code whileHeld}, the outcome is
- * {@link Outcome#UNKNOWN}: the job may have written before the loss.
+ * A lock or leadership was lost, so another process may hold it now. If a guarded write throws this with the outcome
+ * {@link Outcome#NOT_APPLIED}, etcd did not apply the write. When {@code whileHeld} throws it after running its job,
+ * the outcome is {@link Outcome#UNKNOWN}, because the job may have written before the loss.
  */
 public final class LockLostException extends EtcdException {
     @Serial

@@ -8,7 +8,7 @@ import java.util.List;
 /**
  * A member of the cluster and the URLs that it advertises to clients.
  *
- * @param id the member's id in hexadecimal, as etcdctl shows it
+ * @param id the member's ID in hexadecimal, as etcdctl shows it
  * @param name the member's name; empty until it has started for the first time
  * @param clientUrls empty until the member has started for the first time
  */

@@ -4,8 +4,8 @@ import java.net.URI;
 import java.util.List;
 
 /**
- * Maps a member to the endpoints at which this client can reach it. Use it behind an address translation, or outside of
- * the cluster's container network.
+ * Maps a member to the endpoints at which this client can reach it. Use it behind NAT, or outside the cluster's
+ * container network.
  *
  * <pre>{@code
  * builder.memberEndpoints(member -> List.of(URI.create("https://" + member.name() + ".etcd.example.com:2379")))
@@ -16,7 +16,7 @@ import java.util.List;
 @FunctionalInterface
 public interface MemberEndpoints {
 
-    /** Returns the endpoints of a member that has started, or an empty list to leave it out. */
+    /** Returns the endpoints of a started member, or an empty list to skip it. */
     List<URI> of(MemberAddress member);
 
     /** Returns the default mapping: the URLs that the member advertises. */

@@ -4,8 +4,8 @@ import java.io.Serial;
 import org.jspecify.annotations.Nullable;
 
 /**
- * No endpoint knows a leader, for example because an election has not ended. After a sync that was to prefer the
- * leader, the endpoints are as they were.
+ * No endpoint knows of a leader, for example because an election is in progress. If a sync with
+ * {@link EndpointSelection#LEADER} throws this, the endpoints are unchanged.
  */
 public final class NoLeaderException extends EtcdException {
     @Serial

@@ -6,8 +6,8 @@ public enum Outcome {
     NOT_APPLIED,
 
     /**
-     * The cluster may have applied the write, or a part of a call with several writes. It may also still apply it, even
-     * minutes later, so a read does not prove that the write is safe to retry.
+     * The cluster may have applied the write, or some of the call's writes. It may also apply it later, even after
+     * minutes, so a read does not prove that the write is safe to retry.
      */
     UNKNOWN
 }

@@ -13,14 +13,14 @@ import java.util.regex.Pattern;
  * <p>The client looks up {@code _etcd-client-ssl._tcp} for https endpoints and {@code _etcd-client._tcp} for http
  * endpoints. With the service name "orders" it looks up {@code _etcd-client-ssl-orders._tcp} and
  * {@code _etcd-client-orders._tcp}. It sorts the endpoints by priority, and randomly by weight within one priority. If
- * there are https endpoints, it leaves out the http endpoints.
+ * there are https endpoints, it skips the http endpoints.
  *
  * @param domain such as "example.com"
- * @param serviceName the suffix of the service; empty for none
+ * @param serviceName the suffix of the SRV service name; empty for none
  * @param isInsecureAllowed whether to use http endpoints even if there are https endpoints, or if the client was built
  *     with {@link ClientBuilder#tls}
- * @param nameServer the DNS server to ask; empty for those of the system
- * @param timeout the longest time for all lookups together
+ * @param nameServer the DNS server to query; empty to use the system's servers
+ * @param timeout the total timeout for all lookups
  */
 public record SrvDiscovery(
         String domain,
@@ -34,7 +34,7 @@ public record SrvDiscovery(
     /**
      * Checks the values.
      *
-     * @throws IllegalArgumentException if the domain or the service name is not usable, or the timeout is not positive
+     * @throws IllegalArgumentException if the domain or the service name is invalid, or the timeout is not positive
      */
     public SrvDiscovery {
         requireNonNull(nameServer, "nameServer");
@@ -51,10 +51,10 @@ public record SrvDiscovery(
     }
 
     /**
-     * Returns a discovery that asks the system's DNS servers, and takes at most 5 s.
+     * Returns settings that query the system's DNS servers, with a timeout of 5 s.
      *
      * @param domain such as "example.com"
-     * @throws IllegalArgumentException if the domain is not usable
+     * @throws IllegalArgumentException if the domain is invalid
      */
     public static SrvDiscovery under(String domain) {
         return new SrvDiscovery(domain, "", false, Optional.empty(), DEFAULT_TIMEOUT);
@@ -64,15 +64,15 @@ public record SrvDiscovery(
      * Sets a service name, for domains with several clusters. By default, there is none.
      *
      * @param name such as "orders", for {@code _etcd-client-orders._tcp}
-     * @throws IllegalArgumentException if the name is not usable
+     * @throws IllegalArgumentException if the name is invalid
      */
     public SrvDiscovery withServiceName(String name) {
         return new SrvDiscovery(domain, name, isInsecureAllowed, nameServer, timeout);
     }
 
     /**
-     * Uses http endpoints even if there are https endpoints, or if the client was built with {@link ClientBuilder#tls}.
-     * By default, the client leaves them out then.
+     * Uses http endpoints even if there are https endpoints, or the client was built with {@link ClientBuilder#tls}. By
+     * default, the client skips them in both cases.
      */
     public SrvDiscovery withInsecure() {
         return new SrvDiscovery(domain, serviceName, true, nameServer, timeout);
@@ -88,7 +88,7 @@ public record SrvDiscovery(
     }
 
     /**
-     * Sets the longest time for all lookups together. The default is 5 s.
+     * Sets the total timeout for all lookups. The default is 5 s.
      *
      * @throws IllegalArgumentException if the timeout is not positive
      */

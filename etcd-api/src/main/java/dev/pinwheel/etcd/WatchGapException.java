@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import java.io.Serial;
 
 /**
- * A watch may have missed changes, and has ended. Read the state again and watch from {@link #position()}, or open the
+ * A watch ended because it may have missed changes. Reread the state and watch from {@link #position()}, or open the
  * watch with an option that does this for you.
  */
 public final class WatchGapException extends EtcdException {
@@ -14,7 +14,7 @@ public final class WatchGapException extends EtcdException {
 
     private final long from;
     private final GapReason reason;
-    private final String position; // As text, because a record is not serializable by itself.
+    private final String position; // A string, because WatchPosition is not Serializable.
 
     /**
      * Creates an exception.
@@ -40,12 +40,12 @@ public final class WatchGapException extends EtcdException {
      * @deprecated Use {@link #position()}.
      */
     @Deprecated
-    @SuppressWarnings("InlineMeSuggester") // The annotation would be another dependency.
+    @SuppressWarnings("InlineMeSuggester") // @InlineMe would add a dependency.
     public long to() {
         return position().revision();
     }
 
-    /** Returns why the watch cannot know whether it has missed changes. */
+    /** Returns why the watch may have missed changes. */
     public GapReason reason() {
         return reason;
     }

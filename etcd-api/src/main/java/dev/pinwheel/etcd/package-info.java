@@ -1,5 +1,5 @@
 /**
- * What the clients of all API versions share: {@link dev.pinwheel.etcd.ClusterClient}, its builder, and the
+ * Types shared by v2 and v3 clients: {@link dev.pinwheel.etcd.ClusterClient}, its builder, and the
  * {@linkplain dev.pinwheel.etcd.EtcdException exceptions}. Start with {@link dev.pinwheel.etcd.v3.EtcdClient}.
  */
 @NullMarked

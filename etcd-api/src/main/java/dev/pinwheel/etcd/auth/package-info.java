@@ -1,4 +1,4 @@
-/** What the authentication APIs of both versions have in common. */
+/** Types shared by the v2 and v3 authentication APIs. */
 @NullMarked
 package dev.pinwheel.etcd.auth;
 

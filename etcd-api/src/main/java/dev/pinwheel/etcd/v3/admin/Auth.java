@@ -7,7 +7,7 @@ import dev.pinwheel.etcd.v3.kv.KeyRange;
 import java.util.List;
 
 /**
- * Switches authentication on and off, and gives access to users, roles and permissions.
+ * Enables and disables authentication, and manages users, roles and permissions.
  *
  * <pre>{@code
  * Auth auth = etcd.auth();
@@ -17,28 +17,29 @@ import java.util.List;
  * auth.users().grant("ann", "reader");
  * }</pre>
  *
- * <p>While authentication is on, most methods need a client with the credentials of a user who has the role "root".
+ * <p>While authentication is enabled, most methods need a client with the credentials of a user who has the "root"
+ * role.
  *
  * <p>Every method can throw an {@link dev.pinwheel.etcd.EtcdException}: a {@link dev.pinwheel.etcd.RefusedException} if
- * etcd refuses, for example because a user does not exist, and others if no endpoint can serve the call in time. A name
- * that is empty is an {@link IllegalArgumentException}. Thread-safe.
+ * etcd rejects the request, for example because a user does not exist, or another subclass if no endpoint can serve it
+ * in time. An empty name causes an {@link IllegalArgumentException}. Thread-safe.
  *
- * <p>After an attempt without a response, the client does not retry a change of users or roles, and the call fails with
- * the outcome {@link dev.pinwheel.etcd.Outcome#UNKNOWN}. etcd can still apply the change later, even after a read that
- * does not show it, or after a second change that was meant to undo it.
+ * <p>If a change to users or roles gets no response, the client does not retry it, and the call fails with the outcome
+ * {@link dev.pinwheel.etcd.Outcome#UNKNOWN}. etcd can still apply the change later, even after a read that does not
+ * show it, or after a second change that was meant to undo it.
  */
 public interface Auth {
 
-    /** Returns whether authentication is on. Needs no credentials. */
+    /** Returns whether authentication is enabled. Needs no credentials. */
     boolean isEnabled();
 
     /**
-     * Switches authentication on. Needs a user "root" with the role "root". From then on, etcd refuses clients without
-     * credentials.
+     * Enables authentication, after which etcd rejects clients without credentials. Requires a "root" user with the
+     * "root" role.
      */
     void enable();
 
-    /** Switches authentication off. Users and roles remain. */
+    /** Disables authentication. Users and roles are kept. */
     void disable();
 
     /** Returns the API for users. */
@@ -65,12 +66,12 @@ public interface Auth {
         void add(String name, String password);
 
         /**
-         * Adds a user who logs in with a client certificate, whose common name is the name of the user. The servers
-         * need the option {@code --client-cert-auth}.
+         * Adds a user who authenticates with a client certificate whose common name (CN) is the user name. The servers
+         * must run with {@code --client-cert-auth}.
          */
         void addWithoutPassword(String name);
 
-        /** Removes a user. The user "root" cannot be removed while authentication is on. */
+        /** Removes a user. The user "root" cannot be removed while authentication is enabled. */
         void remove(String name);
 
         /** Grants a role to a user. Does nothing if the user has the role already. */
@@ -80,7 +81,7 @@ public interface Auth {
         void revoke(String name, String role);
 
         /**
-         * Changes the password of a user. Clients that use the old one are refused from then on, this one included.
+         * Changes the password of a user. Clients that use the old one are rejected from then on, this one included.
          *
          * <p>A user who was added without a password never gets one: etcd accepts the change, and ignores it.
          *
@@ -106,12 +107,13 @@ public interface Auth {
         void remove(String name);
 
         /**
-         * Allows a role to use keys. Ranges that overlap or touch each other add up.
+         * Grants a role access to a key range. Overlapping and adjacent ranges are combined.
          *
-         * <p>To lower a permission, {@link #revoke} it first. A grant for the same range usually replaces the type. But
-         * if another range of the role begins with the same key, etcd can keep both types, and so the write access.
+         * <p>To downgrade a permission, {@link #revoke} it first. Granting the same range again usually replaces the
+         * type. But if the role has another range with the same start key, etcd can keep both types, leaving write
+         * access in place.
          *
-         * @param keys the keys as the cluster has them: the namespace of a client does not count here
+         * @param keys the full keys as stored in etcd; the client's namespace is not applied
          */
         void grant(String name, PermissionType type, KeyRange keys);
 
@@ -150,7 +152,7 @@ public interface Auth {
     /** What a role may do with the keys of one range. */
     record Permission(PermissionType type, KeyRange keys) {
 
-        /** Checks that both are there. */
+        /** Checks that neither value is null. */
         public Permission {
             requireNonNull(type, "type");
             requireNonNull(keys, "keys");

@@ -42,8 +42,9 @@ public interface AsyncKv {
     CompletableFuture<Put.Result> put(Put put);
 
     /**
-     * See {@link Kv#putAll}. A collection is copied at once. Other puts are taken batch by batch: the first on this
-     * thread, and the others where callbacks run. After an early end of the future, no further batch is sent.
+     * See {@link Kv#putAll}. A {@code Collection} is copied immediately. Any other iterable is consumed one batch at a
+     * time: the first on this thread, and the rest on the callback executor. Cancelling or completing the future stops
+     * further batches.
      */
     default CompletableFuture<Void> putAll(Iterable<Put> puts) {
         throw notImplemented("putAll");
@@ -78,16 +79,16 @@ public interface AsyncKv {
     AsyncKv guardedBy(Lock lock);
 
     /**
-     * See {@link Kv#exactlyOnce}. Any early end of a future, such as {@code cancel} or {@code orTimeout}, gives its
-     * write up. The write may have been applied, or not, but it never overwrites a later exactly-once write of this
-     * client.
+     * See {@link Kv#exactlyOnce}. Completing a future early, for example with {@code cancel} or {@code orTimeout},
+     * abandons its write. The write may or may not have been applied, but it never overwrites a later exactly-once
+     * write from this client.
      */
     @CheckReturnValue
     AsyncKv exactlyOnce(OnceOption... options);
 
     /**
-     * Returns a view that batches gets and puts; see {@link Kv#joined}. An early end of a future leaves the other calls
-     * of its transaction alone.
+     * Returns a view that batches gets and puts; see {@link Kv#joined}. Cancelling or completing a future does not
+     * affect the other calls in its batch.
      */
     @CheckReturnValue
     default AsyncKv joined() {
@@ -105,7 +106,7 @@ public interface AsyncKv {
      *
      * @return a future that fails when the watch ends, as {@link dev.pinwheel.etcd.v3.watch.Watcher#next} does. Cancel
      *     it to stop the watch
-     * @throws IllegalArgumentException if the range has no keys
+     * @throws IllegalArgumentException if the range's start equals its end
      */
     CompletableFuture<Void> watch(KeyRange range, WatchOptions options, Consumer<WatchEvent> consumer);
 
@@ -113,7 +114,7 @@ public interface AsyncKv {
      * Returns the events of a watch for reactive libraries. Each subscriber has its own watch, and gets only as many
      * events as it requests. The watch can have gaps; see {@link Kv#watch(KeyRange)}.
      *
-     * @throws IllegalArgumentException if the range has no keys
+     * @throws IllegalArgumentException if the range's start equals its end
      */
     Flow.Publisher<WatchEvent> watch(KeyRange range, WatchOptions options);
 

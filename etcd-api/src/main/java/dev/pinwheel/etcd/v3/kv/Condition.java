@@ -8,8 +8,8 @@ import dev.pinwheel.etcd.Bytes;
  * A condition on a key, or on each key of a range. If all conditions of a {@link Txn} hold, etcd applies its
  * {@code then} branch.
  *
- * <p>A key that does not exist has the version, revisions and lease 0. It has no value, so no condition on its value
- * holds. A range without keys counts as one key that does not exist.
+ * <p>For a missing key, the version, revisions and lease are all 0, and every condition on the value is false. A range
+ * that contains no keys is treated as a single missing key.
  */
 public final class Condition {
     private static final Bytes NO_VALUE = Bytes.utf8("");
@@ -28,17 +28,17 @@ public final class Condition {
         MOD_REVISION,
         /** The value. */
         VALUE,
-        /** The id of the key's lease. */
+        /** The ID of the key's lease. */
         LEASE
     }
 
-    /** How what etcd has must relate to what the condition says. */
+    /** The comparison operator, with the stored value on the left and the given value on the right. */
     public enum Relation {
         /** Both are the same. */
         EQUAL,
-        /** etcd's is greater. */
+        /** The stored value is greater than the given one. */
         GREATER,
-        /** etcd's is less. */
+        /** The stored value is less than the given one. */
         LESS,
         /** They differ. */
         NOT_EQUAL
@@ -58,7 +58,7 @@ public final class Condition {
         return missing(KeyRange.key(key));
     }
 
-    /** No key of the range exists. */
+    /** No key in the range exists. */
     public static Condition missing(KeyRange range) {
         return createRevision(range).is(0);
     }
@@ -84,7 +84,7 @@ public final class Condition {
         return value(KeyRange.key(key));
     }
 
-    /** Compares the value of each key of the range. */
+    /** Compares the value of each key in the range. */
     public static ValueComparison value(KeyRange range) {
         return new ValueComparison(range);
     }
@@ -94,7 +94,7 @@ public final class Condition {
         return modRevision(KeyRange.key(key));
     }
 
-    /** Compares the revision at which each key of the range was last written. */
+    /** Compares the revision at which each key in the range was last written. */
     public static Comparison modRevision(KeyRange range) {
         return new Comparison(range, Target.MOD_REVISION);
     }
@@ -104,7 +104,7 @@ public final class Condition {
         return createRevision(KeyRange.key(key));
     }
 
-    /** Compares the revision at which each key of the range was created. */
+    /** Compares the revision at which each key in the range was created. */
     public static Comparison createRevision(KeyRange range) {
         return new Comparison(range, Target.CREATE_REVISION);
     }
@@ -114,17 +114,17 @@ public final class Condition {
         return version(KeyRange.key(key));
     }
 
-    /** Compares the number of writes since each key of the range was created. */
+    /** Compares the number of writes since each key in the range was created. */
     public static Comparison version(KeyRange range) {
         return new Comparison(range, Target.VERSION);
     }
 
-    /** Compares the id of the key's lease. */
+    /** Compares the ID of the key's lease. */
     public static Comparison lease(String key) {
         return lease(KeyRange.key(key));
     }
 
-    /** Compares the id of the lease that each key of the range has. */
+    /** Compares the lease ID of each key in the range. */
     public static Comparison lease(KeyRange range) {
         return new Comparison(range, Target.LEASE);
     }
@@ -139,7 +139,7 @@ public final class Condition {
         return parts.target;
     }
 
-    /** Returns how it must relate to {@link #number()} or {@link #valueBytes()}. */
+    /** Returns the operator that compares the target with {@link #number()} or {@link #valueBytes()}. */
     public Relation relation() {
         return parts.relation;
     }
@@ -164,13 +164,13 @@ public final class Condition {
         return parts.hashCode();
     }
 
-    /** Returns one line for a log, such as {@code "state" MOD_REVISION EQUAL 7}. It does not show a value. */
+    /** Returns a one-line description, such as {@code "state" MOD_REVISION EQUAL 7}. It does not show a value. */
     @Override
     public String toString() {
         return range() + " " + target() + " " + relation() + (target() == Target.VALUE ? "" : " " + number());
     }
 
-    /** One half of a condition: the number that etcd has. Its methods add the number to compare with. */
+    /** Builds a condition on a key's version, revision or lease ID. */
     public static final class Comparison {
         private final KeyRange range;
         private final Target target;
@@ -190,12 +190,12 @@ public final class Condition {
             return with(Relation.NOT_EQUAL, number);
         }
 
-        /** etcd's number is greater than this one. */
+        /** The stored number is greater than {@code number}. */
         public Condition greaterThan(long number) {
             return with(Relation.GREATER, number);
         }
 
-        /** etcd's number is less than this one. */
+        /** The stored number is less than {@code number}. */
         public Condition lessThan(long number) {
             return with(Relation.LESS, number);
         }
@@ -209,7 +209,7 @@ public final class Condition {
     }
 
     /**
-     * One half of a condition: the value that etcd has. Its methods add the value to compare with.
+     * Builds a condition on a key's value.
      *
      * <p>etcd compares byte by byte, so "10" is less than "9".
      */
@@ -230,12 +230,12 @@ public final class Condition {
             return with(Relation.EQUAL, value);
         }
 
-        /** The key exists and has another value. */
+        /** The key exists and has a different value. */
         public Condition isNot(String value) {
             return isNot(Bytes.utf8(requireNonNull(value, "value")));
         }
 
-        /** The key exists and has another value. */
+        /** The key exists and has a different value. */
         public Condition isNot(Bytes value) {
             return with(Relation.NOT_EQUAL, value);
         }

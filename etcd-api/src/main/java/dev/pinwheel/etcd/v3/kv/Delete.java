@@ -38,7 +38,7 @@ public final class Delete implements Operation {
         return new Delete(range, false);
     }
 
-    /** Returns the deleted entries in {@link Result#previous()}. By default, the result has only their number. */
+    /** Includes the deleted entries in {@link Result#previous()}. By default, the result only counts them. */
     @CheckReturnValue
     public Delete returnPrevious() {
         return new Delete(range, true);
@@ -64,7 +64,7 @@ public final class Delete implements Operation {
         return 31 * range.hashCode() + Boolean.hashCode(returnsPrevious);
     }
 
-    /** Returns one line for a log, such as {@code delete "config/color"}. */
+    /** Returns a one-line description, such as {@code delete "config/color"}. */
     @Override
     public String toString() {
         return "delete " + range;

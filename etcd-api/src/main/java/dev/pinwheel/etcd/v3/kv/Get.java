@@ -40,7 +40,7 @@ import java.util.function.Consumer;
 public final class Get implements Operation {
     private final Options options;
 
-    /** Everything that etcd can be asked for. Only {@link #with} changes it, before anything else sees it. */
+    /** The request's options. Mutated only in {@link #with}, on a copy that is not yet shared. */
     private static final class Options {
         private KeyRange range;
         private long limit;
@@ -152,8 +152,8 @@ public final class Get implements Operation {
      * Reads only keys that are greater than this one, such as the last key of the previous page. By default, a read
      * starts at the first key of its range.
      *
-     * <p>That holds whatever {@link #sortBy} says. So in any order but the default, pages that continue with this
-     * method lose and repeat keys. {@linkplain Get The description of this class} shows how to page backwards.
+     * <p>This is true regardless of {@link #sortBy}, so paging with this method in a non-default order skips and
+     * repeats keys. The {@linkplain Get class documentation} shows how to page backwards.
      */
     @CheckReturnValue
     public Get after(String key) {
@@ -168,10 +168,10 @@ public final class Get implements Operation {
     }
 
     /**
-     * Reads the keys as they were at an earlier revision. etcd refuses the read if that revision has been compacted, or
+     * Reads the keys as they were at an earlier revision. etcd rejects the read if that revision has been compacted, or
      * is in the future.
      *
-     * @param revision 0 for the present, which is the default
+     * @param revision 0 for the latest revision, which is the default
      * @throws IllegalArgumentException if the revision is negative
      */
     @CheckReturnValue
@@ -181,8 +181,8 @@ public final class Get implements Operation {
     }
 
     /**
-     * Lets any member answer from its own copy, which may be out of date. Such a read is faster, and works without a
-     * quorum. By default, a read needs the quorum, and sees every write that was acknowledged before.
+     * Lets any member respond from its local data, which may be stale. A serializable read is faster, and works without
+     * a quorum. By default, reads are linearizable: they need a quorum, and see every previously acknowledged write.
      */
     @CheckReturnValue
     public Get serializable() {
@@ -190,11 +190,11 @@ public final class Get implements Operation {
     }
 
     /**
-     * Reads only keys that were last written at one of these revisions. By default, the revision does not matter.
+     * Reads only keys whose mod revision is in this inclusive range. By default, there is no filter.
      *
      * @param min the lowest revision; 0 or more
      * @param max the highest revision; 1 or more
-     * @throws IllegalArgumentException if {@code min} is negative or above {@code max}
+     * @throws IllegalArgumentException if {@code min} is negative or above {@code max}, or {@code max} is 0
      */
     @CheckReturnValue
     public Get modifiedBetween(long min, long max) {
@@ -203,11 +203,11 @@ public final class Get implements Operation {
     }
 
     /**
-     * Reads only keys that were created at one of these revisions. By default, the revision does not matter.
+     * Reads only keys whose create revision is in this inclusive range. By default, there is no filter.
      *
      * @param min the lowest revision; 0 or more
      * @param max the highest revision; 1 or more
-     * @throws IllegalArgumentException if {@code min} is negative or above {@code max}
+     * @throws IllegalArgumentException if {@code min} is negative or above {@code max}, or {@code max} is 0
      */
     @CheckReturnValue
     public Get createdBetween(long min, long max) {
@@ -215,13 +215,13 @@ public final class Get implements Operation {
         return with(changed -> changed.created = created);
     }
 
-    /** Leaves out the values; etcd 3.7 can also leave out the ids of the leases. By default, entries have both. */
+    /** Omits the values. etcd 3.7 can also omit the lease IDs. By default, entries include both. */
     @CheckReturnValue
     public Get keysOnly() {
         return with(changed -> changed.content = Content.KEYS);
     }
 
-    /** Returns only the number of keys, without entries. By default, the result has the entries, too. */
+    /** Returns only the number of keys. By default, the result also includes the entries. */
     @CheckReturnValue
     public Get countOnly() {
         return with(changed -> changed.content = Content.COUNT);
@@ -230,8 +230,8 @@ public final class Get implements Operation {
     /**
      * Sorts the entries. A limit applies after sorting. The default is by key, ascending.
      *
-     * <p>Only pages in the default order can continue with {@link #after(String)}, which always means "a greater key".
-     * {@linkplain Get The description of this class} shows how to page backwards by key.
+     * <p>Paging with {@link #after(String)} works only in the default order, because it always selects greater keys.
+     * The {@linkplain Get class documentation} shows how to page backwards by key.
      */
     @CheckReturnValue
     public Get sortBy(SortKey key, SortOrder order) {
@@ -253,37 +253,37 @@ public final class Get implements Operation {
         return options.limit;
     }
 
-    /** Returns the revision to read, or 0 for the present. */
+    /** Returns the revision to read, or 0 for the latest. */
     public long revision() {
         return options.revision;
     }
 
-    /** Returns whether any member may answer from its own copy. */
+    /** Returns whether the read is serializable rather than linearizable. */
     public boolean isSerializable() {
         return options.isSerializable;
     }
 
-    /** Returns the lowest revision at which a key may have been written last, or 0 for any. */
+    /** Returns the minimum mod revision, or 0 if there is none. */
     public long minModRevision() {
         return options.modified.min();
     }
 
-    /** Returns the highest revision at which a key may have been written last, or 0 for any. */
+    /** Returns the maximum mod revision, or 0 if there is none. */
     public long maxModRevision() {
         return options.modified.max();
     }
 
-    /** Returns the lowest revision at which a key may have been created, or 0 for any. */
+    /** Returns the minimum create revision, or 0 if there is none. */
     public long minCreateRevision() {
         return options.created.min();
     }
 
-    /** Returns the highest revision at which a key may have been created, or 0 for any. */
+    /** Returns the maximum create revision, or 0 if there is none. */
     public long maxCreateRevision() {
         return options.created.max();
     }
 
-    /** Returns whether the values are left out. */
+    /** Returns whether the values are omitted. */
     public boolean isKeysOnly() {
         return options.content == Content.KEYS;
     }
@@ -310,10 +310,10 @@ public final class Get implements Operation {
 
     @Override
     public int hashCode() {
-        return options.range.hashCode(); // Each joined get is hashed, and gets rarely differ in other options.
+        return options.range.hashCode(); // Only the range, for speed: batching hashes every get.
     }
 
-    /** Returns one line for a log, such as {@code get "config/color"}. */
+    /** Returns a one-line description, such as {@code get "config/color"}. */
     @Override
     public String toString() {
         return "get " + options.range;
@@ -323,9 +323,11 @@ public final class Get implements Operation {
      * The result of a read.
      *
      * @param entries the keys that were found, with their values
-     * @param count the number of keys in the range. The limit and the filters by revision do not change it.
-     * @param hasMore whether the limit has cut off entries
-     * @param revision the revision that was read. That of the header can be later.
+     * @param count the number of keys in the range, regardless of the limit and the revision filters
+     * @param hasMore whether the limit truncated the entries
+     * @param revision the revision requested with {@link Get#atRevision}, or else the header's revision. In a
+     *     transaction, the header has the revision after all of its writes, although the entries do not reflect writes
+     *     that follow this read.
      */
     public record Result(Header header, List<KeyValue> entries, long count, boolean hasMore, long revision)
             implements OperationResult {

@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.v3.kv;
 
 import java.util.Objects;
 
-/** Which member responded, and its revision of the store. */
+/** A response header: which member responded, and its store revision. */
 public final class Header {
     private final long clusterId;
     private final long memberId;
@@ -27,12 +27,12 @@ public final class Header {
         return new Header(clusterId, memberId, Revisions.require("revision", revision), raftTerm);
     }
 
-    /** Returns the id of the cluster in hexadecimal, as etcdctl shows it. */
+    /** Returns the ID of the cluster in hexadecimal, as etcdctl shows it. */
     public String clusterId() {
         return Long.toHexString(clusterId);
     }
 
-    /** Returns the id of the member in hexadecimal, as etcdctl shows it. */
+    /** Returns the ID of the member in hexadecimal, as etcdctl shows it. */
     public String memberId() {
         return Long.toHexString(memberId);
     }
@@ -42,7 +42,7 @@ public final class Header {
         return revision;
     }
 
-    /** Returns the number of the leader's term, which grows with every election. */
+    /** Returns the Raft term, which grows with every election. */
     public long raftTerm() {
         return raftTerm;
     }

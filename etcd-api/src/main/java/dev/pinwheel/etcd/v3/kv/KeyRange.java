@@ -6,19 +6,19 @@ import dev.pinwheel.etcd.Bytes;
 import java.util.Arrays;
 
 /**
- * All keys from {@code start} to {@code end}, in the order of their bytes.
+ * All keys from {@code start} (inclusive) to {@code end} (exclusive), in byte order.
  *
- * @param start the first key of the range; need not exist
- * @param end the first key after the range; empty for a range without end
+ * @param start the first key in the range; need not exist
+ * @param end the first key after the range; empty for an open-ended range
  */
 public record KeyRange(Bytes start, Bytes end) {
     private static final Bytes NO_END = Bytes.utf8("");
     private static final Bytes FIRST_KEY = Bytes.utf8("\0");
 
     /**
-     * Checks the limits. If they are equal, the range has no keys.
+     * Validates the bounds. If they are equal, the range is empty.
      *
-     * @throws IllegalArgumentException if {@code start} is empty, or {@code end} is before it
+     * @throws IllegalArgumentException if {@code start} is empty, or {@code end} is before it or is a single zero byte
      */
     public KeyRange {
         requireNonNull(start, "start");
@@ -32,7 +32,7 @@ public record KeyRange(Bytes start, Bytes end) {
                     + "; exchange the two, or leave the end empty for a range without end");
         }
         if (end.equals(FIRST_KEY)) {
-            // etcd would take this end for "no end".
+            // etcd would interpret a range end of "\0" as open-ended.
             throw new IllegalArgumentException(
                     "the range ends at the first possible key, so it has no keys; leave the end empty for a range"
                             + " without end");
@@ -78,7 +78,7 @@ public record KeyRange(Bytes start, Bytes end) {
     }
 
     /**
-     * Returns all keys from {@code start} to {@code end}, which is not part of the range.
+     * Returns all keys from {@code start} (inclusive) to {@code end} (exclusive).
      *
      * @throws IllegalArgumentException if one of them is empty, or {@code end} is before {@code start}
      */
@@ -118,7 +118,7 @@ public record KeyRange(Bytes start, Bytes end) {
         return Bytes.of(Arrays.copyOf(key.toByteArray(), key.length() + 1));
     }
 
-    /** Returns the key, the limits as in {@code ["a/", "a0")}, or {@code all keys}. */
+    /** Returns the key, the bounds as in {@code ["a/", "a0")}, or {@code all keys}. */
     @Override
     public String toString() {
         if (end.isEmpty() && start.equals(FIRST_KEY)) {

@@ -12,7 +12,7 @@ import dev.pinwheel.etcd.Bytes;
  * @param createRevision the revision at which the key was created
  * @param modRevision the revision at which the key was last written
  * @param version the number of writes since the key was created, 1 for a new key
- * @param leaseId the lease that the key is attached to, 0 if none. From etcd 3.7 on it is also 0 if only keys were
+ * @param leaseId the lease that the key is attached to, or 0 if none. Since etcd 3.7, it can also be 0 in a keys-only
  *     read.
  */
 public record KeyValue(
@@ -30,18 +30,18 @@ public record KeyValue(
     }
 
     /**
-     * Returns the key as text.
+     * Returns the key as a string.
      *
-     * @throws IllegalStateException if it is not valid UTF-8; then use {@link #keyBytes()}
+     * @throws IllegalStateException if it is not valid UTF-8; in that case, use {@link #keyBytes()}
      */
     public String key() {
         return keyBytes.utf8();
     }
 
     /**
-     * Returns the value as text.
+     * Returns the value as a string.
      *
-     * @throws IllegalStateException if it is not valid UTF-8; then use {@link #valueBytes()}
+     * @throws IllegalStateException if it is not valid UTF-8; in that case, use {@link #valueBytes()}
      */
     public String value() {
         return valueBytes.utf8();

@@ -1,15 +1,13 @@
 package dev.pinwheel.etcd.v3.kv;
 
-/** How {@link Kv#exactlyOnce} writes. */
+/** Options for {@link Kv#exactlyOnce}. */
 public enum OnceOption {
     /**
-     * Sends puts together that wait at the same time. With many writers, this takes far less time than a transaction
-     * for each put. By default, each put has its own.
+     * Batches concurrent puts, which is much faster with many writers. By default, each put has its own transaction.
      *
-     * <p>Each put still succeeds or fails by itself. Those that were sent together have the same revision. Puts of one
-     * key are applied in the order in which they were made, one after the other. That includes puts with a time to
-     * live, and those that return the previous entry, which get a transaction of their own. Other writes are sent by
-     * themselves, and do not wait for puts.
+     * <p>Each put still succeeds or fails individually. Puts in the same batch share a revision. Puts to the same key
+     * are applied one at a time, in call order. This includes puts with a TTL, and puts that return the previous entry,
+     * which get their own transaction. Other writes are sent individually, and do not wait for puts.
      *
      * @deprecated use {@code exactlyOnce().joined()}, which batches puts in the same way, and also batches gets
      */

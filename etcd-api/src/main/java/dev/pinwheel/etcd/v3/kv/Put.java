@@ -15,15 +15,15 @@ import java.util.Optional;
  * etcd.kv().put(Put.of("sessions/7", "ann").withTtl(Duration.ofMinutes(30)));
  * }</pre>
  *
- * <p>Without {@link #withLease(Lease)}, {@link #withTtl} or {@link #keepLease}, the key is detached from the lease that
- * it may have had.
+ * <p>Unless you use {@link #withLease(Lease)}, {@link #withTtl} or {@link #keepLease}, the put detaches the key from
+ * any existing lease.
  */
 public final class Put implements Operation {
     private static final Bytes NO_VALUE = Bytes.utf8("");
 
     private final Options options;
 
-    /** The options; without a value, the key keeps the one that it has. */
+    /** The request's options. If {@code value} is absent, the key keeps its current value. */
     private record Options(
             Bytes key,
             Optional<Bytes> value,
@@ -51,7 +51,7 @@ public final class Put implements Operation {
     }
 
     /**
-     * Writes a text.
+     * Writes a string.
      *
      * @throws IllegalArgumentException if the key is empty
      */
@@ -69,7 +69,7 @@ public final class Put implements Operation {
     }
 
     /**
-     * Writes bytes to a key that need not be text.
+     * Writes bytes to a key given as bytes.
      *
      * @throws IllegalArgumentException if the key is empty
      */
@@ -79,7 +79,7 @@ public final class Put implements Operation {
     }
 
     /**
-     * Changes only the lease of a key, which keeps its value. etcd refuses the write if the key does not exist.
+     * Changes only the lease of a key, which keeps its value. etcd rejects the write if the key does not exist.
      *
      * <pre>{@code
      * etcd.kv().put(Put.keepValue("sessions/7").withLease(lease));
@@ -92,7 +92,7 @@ public final class Put implements Operation {
     }
 
     /**
-     * Changes only the lease of a key that need not be text; see {@link #keepValue(String)}.
+     * Changes only the lease of a key given as bytes; see {@link #keepValue(String)}.
      *
      * @throws IllegalArgumentException if the key is empty
      */
@@ -101,11 +101,11 @@ public final class Put implements Operation {
     }
 
     /**
-     * Attaches the key to a lease: etcd deletes it when the lease ends. etcd refuses the write if the lease does not
+     * Attaches the key to a lease: etcd deletes it when the lease ends. etcd rejects the write if the lease does not
      * exist. By default, the key has no lease.
      *
      * @param leaseId 0 for no lease
-     * @throws IllegalArgumentException if the key has another lease already
+     * @throws IllegalArgumentException if this put already uses {@link #withTtl} or {@link #keepLease}
      */
     @CheckReturnValue
     public Put withLease(long leaseId) {
@@ -114,10 +114,10 @@ public final class Put implements Operation {
     }
 
     /**
-     * Attaches the key to a lease: etcd deletes it when the lease ends. etcd refuses the write if that has happened
+     * Attaches the key to a lease: etcd deletes it when the lease ends. etcd rejects the write if that has happened
      * already. By default, the key has no lease.
      *
-     * @throws IllegalArgumentException if the key has another lease already
+     * @throws IllegalArgumentException if this put already uses {@link #withTtl} or {@link #keepLease}
      */
     @CheckReturnValue
     public Put withLease(Lease lease) {
@@ -125,21 +125,22 @@ public final class Put implements Operation {
     }
 
     /**
-     * Lets etcd delete the key after this time, unless it is written again before. By default, the key does not expire.
+     * Makes the key expire after this time to live (TTL), unless it is overwritten first. By default, the key does not
+     * expire.
      *
-     * <p>The client grants a lease for this key alone, and does not keep it alive. The client revokes the lease only if
-     * it is proved that the key was not written. Otherwise the lease ends by itself.
+     * <p>The client grants a lease for this key alone, and does not keep it alive. It revokes the lease only if the key
+     * was definitely not written, and otherwise lets it expire.
      *
-     * <p>Each write needs a new lease. That of the write before remains in etcd, without a key, until its time has
-     * passed. If a key is written far more often than it expires, attach it to a lease of
-     * {@link dev.pinwheel.etcd.v3.lease.Leases#grant} instead.
+     * <p>Each write needs a new lease, and the previous write's lease stays in etcd, without a key, until it expires.
+     * If you write a key many times per TTL, attach it to a lease from {@link dev.pinwheel.etcd.v3.lease.Leases#grant}
+     * instead.
      *
-     * <p>The time begins when etcd grants the lease, just before the write is sent. If the write has to wait for longer
-     * than that time, for example behind thousands of other calls of the client, etcd refuses it with
-     * {@code LEASE_NOT_FOUND}.
+     * <p>The TTL starts when etcd grants the lease, just before the write is sent. If the write is delayed for longer
+     * than the TTL, for example behind thousands of queued calls, etcd rejects it with {@code LEASE_NOT_FOUND}.
      *
      * @param ttl rounded up to whole seconds. etcd raises it to its minimum, which is 2 s by default
-     * @throws IllegalArgumentException if the time is not positive, or the key has a lease already
+     * @throws IllegalArgumentException if the TTL is not positive, or this put already uses {@code withLease} or
+     *     {@link #keepLease}
      */
     @CheckReturnValue
     public Put withTtl(Duration ttl) {
@@ -149,10 +150,10 @@ public final class Put implements Operation {
     }
 
     /**
-     * Keeps the lease that the key has. etcd refuses the write if the key does not exist. By default, a write detaches
+     * Keeps the lease that the key has. etcd rejects the write if the key does not exist. By default, a write detaches
      * the key from its lease.
      *
-     * @throws IllegalArgumentException if this write has another lease already
+     * @throws IllegalArgumentException if this put already uses {@code withLease} or {@link #withTtl}
      */
     @CheckReturnValue
     public Put keepLease() {
@@ -160,10 +161,7 @@ public final class Put implements Operation {
         return new Put(new Options(o.key, o.value, o.leaseId, o.ttl, true, o.returnsPrevious));
     }
 
-    /**
-     * Returns the entry as it was before the write in {@link Result#previous()}. By default, the result does not have
-     * it.
-     */
+    /** Includes the overwritten entry in {@link Result#previous()}. By default, it is omitted. */
     @CheckReturnValue
     public Put returnPrevious() {
         Options o = options;
@@ -185,12 +183,12 @@ public final class Put implements Operation {
         return options.value.isEmpty();
     }
 
-    /** Returns the id of the lease to attach the key to, or 0 if there is none. */
+    /** Returns the ID of the lease to attach the key to, or 0 if there is none. */
     public long leaseId() {
         return options.leaseId;
     }
 
-    /** Returns after what time etcd deletes the key, if {@link #withTtl} was used. */
+    /** Returns the TTL set with {@link #withTtl}, if any. */
     public Optional<Duration> ttl() {
         return options.ttl;
     }
@@ -215,7 +213,7 @@ public final class Put implements Operation {
         return options.hashCode();
     }
 
-    /** Returns one line for a log, such as {@code put "config/color"}. It does not show the value. */
+    /** Returns a one-line description, such as {@code put "config/color"}. It does not show the value. */
     @Override
     public String toString() {
         return "put " + options.key;

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Operations that etcd applies together, depending on conditions. Immutable: each method returns a new object.
+ * Operations that etcd applies atomically, depending on conditions. Immutable: each method returns a new object.
  *
  * <pre>{@code
  * Txn.Result result = etcd.kv().commit(Txn.when(Condition.valueIs("state", "open"))
@@ -15,13 +15,13 @@ import java.util.stream.Stream;
  *         .otherwise(Get.key("state")));
  * }</pre>
  *
- * <p>etcd applies the operations of a branch in order: a {@link Get} after a {@link Put} sees the new value. If one of
- * them fails, none is applied.
+ * <p>etcd applies a branch's operations in order, so a {@link Get} after a {@link Put} sees the new value. If one
+ * operation fails, none is applied. All conditions are evaluated before any operation runs, so a nested transaction's
+ * conditions do not see earlier writes in the enclosing branch.
  *
- * <p>By default, etcd accepts at most 128 conditions, and 128 operations in each branch; {@code --max-txn-ops} of the
- * servers changes that. A transaction inside of a transaction may use what the outer one has left of them. In one
- * branch, a key can be put only once, and not be put and deleted. {@link Kv#transact} is easier to use for changes that
- * depend on what was read.
+ * <p>By default, etcd accepts at most 128 conditions, and 128 operations per branch; see the server's
+ * {@code --max-txn-ops} flag. A nested transaction can use whatever the outer one leaves of that limit. A branch must
+ * not put a key twice, or both put and delete it. {@link Kv#transact} is easier to use for read-modify-write changes.
  */
 public final class Txn implements Operation {
     private final List<Condition> conditions;
@@ -52,7 +52,7 @@ public final class Txn implements Operation {
     }
 
     /**
-     * Adds operations to the branch for the case that all conditions hold.
+     * Adds operations to run if all conditions hold.
      *
      * @throws IllegalArgumentException if the branch would write a key twice
      */
@@ -68,7 +68,7 @@ public final class Txn implements Operation {
     }
 
     /**
-     * Adds operations to the branch for the case that a condition does not hold.
+     * Adds operations to run if any condition is false.
      *
      * @throws IllegalArgumentException if the branch would write a key twice
      */
@@ -93,12 +93,12 @@ public final class Txn implements Operation {
         return conditions;
     }
 
-    /** Returns the operations for the case that all conditions hold. */
+    /** Returns the operations to run if all conditions hold. */
     public List<Operation> thenBranch() {
         return thenBranch;
     }
 
-    /** Returns the operations for the case that a condition does not hold. */
+    /** Returns the operations to run if any condition is false. */
     public List<Operation> otherwiseBranch() {
         return otherwiseBranch;
     }
@@ -116,14 +116,14 @@ public final class Txn implements Operation {
         return 31 * (31 * conditions.hashCode() + thenBranch.hashCode()) + otherwiseBranch.hashCode();
     }
 
-    /** Returns one line for a log, such as {@code transaction: when ["state" VALUE EQUAL] then [put "state"]}. */
+    /** Returns a one-line description, such as {@code transaction: when ["state" VALUE EQUAL] then [put "state"]}. */
     @Override
     public String toString() {
         return "transaction: when " + firstOf(conditions) + " then " + firstOf(thenBranch)
                 + (otherwiseBranch.isEmpty() ? "" : " otherwise " + firstOf(otherwiseBranch));
     }
 
-    /** Shortens a list, because an exception has its reason after the transaction. */
+    /** Abbreviates a list, so that a long transaction does not bury the reason that follows it in an error message. */
     private static String firstOf(List<?> parts) {
         int shown = 4;
         return parts.size() <= shown

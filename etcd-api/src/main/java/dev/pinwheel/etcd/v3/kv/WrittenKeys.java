@@ -6,7 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** What one branch of a transaction writes. Refuses what etcd refuses: writing a key twice. */
+/** Collects the keys that one transaction branch writes, and rejects duplicate writes by the same rules as etcd. */
 final class WrittenKeys {
     private final Set<Bytes> puts = new HashSet<>();
     private final List<KeyRange> deletes = new ArrayList<>();
@@ -19,11 +19,14 @@ final class WrittenKeys {
         }
     }
 
-    /** Goes through the operations in the same order as etcd, which does not compare every pair of them. */
+    /**
+     * Checks deletes, then nested transactions, then puts, as etcd does. The order matters because etcd does not
+     * compare every pair of operations.
+     */
     private static WrittenKeys of(List<Operation> branch) {
         WrittenKeys written = new WrittenKeys();
         for (Operation operation : branch) {
-            // etcd takes no notice of deleted ranges without end.
+            // etcd's duplicate check ignores open-ended delete ranges.
             if (operation instanceof Delete delete && !delete.range().end().isEmpty()) {
                 written.deletes.add(delete.range());
             }

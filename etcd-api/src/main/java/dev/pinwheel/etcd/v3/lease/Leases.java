@@ -10,36 +10,37 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Keys that disappear when their owner does.
+ * Manages leases, which let keys expire when their owner stops running.
  *
- * <p>A time to live is rounded up to whole seconds, and must be positive. etcd raises it to its minimum, which is 2 s
- * by default.
+ * <p>A time to live (TTL) must be positive, and is rounded up to whole seconds. etcd raises it to its minimum, which is
+ * 2 s by default.
  *
- * <p>Every method can throw an {@link dev.pinwheel.etcd.EtcdException}. If no member answers, {@code register},
- * {@code openSession}, {@code grant} and {@code grantOnce} try again until the deadline for calls, unless no member has
- * ever answered this client. Thread-safe.
+ * <p>Every method can throw an {@link dev.pinwheel.etcd.EtcdException}. If no member responds, {@code register},
+ * {@code openSession}, {@code grant} and {@code grantOnce} retry until the call deadline, provided that this client has
+ * reached a member before. Thread-safe.
  *
- * <p>If a grant gets no response, {@code grant} and {@code grantOnce} ask for another lease, with a new id, and fail
- * with the outcome {@code UNKNOWN} if they get none. So any call that needs a new lease can leave behind a lease
- * without keys, which expires by itself. {@code revoke} is retried, too. If an attempt of {@code renew} or
- * {@code keepAlive} may have reached etcd, the call fails with {@code NOT_APPLIED} only if etcd refuses it.
+ * <p>If a grant gets no response, {@code grant} and {@code grantOnce} retry with a new lease ID, and fail with the
+ * outcome {@code UNKNOWN} if no attempt succeeds. Any call that needs a new lease can therefore leave behind an empty
+ * lease, which expires on its own. {@code revoke} is also retried. Once an attempt of {@code renew} or
+ * {@code keepAlive} may have reached etcd, the call fails with {@code NOT_APPLIED} only if etcd rejects it.
  */
 public interface Leases {
 
     /**
-     * Keeps a key in etcd while this process lives. For service registries. Replaces the value if the key exists.
+     * Keeps a key in etcd while this process is running, typically for service registration. Replaces any existing
+     * value.
      *
-     * <p>The client watches the key. If its lease is lost, or it is deleted or has an older value, as after a restore,
-     * the client reports that to {@link dev.pinwheel.etcd.ClientListener#registrationLost} and writes it again. If
-     * another process has written the key, the client reports that, and waits until the key is absent. If etcd refuses
-     * the write, the client logs a warning and goes on trying.
+     * <p>The client watches the key. If the lease is lost, or the key is deleted or reverts to an older value (as after
+     * a restore), the client calls {@link dev.pinwheel.etcd.ClientListener#registrationLost} and rewrites the key. If
+     * another process overwrites the key, the client reports that and waits until the key is deleted. If etcd rejects
+     * the write, the client logs a warning and keeps trying.
      *
-     * <p>Watching needs the permission to read the key. Without it, the client logs one warning, and writes the key
-     * again only after its lease was lost. It then overwrites the key, even if another process has written it.
+     * <p>Watching requires read permission for the key. Without it, the client logs one warning, and rewrites the key
+     * only after losing its lease. It does so even if another process has written the key.
      *
-     * <p>If this fails with the outcome {@code UNKNOWN} and may have replaced a value, the key stays until {@code ttl}
-     * has passed. An interrupt or a cancellation deletes the key if it was written, as closing the registration does.
-     * Its outcome is {@code UNKNOWN}, too.
+     * <p>If this call fails with the outcome {@code UNKNOWN} and may have replaced a value, the key remains until
+     * {@code ttl} has passed. If the call is interrupted or cancelled, the outcome is also {@code UNKNOWN}, but the
+     * client deletes the key if it was written, as closing the registration would.
      *
      * <pre>{@code
      * Put address = Put.of("services/web/7", "10.0.0.7:8080");
@@ -54,7 +55,7 @@ public interface Leases {
      *
      * @param put the key and its first value, without a lease
      * @param ttl how long the key remains after the process has died
-     * @throws IllegalArgumentException if {@code put} has a lease or a time to live of its own
+     * @throws IllegalArgumentException if {@code put} has a lease or a TTL of its own
      */
     @CheckReturnValue
     Registration register(Put put, Duration ttl);
@@ -76,25 +77,25 @@ public interface Leases {
     /**
      * Keeps an existing lease alive, for example after a restart.
      *
-     * <p>Each call returns a new handle. If one of this client's handles of a lease is closed or lost, the others count
-     * as lost at once, and the client revokes the lease. {@link Lease#detach()} ends only its own handle.
+     * <p>Each call returns a new handle. If one of this client's handles to a lease is closed or lost, the others are
+     * immediately considered lost, and the client revokes the lease. {@link Lease#detach()} affects only its own
+     * handle.
      *
-     * <p>Use this only for a lease from {@link #grant} or {@link #grantOnce}. For the lease of {@link Put#withTtl}, or
-     * of another etcd client, the grant may have been sent twice with the same id. If someone revokes such a lease and
-     * the delayed copy then arrives, etcd creates the lease again without its keys, so renewals succeed and report no
-     * loss.
+     * <p>Use this only for a lease from {@link #grant} or {@link #grantOnce}. {@link Put#withTtl} and other etcd
+     * clients may send a grant twice with the same ID. If the lease is revoked before the delayed duplicate arrives,
+     * etcd recreates it without its keys, so renewals succeed and the loss goes unnoticed.
      *
      * @throws dev.pinwheel.etcd.RefusedException if the lease does not exist
      */
     @CheckReturnValue
     Lease keepAlive(long id);
 
-    /** Grants a lease that the client does not keep alive, and returns its id. */
+    /** Grants a lease that the client does not keep alive, and returns its ID. */
     @CheckReturnValue
     long grantOnce(Duration ttl);
 
     /**
-     * Renews a lease once: its time to live begins again.
+     * Renews a lease once, which resets its TTL.
      *
      * <p>As with {@link #keepAlive}, the lease should come from {@link #grant} or {@link #grantOnce}.
      *
@@ -103,24 +104,24 @@ public interface Leases {
     void renew(long id);
 
     /**
-     * Ends a lease, which deletes its keys. If this client keeps the lease alive, the lease counts as lost afterwards,
-     * unless the call has failed with the outcome {@code NOT_APPLIED}.
+     * Revokes a lease, which deletes its keys. If this client was keeping the lease alive, it is then considered lost,
+     * unless the call fails with the outcome {@code NOT_APPLIED}.
      *
      * @throws dev.pinwheel.etcd.RefusedException if the lease does not exist
      */
     void revoke(long id);
 
     /**
-     * Returns how long a lease will live if it is not renewed, and its keys.
+     * Returns a lease's granted and remaining TTL, and its keys.
      *
-     * <p>etcd refuses this to a user who may not read each of the keys. {@link #times} has no such limit.
+     * <p>etcd rejects this call unless the user can read all of the keys. {@link #times} has no such restriction.
      *
      * @throws dev.pinwheel.etcd.RefusedException if the lease does not exist
      */
     TimeToLive timeToLive(long id);
 
     /**
-     * Returns how long a lease will live if it is not renewed.
+     * Returns a lease's granted and remaining TTL.
      *
      * @throws dev.pinwheel.etcd.RefusedException if the lease does not exist
      */
@@ -129,15 +130,15 @@ public interface Leases {
         return new Times(all.granted(), all.remaining());
     }
 
-    /** Returns the ids of all leases in the cluster. */
+    /** Returns the IDs of all leases in the cluster. */
     List<Long> list();
 
     /**
      * The state of a lease.
      *
-     * @param granted the time to live after each renewal
-     * @param remaining what is left of it, in whole seconds
-     * @param keys the keys that etcd deletes when the lease ends; those outside of the client's namespace are left out
+     * @param granted the TTL after each renewal
+     * @param remaining the time until the lease expires, in whole seconds
+     * @param keys the keys attached to the lease, excluding any outside the client's namespace
      */
     record TimeToLive(Duration granted, Duration remaining, List<Bytes> keys) {
 
@@ -150,14 +151,14 @@ public interface Leases {
     }
 
     /**
-     * The times of a lease.
+     * A lease's granted and remaining TTL.
      *
-     * @param granted the time to live after each renewal
-     * @param remaining what is left of it, in whole seconds
+     * @param granted the TTL after each renewal
+     * @param remaining the time until the lease expires, in whole seconds
      */
     record Times(Duration granted, Duration remaining) {
 
-        /** Checks that both are given. */
+        /** Checks that neither value is null. */
         public Times {
             requireNonNull(granted, "granted");
             requireNonNull(remaining, "remaining");
@@ -167,17 +168,18 @@ public interface Leases {
     /**
      * A key that the client keeps in etcd. Thread-safe.
      *
-     * <p>It lives until it, its session or its client is closed, even if the application no longer refers to it.
+     * <p>The key stays registered until you close the registration, its session or its client, even if the application
+     * drops all references to it.
      */
     interface Registration extends AutoCloseable {
 
         /**
-         * Writes another text to the same key, even if another process has written it last. No attempt of an earlier
-         * update can overwrite it, if the user may read the key.
+         * Replaces the key's value, even if another process wrote it last. A delayed attempt of an earlier update
+         * cannot overwrite it, provided that the user can read the key.
          */
         void update(String value);
 
-        /** Writes other bytes to the same key, as {@link #update(String)} does. */
+        /** Replaces the key's value with bytes; see {@link #update(String)}. */
         void update(Bytes value);
 
         /**
@@ -194,8 +196,8 @@ public interface Leases {
         /**
          * Deletes the key. Closing twice does nothing.
          *
-         * <p>Waits for etcd at most for the deadline for calls, and at most 3 s if the cluster serves nothing. The
-         * client then goes on trying until it is closed. If it does not succeed, the key ends with its lease.
+         * <p>Blocks for at most the call deadline, or at most 3 s if the cluster is unavailable. The client then keeps
+         * trying in the background until it is closed. If it never succeeds, the key is deleted when its lease ends.
          */
         @Override
         void close();

@@ -1,5 +1,5 @@
 /**
- * Locks and elections between processes. Start with {@link dev.pinwheel.etcd.v3.lock.Locks} and
+ * Distributed locks and leader elections. Start with {@link dev.pinwheel.etcd.v3.lock.Locks} and
  * {@link dev.pinwheel.etcd.v3.lock.Elections}.
  */
 @NullMarked

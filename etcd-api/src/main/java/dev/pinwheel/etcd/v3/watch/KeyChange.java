@@ -4,22 +4,22 @@ import static java.util.Objects.requireNonNull;
 
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 
-/** What has happened to one key of a mirror. See {@link Mirror#onKeyChanges}. */
+/** A change to one key in a mirror. See {@link Mirror#onKeyChanges}. */
 public sealed interface KeyChange {
 
     /** Returns the new entry; for a removal, the last one that the listener has received. */
     KeyValue entry();
 
     /**
-     * Returns the key as text.
+     * Returns the key as a string.
      *
-     * @throws IllegalStateException if it is not valid UTF-8; then use {@link KeyValue#keyBytes()}
+     * @throws IllegalStateException if it is not valid UTF-8; in that case, use {@link KeyValue#keyBytes()}
      */
     default String key() {
         return entry().key();
     }
 
-    /** A key exists that the listener does not have. */
+    /** A key was created, or already existed when the listener was added. */
     record Added(KeyValue entry) implements KeyChange {
 
         public Added {

@@ -21,20 +21,20 @@ import java.util.function.Consumer;
  * }
  * }</pre>
  *
- * <p>The copy always shows the range as it was at one revision: a transaction appears as a whole. While no endpoint
- * responds, the copy stays as it is, and {@link #age()} grows. If the watch ends, for example because the permission to
- * read the range was revoked, every method throws the reason. So a copy that is no longer updated is never mistaken for
- * a current one. The client also tells {@link dev.pinwheel.etcd.ClientListener#mirrorEnded}.
+ * <p>The copy always reflects a single revision, so transactions appear atomically. While no endpoint responds, the
+ * copy stays unchanged and {@link #age()} grows. If the watch ends, for example because read permission was revoked,
+ * reads throw the exception that ended it, so that you cannot mistake a dead copy for a current one. The client also
+ * calls {@link dev.pinwheel.etcd.ClientListener#mirrorEnded}.
  *
  * <p>A mirror sends a small read every five seconds, to confirm that the copy is current. If the member does not report
  * the watch's progress in time, the mirror also asks etcd to compare the range with the copy, for which etcd reads all
  * entries of the range.
  *
- * <p>A large range is loaded in pages of one revision. If etcd compacts that revision meanwhile, the load begins again,
- * and {@link #await} can miss its deadline. So let etcd keep its history for longer than a load takes.
+ * <p>A large range is loaded in pages, at a single revision. If etcd compacts that revision during the load, the load
+ * restarts, and {@link #await} can miss its deadline. Configure etcd to retain history for longer than a load takes.
  *
- * <p>If reads show later changes for 30 s while the copy does not move, the mirror loads the range again, and reports a
- * gap.
+ * <p>If the mirror's reads show newer changes for 30 s while the copy makes no progress, the mirror reloads the range
+ * and reports a gap.
  *
  * <p>Once a mirror has a listener, it runs until it or its client is closed, even if the application keeps no reference
  * to it. If the application drops a mirror that has never had a listener, the client closes the mirror, and logs where
@@ -45,7 +45,7 @@ public interface Mirror extends AutoCloseable {
     /** Returns the entry of a key, if the copy has it. */
     Optional<KeyValue> get(String key);
 
-    /** Returns all entries at one revision, in key order. The list never changes, and costs no copy. */
+    /** Returns all entries at one revision, in key order. The list is immutable, and is returned without copying. */
     List<KeyValue> entries();
 
     /**
@@ -71,8 +71,8 @@ public interface Mirror extends AutoCloseable {
     /**
      * The range as it was at a position.
      *
-     * @param entries in key order. Those of a mirror never change, and cost no copy
-     * @param position also advances while the entries do not change
+     * @param entries the entries in key order; a mirror provides an immutable list without copying
+     * @param position the position of this state, which advances even if the entries do not change
      */
     record Contents(List<KeyValue> entries, WatchPosition position) {
 
@@ -86,11 +86,11 @@ public interface Mirror extends AutoCloseable {
     Duration age();
 
     /**
-     * Calls {@code listener} with all entries, first on this thread and then after changes. If it takes longer than the
-     * next change, it skips to the latest entries.
+     * Calls {@code listener} with all entries, first on this thread and then after changes. A listener that falls
+     * behind skips to the latest entries.
      *
-     * <p>After a change the mirror calls its listeners one after the other, in the order in which they were added. So a
-     * later one can rely on what an earlier one has done, and a slow one holds up those after it.
+     * <p>After a change, the mirror calls its listeners one at a time, in the order they were added. A listener can
+     * therefore rely on the work of earlier ones, and a slow listener delays those after it.
      *
      * <p>An exception from the first call is thrown here. Later ones go to
      * {@link dev.pinwheel.etcd.ClientListener#callbackFailed}.
@@ -110,14 +110,15 @@ public interface Mirror extends AutoCloseable {
      * });
      * }</pre>
      *
-     * <p>The first call runs on this thread, and has every entry as added, or none if the range is empty. So the
-     * listener has the whole range when this method returns. Each later call has the changes of one revision. The calls
-     * come in order and one at a time, and may block. They do not hold up the mirror, so {@link #entries} and
-     * {@link #await} can be ahead of them.
+     * <p>The first call runs on this thread and reports every existing entry, if any, as added, so the listener has
+     * seen the whole range when this method returns. Each later call reports the changes of one revision. Calls are
+     * made in order, one at a time, and may block. They do not delay the mirror, so {@link #entries} and {@link #await}
+     * can be ahead of them.
      *
-     * <p>One call has the difference of several revisions after a gap, and when 4 MiB of changes wait for the listener.
-     * A key that was deleted and created again meanwhile is removed and added. A key that came and went while the
-     * listener or the mirror was behind may not appear. If you need every write, use a watch.
+     * <p>After a gap, or when 4 MiB of changes are queued for the listener, one call reports the net changes of several
+     * revisions. A key that was deleted and recreated in that time is reported as removed and added. A key that was
+     * created and deleted while the listener or the mirror was behind may not appear at all. If you need every write,
+     * use a watch.
      *
      * <p>An exception from the first call is thrown here, and the listener is not called again. Later ones go to
      * {@link dev.pinwheel.etcd.ClientListener#callbackFailed}, and their changes are not repeated.
@@ -133,9 +134,9 @@ public interface Mirror extends AutoCloseable {
     /**
      * The changes that lead from one state of the range to a later one.
      *
-     * @param keys first the removed keys and then the others, each in key order. Only the first call can have none
-     * @param isInitial whether this is the first call, with the entries that were there before the listener
-     * @param position of the state after these changes
+     * @param keys the removals followed by the other changes, each in key order; can be empty only in the first call
+     * @param isInitial whether this is the first call, which reports the entries that already existed
+     * @param position the position after these changes
      */
     record Changes(List<KeyChange> keys, boolean isInitial, WatchPosition position) {
 
@@ -146,14 +147,14 @@ public interface Mirror extends AutoCloseable {
     }
 
     /**
-     * Waits until the copy includes a position, such as that of your own write.
+     * Waits until the copy has caught up with a position, for example to read your own write.
      *
      * @throws DeadlineExceededException if that takes longer than the client's deadline
-     * @throws IllegalArgumentException if the position is one of the v2 API or of another cluster
+     * @throws IllegalArgumentException if the position is from the v2 API or a different cluster
      */
     void await(WatchPosition position);
 
-    /** Ends the watch. Every later call throws an {@link IllegalStateException}. */
+    /** Stops the watch. All other methods then throw an {@link IllegalStateException}. */
     @Override
     void close();
 }

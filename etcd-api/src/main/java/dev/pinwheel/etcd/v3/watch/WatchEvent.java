@@ -12,8 +12,9 @@ import java.util.Optional;
 public sealed interface WatchEvent {
 
     /**
-     * Returns the position to store: a watch from here continues after this event. The changes of one transaction share
-     * a revision. Before the last of them, the position is that before the transaction, so that none is lost.
+     * Returns the position from which to resume after this event. A transaction's events share a revision, so all but
+     * the last return the position before the transaction. Resuming from there redelivers the whole transaction rather
+     * than losing part of it.
      */
     WatchPosition position();
 
@@ -21,8 +22,8 @@ public sealed interface WatchEvent {
      * A key was written.
      *
      * @param entry the key with its new value
-     * @param previous the entry before, if the watch asked for it with {@link WatchOptions#withPrevious}. Empty for a
-     *     new key, and if etcd has deleted that revision from its history
+     * @param previous the previous entry, if requested with {@link WatchOptions#withPrevious}. Empty for a new key, or
+     *     if etcd has compacted that revision
      */
     record Put(KeyValue entry, Optional<KeyValue> previous, WatchPosition position) implements WatchEvent {
 
@@ -33,9 +34,9 @@ public sealed interface WatchEvent {
         }
 
         /**
-         * Returns the key as text.
+         * Returns the key as a string.
          *
-         * @throws IllegalStateException if it is not valid UTF-8; then use {@link KeyValue#keyBytes()}
+         * @throws IllegalStateException if it is not valid UTF-8; in that case, use {@link KeyValue#keyBytes()}
          */
         public String key() {
             return entry.key();
@@ -45,7 +46,7 @@ public sealed interface WatchEvent {
     /**
      * A key was deleted, or its lease has ended.
      *
-     * @param revision at which that happened
+     * @param revision the revision of the deletion
      * @param previous the deleted entry, if the watch asked for it with {@link WatchOptions#withPrevious} and etcd
      *     still has it in its history
      */
@@ -59,9 +60,9 @@ public sealed interface WatchEvent {
         }
 
         /**
-         * Returns the key as text.
+         * Returns the key as a string.
          *
-         * @throws IllegalStateException if it is not valid UTF-8; then use {@link #keyBytes()}
+         * @throws IllegalStateException if it is not valid UTF-8; in that case, use {@link #keyBytes()}
          */
         public String key() {
             return keyBytes.utf8();
@@ -72,7 +73,7 @@ public sealed interface WatchEvent {
      * All entries of the range at one revision, in key order. They replace everything that the watch has delivered
      * before.
      *
-     * @param afterGap whether changes were lost before this snapshot, because the cluster no longer has them
+     * @param afterGap whether the watch may have missed changes before this snapshot
      */
     record Snapshot(List<KeyValue> entries, boolean afterGap, WatchPosition position) implements WatchEvent {
 

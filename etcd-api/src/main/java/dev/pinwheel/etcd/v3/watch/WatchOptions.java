@@ -40,14 +40,14 @@ public final class WatchOptions {
     }
 
     /**
-     * Starts with the first change after the watch has read the store's revision. The blocking {@code watch} returns
-     * after that read. Those of {@code async()} return before it, and the client's writes wait for it. So the watch
-     * delivers every write that its client begins after {@code watch}, or a publisher's {@code subscribe}, has
-     * returned.
+     * Reads the store's current revision, and starts with the first change after it. The blocking {@code watch} returns
+     * after that read. The asynchronous methods return before it, but the client holds back its writes until the read
+     * completes. Either way, the watch delivers every write that the same client starts after {@code watch}, or a
+     * publisher's {@code subscribe}, has returned.
      *
-     * <p>A watch of {@code async()} can miss what another client writes right after the method has returned. If you
-     * need those writes, or if you open thousands of watches and want to save their reads, read once, and start
-     * {@link #from from} the position of that read.
+     * <p>An asynchronous watch can miss writes that another client makes right after the method returns. If you need
+     * those writes, or want to avoid one read per watch when opening thousands, read once and start {@link #from from}
+     * that read's position.
      */
     public static WatchOptions fromNow() {
         return new WatchOptions(Optional.empty(), Set.of());
@@ -59,12 +59,13 @@ public final class WatchOptions {
     }
 
     /**
-     * Continues after a read, an event, or a stored position. In another cluster, the watch starts with a gap.
+     * Resumes after a read, an event or a stored position. If the position is from a different cluster, the watch
+     * starts with a gap.
      *
      * <p>A watch that starts in the past waits up to 100 ms for its first events, because etcd reads its history at
      * that interval.
      *
-     * @throws IllegalArgumentException if the position is one of the v2 API
+     * @throws IllegalArgumentException if the position is from the v2 API
      */
     public static WatchOptions from(WatchPosition position) {
         requireNonNull(position, "position");
@@ -79,7 +80,7 @@ public final class WatchOptions {
      * Starts with the first change after a revision, in whichever cluster responds. A revision that the cluster has not
      * reached yet leads to a gap, because the cluster must have been restored from a backup.
      *
-     * @param revision the last one that the watch leaves out, such as that of a read
+     * @param revision the last revision to skip, such as a read's revision
      * @throws IllegalArgumentException if the revision is negative
      */
     public static WatchOptions after(long revision) {
@@ -96,9 +97,9 @@ public final class WatchOptions {
     }
 
     /**
-     * Leaves out the events of writes. By default, a watch delivers them.
+     * Filters out put events. By default, a watch delivers them.
      *
-     * @throws IllegalArgumentException if those of deletions are left out, too
+     * @throws IllegalArgumentException if delete events are also filtered out
      */
     @CheckReturnValue
     public WatchOptions withoutPuts() {
@@ -106,16 +107,16 @@ public final class WatchOptions {
     }
 
     /**
-     * Leaves out the events of deletions. By default, a watch delivers them.
+     * Filters out delete events. By default, a watch delivers them.
      *
-     * @throws IllegalArgumentException if those of writes are left out, too
+     * @throws IllegalArgumentException if put events are also filtered out
      */
     @CheckReturnValue
     public WatchOptions withoutDeletes() {
         return with(Choice.WITHOUT_DELETES);
     }
 
-    /** Adds the entry before each change to its event. By default, events do not have it. */
+    /** Includes the key's previous entry in each event. By default, it is omitted. */
     @CheckReturnValue
     public WatchOptions withPrevious() {
         return with(Choice.WITH_PREVIOUS);
@@ -156,7 +157,7 @@ public final class WatchOptions {
         return !choices.contains(Choice.WITHOUT_DELETES);
     }
 
-    /** Returns whether events have the entry before the change. */
+    /** Returns whether events include the previous entry. */
     public boolean hasPrevious() {
         return choices.contains(Choice.WITH_PREVIOUS);
     }
@@ -171,7 +172,7 @@ public final class WatchOptions {
         return start.hashCode() + choices.hashCode();
     }
 
-    /** Returns one line for a log. */
+    /** Returns a one-line description. */
     @Override
     public String toString() {
         return "WatchOptions[" + start.map(from -> "from " + from).orElse("from now")

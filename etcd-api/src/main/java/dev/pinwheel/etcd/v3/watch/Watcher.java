@@ -11,8 +11,8 @@ import java.util.Iterator;
 import java.util.Optional;
 
 /**
- * Delivers every change of a range, once and in order.
- * {@link dev.pinwheel.etcd.v3.kv.Kv#watch(dev.pinwheel.etcd.v3.kv.KeyRange)} names the limits.
+ * Delivers every change in a range, once and in order. See
+ * {@link dev.pinwheel.etcd.v3.kv.Kv#watch(dev.pinwheel.etcd.v3.kv.KeyRange)} for the limits of this guarantee.
  *
  * <pre>{@code
  * try (Watcher watcher = etcd.kv().watch(KeyRange.prefix("services/"))) {
@@ -22,14 +22,15 @@ import java.util.Optional;
  * }
  * }</pre>
  *
- * <p>Failing endpoints do not end a watch: it continues at others, and waits while there is none. A watch ends with
+ * <p>Endpoint failures do not end a watch: it resumes on another endpoint, or waits until one is available. A watch
+ * ends with:
  *
  * <ul>
  *   <li>a {@link WatchGapException} if changes were lost, unless {@link WatchOptions#snapshotAfterGap} was asked for;
- *   <li>a {@link RefusedException} if etcd refuses it, for example because the permission to read the range was
+ *   <li>a {@link RefusedException} if etcd rejects it, for example because the permission to read the range was
  *       revoked;
- *   <li>an {@link InvalidResponseException} if what responds again and again is not etcd;
- *   <li>a {@link CallCancelledException} with a cause if the client itself fails, for example without memory;
+ *   <li>an {@link InvalidResponseException} if responses repeatedly come from something other than etcd;
+ *   <li>a {@link CallCancelledException} with a cause if the client itself fails, for example by running out of memory;
  *   <li>{@link #close()}.
  * </ul>
  *
@@ -40,10 +41,10 @@ import java.util.Optional;
  * <p>If the application drops its last reference to a watcher, the client closes the watcher, and logs where it was
  * opened.
  *
- * <p>A change must fit the client's {@link dev.pinwheel.etcd.ClientBuilder#bodyLimit}. With
- * {@link WatchOptions#withPrevious}, the previous value counts, too. A longer change ends the watch with an
- * {@link InvalidResponseException} that names the limit, and watches that do not include that key continue. If a proxy
- * has a lower limit for gRPC messages, the watch ends with the proxy's refusal, and the other watches reconnect.
+ * <p>Each change must fit within the client's {@link dev.pinwheel.etcd.ClientBuilder#bodyLimit}, including the previous
+ * value if you use {@link WatchOptions#withPrevious}. A larger change ends the watch with an
+ * {@link InvalidResponseException} that names the limit. Watches that do not cover that key continue. If a proxy has a
+ * lower gRPC message limit, the watch ends with the proxy's error, and the other watches reconnect.
  *
  * <p>Not thread-safe, except for {@link #close()}.
  */
@@ -60,7 +61,7 @@ public interface Watcher extends Iterable<WatchEvent>, AutoCloseable {
     WatchEvent next();
 
     /**
-     * Waits for the next event for a limited time. Returns an empty result if none arrives; nothing is lost by that.
+     * Waits for the next event, with a timeout. Returns empty if none arrives in time. A timeout does not lose events.
      *
      * @throws EtcdException as {@link #next()} does
      * @throws IllegalArgumentException if the time is negative
@@ -69,12 +70,15 @@ public interface Watcher extends Iterable<WatchEvent>, AutoCloseable {
     Optional<WatchEvent> next(Duration atMost);
 
     /**
-     * Returns how far the watch has come. The position also advances while the range does not change. That of a watch
-     * {@link WatchOptions#fromSnapshot()} is revision 0 until its first snapshot was taken.
+     * Returns the position from which to resume this watch. It advances even if the range does not change. With
+     * {@link WatchOptions#fromSnapshot()}, it is revision 0 until you have received the first snapshot.
      */
     WatchPosition position();
 
-    /** Returns an iterator whose {@code next()} is {@link #next()}. It has a next event until the watcher is closed. */
+    /**
+     * Returns an iterator that delegates to {@link #next()}. Its {@code hasNext()} blocks until an event arrives or
+     * {@code next()} would throw, and returns false only if the watcher is closed.
+     */
     @Override
     Iterator<WatchEvent> iterator();
 
