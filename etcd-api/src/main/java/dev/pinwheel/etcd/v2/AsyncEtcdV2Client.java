@@ -12,8 +12,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * {@link EtcdV2Client} with futures: the same arguments, results and exceptions, on the same connections. Cancelling a
- * future, or one derived from it, aborts the request. So does any other early end, such as that by {@code orTimeout}.
+ * The asynchronous version of {@link EtcdV2Client}. It has the same arguments, results and exceptions, and uses the
+ * same connections. Cancelling a future, or one derived from it, aborts the request. So does completing it early in any
+ * other way, for example with {@code orTimeout}.
  */
 public interface AsyncEtcdV2Client {
 

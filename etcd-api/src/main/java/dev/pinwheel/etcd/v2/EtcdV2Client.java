@@ -11,8 +11,8 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
- * A client for the v2 API, which etcd 2.0 to 3.5 serve; 3.4 and 3.5 only if they are started with {@code --enable-v2}.
- * Thread-safe: create one per cluster and share it.
+ * A client for the v2 API, which is available in etcd 2.0 to 3.5. Versions 3.4 and 3.5 must be started with
+ * {@code --enable-v2}. Thread-safe: create one client per cluster and share it.
  *
  * <pre>{@code
  * try (EtcdV2Client etcd = EtcdV2Client.connect("http://10.0.0.1:2379", "http://10.0.0.2:2379")) {
@@ -21,7 +21,7 @@ import java.util.function.Consumer;
  * }
  * }</pre>
  *
- * <p>Calls prefer one endpoint and try the next if it fails. What they can throw is an
+ * <p>Calls prefer one endpoint and try the next if it fails. A call that fails throws an
  * {@link dev.pinwheel.etcd.EtcdException}.
  */
 public interface EtcdV2Client extends ClusterClient {
@@ -38,7 +38,7 @@ public interface EtcdV2Client extends ClusterClient {
     /**
      * Returns a client with default options.
      *
-     * @throws IllegalArgumentException if an endpoint is not usable; the message suggests a fix
+     * @throws IllegalArgumentException if an endpoint is invalid; the message suggests a fix
      */
     static EtcdV2Client connect(String... endpoints) {
         return builder().endpoints(endpoints).build();
@@ -48,9 +48,9 @@ public interface EtcdV2Client extends ClusterClient {
     KeysApi keys();
 
     /**
-     * Returns the API for keys on servers that serve it at another path, such as {@code "/proxied/v2/keys"}.
+     * Returns the keys API for servers that serve it at a different path, such as {@code "/proxied/v2/keys"}.
      *
-     * @throws IllegalArgumentException if the path is not absolute, or has a segment {@code .} or {@code ..}
+     * @throws IllegalArgumentException if the path is not absolute, or has a {@code .} or {@code ..} segment
      */
     KeysApi keysAt(String path);
 
@@ -63,29 +63,29 @@ public interface EtcdV2Client extends ClusterClient {
     /** Returns the API for server statistics. */
     StatsApi stats();
 
-    /** Returns the versions of the member that responds and of the cluster. */
+    /** Returns the responding member's version and the cluster version. */
     Versions version();
 
     /**
-     * Sends a request to a path that has no method here. Failover works as for other calls.
+     * Sends a request to a path that this client has no method for. Failover works as it does for other calls.
      *
-     * @return the response with any status below 500; higher ones count as failures of the endpoint
+     * @return the response with any status below 500; a higher status is treated as an endpoint failure
      * @throws IllegalArgumentException if the request line is too long for an http endpoint
      */
     RawResponse call(RawRequest request);
 
-    /** Returns the same client with futures. */
+    /** Returns an asynchronous view of this client. */
     AsyncEtcdV2Client async();
 
     /**
-     * Returns a view whose calls must each end within the deadline. Without one, a call ends at the latest when every
-     * endpoint has exceeded its response timeout.
+     * Returns a view in which each call must finish within {@code deadline}. If neither the view nor the builder sets a
+     * deadline, a call can last until the response timeout has expired on every endpoint.
      *
      * @throws IllegalArgumentException if the deadline is not positive
      */
     EtcdV2Client withDeadline(Duration deadline);
 
-    /** The options of a client for the v2 API. */
+    /** Builds a client for the v2 API. */
     interface Builder extends ClientBuilder<Builder, EtcdV2Client> {
 
         /** Sets which redirects the client follows. The default is {@link RedirectPolicy#always()}. */
@@ -98,8 +98,9 @@ public interface EtcdV2Client extends ClusterClient {
         Builder repeatUnconditionalSets();
 
         /**
-         * Receives every request, probes included, as a curl command that can be pasted into a shell. For debugging:
-         * the commands contain the values, but no credentials. By default, there is no listener.
+         * Sets a listener that receives every request, including probes, as a curl command that you can paste into a
+         * shell. Use it for debugging. The commands contain values, but no credentials. By default, there is no
+         * listener.
          *
          * <pre>
          * curl -g -X PUT 'http://10.0.0.1:2379/v2/keys/foo' -H 'Content-Type: …' --data-raw 'value=bar'

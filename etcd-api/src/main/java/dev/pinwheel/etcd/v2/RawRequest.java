@@ -37,7 +37,7 @@ public final class RawRequest {
      * @param contentType such as "application/json"
      * @param bytes the whole body. It is not copied: do not change it during the call
      */
-    @SuppressWarnings("ArrayRecordComponent") // Compared by content, and a copy would cost every write.
+    @SuppressWarnings("ArrayRecordComponent") // Compared by content, and copying would slow every write.
     public record Body(String contentType, byte[] bytes) {
 
         /**
@@ -76,7 +76,7 @@ public final class RawRequest {
     /**
      * Returns a GET request.
      *
-     * @param target the path below the endpoint, and the query if there is one, both percent-encoded, such as
+     * @param target the path relative to the endpoint, and the query if there is one, both percent-encoded, such as
      *     "/v2/keys/a%20b?quorum=true"
      * @throws IllegalArgumentException if the target is not an encoded absolute path
      */
@@ -168,7 +168,7 @@ public final class RawRequest {
         return Objects.hash(method, target, body);
     }
 
-    /** Returns the method and the path. Leaves out the query and the body, because they may contain secrets. */
+    /** Returns the method and the path. Omits the query and the body, because they may contain secrets. */
     @Override
     public String toString() {
         return method + " " + target.replaceFirst("\\?.*", "");

@@ -12,10 +12,10 @@ import java.util.Objects;
  * The response to a {@link RawRequest}, as the server sent it.
  *
  * @param endpoint the endpoint that responded, as it was configured
- * @param status the HTTP status, below 500; higher ones count as failures of the endpoint
+ * @param status the HTTP status, below 500; a higher status is treated as an endpoint failure
  * @param body the whole body, or an empty array. It is not copied
  */
-@SuppressWarnings("ArrayRecordComponent") // Compared by content, and a copy would cost every read.
+@SuppressWarnings("ArrayRecordComponent") // Compared by content, and copying would slow every read.
 public record RawResponse(URI endpoint, int status, Headers headers, byte[] body) {
 
     public RawResponse {

@@ -3,10 +3,10 @@ package dev.pinwheel.etcd.v2;
 import java.net.URI;
 
 /**
- * Decides whether the client follows a redirect. It follows at most 10 in a row, and never one from https to http,
- * whatever the policy says.
+ * Decides whether the client follows a redirect. Regardless of the policy, the client follows at most 10 redirects in a
+ * row, and never one from https to http.
  *
- * <p>The client calls this on its own threads, so it must not block.
+ * <p>The client may call the policy on its own threads, so the policy must not block.
  */
 @FunctionalInterface
 public interface RedirectPolicy {
@@ -14,7 +14,7 @@ public interface RedirectPolicy {
     /**
      * Returns whether to follow a redirect. If not, the call fails.
      *
-     * @param count the number of redirects that this attempt would then have followed, 1 for the first
+     * @param count this redirect's number within the attempt, starting at 1
      */
     boolean follow(URI from, URI to, int count);
 
@@ -23,7 +23,7 @@ public interface RedirectPolicy {
         return (from, to, count) -> true;
     }
 
-    /** Returns a policy that follows none. etcd 2.0 and later send no redirects to this client. */
+    /** Returns a policy that never follows a redirect. etcd 2.0 and later do not redirect this client's requests. */
     static RedirectPolicy never() {
         return (from, to, count) -> false;
     }

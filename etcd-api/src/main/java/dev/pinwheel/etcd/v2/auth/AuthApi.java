@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.v2.auth;
 
 /**
- * Switches authentication on and off, and gives access to users and roles.
+ * Enables and disables authentication, and provides access to users and roles.
  *
  * <pre>{@code
  * etcd.auth().users().add("root", rootPassword);
@@ -10,29 +10,30 @@ package dev.pinwheel.etcd.v2.auth;
  * etcd.auth().enable();
  * }</pre>
  *
- * <p>While authentication is on, every method except {@link #isEnabled} needs the credentials of a user with the role
- * "root".
+ * <p>While authentication is enabled, every method except {@link #isEnabled} needs the credentials of a user with the
+ * "root" role.
  *
- * <p>Every method can throw an {@link dev.pinwheel.etcd.EtcdException}: an {@link AuthException} if etcd refuses, and
- * others if no endpoint can serve the call in time. Thread-safe.
+ * <p>Every method can throw an {@link dev.pinwheel.etcd.EtcdException}: an {@link AuthException} if etcd rejects the
+ * request, or another subclass if no endpoint can serve the call in time. Thread-safe.
  */
 public interface AuthApi {
 
-    /** Returns whether authentication is on. Needs no credentials. */
+    /** Returns whether authentication is enabled. Does not require credentials. */
     boolean isEnabled();
 
     /**
-     * Switches authentication on. Creates the role "guest" with all permissions if it does not exist.
+     * Enables authentication. If the "guest" role does not exist, etcd creates it with access to all keys, so requests
+     * without credentials can still read and write keys until you restrict that role.
      *
-     * @throws AuthException if there is no user "root" ({@link AuthException#isRootUserMissing()}), or authentication
-     *     is on already ({@link AuthException#isAlreadyEnabled()})
+     * @throws AuthException if there is no "root" user ({@link AuthException#isRootUserMissing()}), or authentication
+     *     is already enabled ({@link AuthException#isAlreadyEnabled()})
      */
     void enable();
 
     /**
-     * Switches authentication off. Users and roles remain.
+     * Disables authentication. Users and roles are kept.
      *
-     * @throws AuthException if authentication is off already ({@link AuthException#isAlreadyDisabled()})
+     * @throws AuthException if authentication is already disabled ({@link AuthException#isAlreadyDisabled()})
      */
     void disable();
 

@@ -9,7 +9,7 @@ import java.net.URI;
 import java.util.regex.Pattern;
 
 /**
- * etcd refused a call on users, roles or authentication, and changed nothing.
+ * Thrown when etcd rejects a call that manages users, roles or authentication. Nothing was changed.
  *
  * <p>If a user lacks the permission for a key, the call fails with a {@link dev.pinwheel.etcd.v2.keys.KeysException}
  * instead, whose code is {@link dev.pinwheel.etcd.v2.keys.ErrorCode#UNAUTHORIZED}.
@@ -37,7 +37,7 @@ public final class AuthException extends RefusedException {
      * Creates an exception.
      *
      * @param call the method and path of the request
-     * @param status the HTTP status; this API of etcd has no error codes
+     * @param status the HTTP status; this etcd API has no error codes
      */
     public AuthException(String call, int status, String serverMessage, URI endpoint) {
         super(reasonOf(status, serverMessage), describe(call, status, serverMessage, endpoint));
@@ -62,8 +62,8 @@ public final class AuthException extends RefusedException {
     }
 
     /**
-     * Returns whether a role does not exist. Reading a user can fail like this, too: etcd lets users have roles that do
-     * not exist.
+     * Returns whether a role does not exist. Reading a user can also fail this way, because etcd allows users to have
+     * roles that do not exist.
      */
     public boolean isRoleNotFound() {
         return status == NOT_FOUND && ROLE_NOT_FOUND.matcher(serverMessage).matches();
@@ -74,35 +74,35 @@ public final class AuthException extends RefusedException {
         return status == NOT_FOUND && USER_NOT_FOUND.matcher(serverMessage).matches();
     }
 
-    /** Returns whether the role to add exists already. */
+    /** Returns whether the role to add already exists. */
     public boolean isRoleExists() {
         return status == CONFLICT && ROLE_EXISTS.matcher(serverMessage).matches();
     }
 
-    /** Returns whether the user to add exists already. */
+    /** Returns whether the user to add already exists. */
     public boolean isUserExists() {
         return status == CONFLICT && USER_EXISTS.matcher(serverMessage).matches();
     }
 
     /**
-     * Returns whether authentication cannot be switched on because there is no user "root". A member without a quorum
-     * says the same after some seconds, because it cannot read the users.
+     * Returns whether authentication cannot be enabled because there is no "root" user. A member without a quorum
+     * returns the same error after a few seconds, because it cannot read the users.
      */
     public boolean isRootUserMissing() {
         return status == CONFLICT && serverMessage.startsWith(NO_ROOT);
     }
 
-    /** Returns whether authentication is on already. */
+    /** Returns whether authentication is already enabled. */
     public boolean isAlreadyEnabled() {
         return status == CONFLICT && serverMessage.equals("auth: already enabled");
     }
 
-    /** Returns whether authentication is off already. */
+    /** Returns whether authentication is already disabled. */
     public boolean isAlreadyDisabled() {
         return status == CONFLICT && serverMessage.equals("auth: already disabled");
     }
 
-    /** Returns whether the credentials are missing, wrong, or not those of a user with the role "root". */
+    /** Returns whether the credentials are missing or wrong, or belong to a user without the "root" role. */
     public boolean isUnauthorized() {
         return status == UNAUTHORIZED;
     }

@@ -4,21 +4,21 @@ import dev.pinwheel.etcd.auth.PermissionType;
 import java.util.List;
 
 /**
- * Reads and changes roles. The role "root" cannot be changed.
+ * Reads and changes roles. The "root" role cannot be changed.
  *
  * <p><b>etcd can lose concurrent changes to the same role</b>, including revocations, even though every call succeeds.
  * Make such changes one at a time, across all clients.
  *
- * <p>Every method can throw an {@link dev.pinwheel.etcd.EtcdException}: an {@link AuthException} if etcd refuses, and
- * others if no endpoint can serve the call in time.
+ * <p>Every method can throw an {@link dev.pinwheel.etcd.EtcdException}: an {@link AuthException} if etcd rejects the
+ * request, or another subclass if no endpoint can serve the call in time.
  *
- * <p>A name that is empty, "." or "..", or contains a slash, is an {@link IllegalArgumentException}, thrown before
- * anything is sent. So is an empty pattern, because etcd would then drop every request on keys from users with the
- * role. Thread-safe.
+ * <p>Methods throw {@link IllegalArgumentException} before sending anything if a name is empty, is "." or "..", or
+ * contains a slash. They also reject an empty pattern, because it would make etcd drop every key request from users
+ * with that role. Thread-safe.
  */
 public interface RolesApi {
 
-    /** Returns all roles, sorted by name. etcd leaves out those whose names begin with an underscore. */
+    /** Returns all roles, sorted by name. etcd omits those whose names start with an underscore. */
     List<Role> list();
 
     /**
@@ -31,7 +31,7 @@ public interface RolesApi {
     /**
      * Adds a role without permissions, and returns it.
      *
-     * @throws AuthException if the role exists already ({@link AuthException#isRoleExists()})
+     * @throws AuthException if the role already exists ({@link AuthException#isRoleExists()})
      */
     default Role add(String name) {
         return add(name, Permissions.none());
@@ -40,12 +40,12 @@ public interface RolesApi {
     /**
      * Adds a role, and returns it.
      *
-     * @throws AuthException if the role exists already ({@link AuthException#isRoleExists()})
+     * @throws AuthException if the role already exists ({@link AuthException#isRoleExists()})
      */
     Role add(String name, Permissions permissions);
 
     /**
-     * Removes a role. Users that have it keep its name in their list.
+     * Removes a role. etcd does not remove its name from the users that have it.
      *
      * @throws AuthException if the role does not exist ({@link AuthException#isRoleNotFound()})
      */
@@ -57,11 +57,11 @@ public interface RolesApi {
     }
 
     /**
-     * Grants all of the permissions or none, and returns the changed role.
+     * Grants permissions and returns the updated role. Either all of the permissions are granted, or none is.
      *
      * @param permissions at least one pattern
-     * @throws AuthException if the role does not exist ({@link AuthException#isRoleNotFound()}), or has one of the
-     *     permissions already (status 409)
+     * @throws AuthException if the role does not exist ({@link AuthException#isRoleNotFound()}), or already has one of
+     *     the permissions (status 409)
      */
     Role grant(String name, Permissions permissions);
 
@@ -71,7 +71,7 @@ public interface RolesApi {
     }
 
     /**
-     * Revokes permissions, and returns the changed role. Ignores permissions that the role does not have.
+     * Revokes permissions, and returns the updated role. Ignores permissions that the role does not have.
      *
      * @param permissions at least one pattern, each exactly as it was granted
      * @throws AuthException if the role does not exist ({@link AuthException#isRoleNotFound()}), or has none of the

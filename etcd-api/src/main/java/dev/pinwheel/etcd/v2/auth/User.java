@@ -8,7 +8,7 @@ import java.util.List;
  * A user. etcd never returns passwords.
  *
  * @param name the user's name
- * @param roles the names of the user's roles. In a list of all users, roles that do not exist are missing
+ * @param roles the names of the user's roles. {@link UsersApi#list} omits roles that do not exist
  */
 public record User(String name, List<String> roles) {
 

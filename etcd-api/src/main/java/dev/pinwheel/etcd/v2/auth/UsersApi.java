@@ -8,16 +8,16 @@ import java.util.List;
  * <p><b>etcd can lose concurrent changes to the same user</b>, including revocations, even though every call succeeds.
  * Make such changes one at a time, across all clients.
  *
- * <p>Every method can throw an {@link dev.pinwheel.etcd.EtcdException}: an {@link AuthException} if etcd refuses, and
- * others if no endpoint can serve the call in time.
+ * <p>Every method can throw an {@link dev.pinwheel.etcd.EtcdException}: an {@link AuthException} if etcd rejects the
+ * request, or another subclass if no endpoint can serve the call in time.
  *
- * <p>A name that is empty, "." or "..", or contains a slash, is an {@link IllegalArgumentException}, thrown before
- * anything is sent. So is a password that is empty or longer than 72 bytes in UTF-8, because etcd ignores the rest.
- * etcd accepts a name with a colon, but such a user can never log in. Thread-safe.
+ * <p>Methods throw {@link IllegalArgumentException} before sending anything if a user name is empty, is "." or "..", or
+ * contains a slash. They also reject an empty password, and one longer than 72 bytes in UTF-8, because etcd would
+ * ignore the extra bytes. etcd accepts a name with a colon, but that user can never log in. Thread-safe.
  */
 public interface UsersApi {
 
-    /** Returns all users, sorted by name. etcd leaves out those whose names begin with an underscore. */
+    /** Returns all users, sorted by name. etcd omits those whose names start with an underscore. */
     List<User> list();
 
     /**
@@ -29,35 +29,35 @@ public interface UsersApi {
     User get(String name);
 
     /**
-     * Adds a user, and returns it. The user "root" always gets the role "root".
+     * Adds a user, and returns it. The "root" user always gets the "root" role.
      *
-     * <p>Without roles, etcd's request would change the password of an existing user. The client therefore reads the
-     * user first. If two clients add the same user at the same time, both may succeed.
+     * <p>If no roles are given, the client first checks that the user does not exist, because etcd would treat the
+     * request as a password change. If two clients add the same user concurrently, both may succeed.
      *
      * @param roles the names of the user's roles, or none. etcd does not check that they exist
-     * @throws AuthException if the user exists already ({@link AuthException#isUserExists()})
+     * @throws AuthException if the user already exists ({@link AuthException#isUserExists()})
      */
     User add(String name, String password, String... roles);
 
     /**
-     * Removes a user. The user "root" cannot be removed while authentication is on.
+     * Removes a user. The "root" user cannot be removed while authentication is enabled.
      *
      * @throws AuthException if the user does not exist ({@link AuthException#isUserNotFound()})
      */
     void remove(String name);
 
     /**
-     * Grants all of the roles or none, and returns the changed user.
+     * Grants roles and returns the updated user. Either all of the roles are granted, or none is.
      *
      * @param roles the names of one or more roles. etcd does not check that they exist
-     * @throws AuthException if the user does not exist ({@link AuthException#isUserNotFound()}), or has one of the
-     *     roles already (status 409)
+     * @throws AuthException if the user does not exist ({@link AuthException#isUserNotFound()}), or already has one of
+     *     the roles (status 409)
      */
     User grant(String name, String... roles);
 
     /**
-     * Revokes all of the roles or none, and returns the changed user. Do not revoke the role "root" from the user
-     * "root": etcd does not reject that request.
+     * Revokes roles and returns the updated user. Either all of the roles are revoked, or none is. Do not revoke the
+     * "root" role from the "root" user: etcd does not reject that request.
      *
      * @param roles the names of one or more roles
      * @throws AuthException if the user does not exist ({@link AuthException#isUserNotFound()}), or does not have one
@@ -66,9 +66,9 @@ public interface UsersApi {
     User revoke(String name, String... roles);
 
     /**
-     * Changes the password of a user, and returns the user.
+     * Changes a user's password and returns the user.
      *
-     * <p>etcd's request would add a user that does not exist. The client therefore reads the user first.
+     * <p>The client first checks that the user exists, because etcd would otherwise create the user.
      *
      * @throws AuthException if the user does not exist ({@link AuthException#isUserNotFound()})
      */

@@ -16,13 +16,13 @@ public enum Action {
     CREATE("create"),
     /** An existing key was written. */
     UPDATE("update"),
-    /** The key was written on condition of its value or index. */
+    /** The key was written after its value or index matched. */
     COMPARE_AND_SWAP("compareAndSwap"),
-    /** The key was deleted on condition of its value or index. */
+    /** The key was deleted after its value or index matched. */
     COMPARE_AND_DELETE("compareAndDelete"),
     /** The key was deleted. */
     DELETE("delete"),
-    /** The cluster deleted the key because its time to live had passed. */
+    /** The cluster deleted the key because its TTL expired. */
     EXPIRE("expire");
 
     private static final Map<String, Action> BY_WIRE_NAME =

@@ -12,9 +12,9 @@ import java.util.concurrent.Flow;
  * value.cancel(true); // aborts the request too
  * }</pre>
  *
- * <p>A future fails with the {@link dev.pinwheel.etcd.EtcdException} that the method of {@link KeysApi} throws;
- * {@code join} and dependent futures wrap it in a {@link java.util.concurrent.CompletionException}. The methods
- * themselves throw at once if an argument is unusable or the client is closed.
+ * <p>A future fails with the {@link dev.pinwheel.etcd.EtcdException} that the corresponding {@link KeysApi} method
+ * throws; {@code join} and dependent futures wrap it in a {@link java.util.concurrent.CompletionException}. The methods
+ * themselves throw immediately if an argument is invalid or the client is closed.
  *
  * <p>Cancelling a future, or one derived from it, aborts the request, but etcd may have applied the write. Futures
  * complete on the executor that {@link dev.pinwheel.etcd.ClientBuilder#callbackExecutor} sets. Thread-safe.
@@ -83,14 +83,15 @@ public interface AsyncKeysApi {
 
     /**
      * Publishes every change of a key, once and in order, as {@link KeysApi#watcher} delivers them. Each subscriber has
-     * a watch of its own, which ends when it cancels its subscription.
+     * its own watch, which ends when it cancels its subscription.
      *
      * <p>Without a start position, the watch first reads the current index in the background. Writes that this client
      * starts after {@code subscribe} has returned wait for that read, so the watch never misses them. The read can take
      * seconds if a connection is dead.
      *
      * <p><b>The watch can miss another client's write</b> that happens after {@code subscribe} but before that read. To
-     * avoid both this and the delay, read the key first, and pass the response's position to {@link WatchOptions#from}.
+     * avoid both this and the delay, read the key first, and pass {@link KeysResponse#index()} to
+     * {@link WatchOptions#after}.
      */
     Flow.Publisher<WatchEvent> watch(String key, WatchOptions options);
 

@@ -7,7 +7,10 @@ import java.util.OptionalLong;
 
 /** Checks the values that several options share. */
 final class Condition {
-    /** etcd stores expiry in nanoseconds with 64 bits, so a key that should expire after the year 2262 never does. */
+    /**
+     * Caps the TTL, because etcd stores the expiry time as 64-bit nanoseconds. A key that is due to expire after the
+     * year 2262 would never expire.
+     */
     private static final Duration MAX_TTL = Duration.ofDays(200 * 365);
 
     private Condition() {}

@@ -6,8 +6,8 @@ import java.util.Optional;
 /**
  * Options for {@link KeysApi#createInOrder}. Immutable.
  *
- * @param ttl the time to live, rounded up to whole seconds
- * @param isNoValueOnSuccess whether the response leaves out the node, and so the new key
+ * @param ttl the time to live (TTL), rounded up to whole seconds
+ * @param isNoValueOnSuccess whether the response omits the node, including the generated key
  */
 public record CreateInOrderOptions(Optional<Duration> ttl, boolean isNoValueOnSuccess) {
     private static final CreateInOrderOptions NONE = new CreateInOrderOptions(Optional.empty(), false);
@@ -15,7 +15,7 @@ public record CreateInOrderOptions(Optional<Duration> ttl, boolean isNoValueOnSu
     /**
      * Checks the options.
      *
-     * @throws IllegalArgumentException if the time to live is not positive, or longer than 200 years
+     * @throws IllegalArgumentException if the TTL is not positive, or longer than 200 years
      */
     public CreateInOrderOptions {
         ttl.ifPresent(Condition::ttl);
@@ -27,24 +27,24 @@ public record CreateInOrderOptions(Optional<Duration> ttl, boolean isNoValueOnSu
     }
 
     /**
-     * Lets the node expire.
+     * Sets the node's TTL.
      *
-     * @throws IllegalArgumentException if the time to live is not positive, or longer than 200 years
+     * @throws IllegalArgumentException if the TTL is not positive, or longer than 200 years
      */
     public static CreateInOrderOptions ttl(Duration ttl) {
         return NONE.withTtl(ttl);
     }
 
     /**
-     * Lets the node expire. By default, it does not expire.
+     * Sets the node's TTL. By default, the node does not expire.
      *
-     * @throws IllegalArgumentException if the time to live is not positive, or longer than 200 years
+     * @throws IllegalArgumentException if the TTL is not positive, or longer than 200 years
      */
     public CreateInOrderOptions withTtl(Duration ttl) {
         return new CreateInOrderOptions(Optional.of(ttl), isNoValueOnSuccess);
     }
 
-    /** Leaves the node out of the response. Needs etcd 3.1 or later. By default, the response contains the node. */
+    /** Omits the node from the response. Requires etcd 3.1 or later. By default, the response contains the node. */
     public CreateInOrderOptions withNoValueOnSuccess() {
         return new CreateInOrderOptions(ttl, true);
     }

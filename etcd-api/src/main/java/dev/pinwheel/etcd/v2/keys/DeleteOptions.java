@@ -4,13 +4,13 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Options for {@link KeysApi#delete}. Immutable. Start with a static method and add more:
+ * Options for {@link KeysApi#delete}. Immutable. Start with a static factory method and chain other options:
  * {@code DeleteOptions.prevIndex(7).withPrevValue("old")}.
  *
  * @param prevValue the value that the key must have
  * @param prevIndex the {@code modifiedIndex} that the key must have
- * @param isRecursive whether to delete a directory with everything below it
- * @param isDir whether to delete an empty directory
+ * @param isRecursive whether to delete a directory with everything under it
+ * @param isDir whether to allow deleting an empty directory
  */
 public record DeleteOptions(Optional<String> prevValue, OptionalLong prevIndex, boolean isRecursive, boolean isDir) {
     private static final DeleteOptions NONE = new DeleteOptions(Optional.empty(), OptionalLong.empty(), false, false);
@@ -53,12 +53,15 @@ public record DeleteOptions(Optional<String> prevValue, OptionalLong prevIndex, 
         return NONE.withPrevIndex(index);
     }
 
-    /** Deletes a directory with everything below it. By default, etcd refuses to delete a directory. */
+    /**
+     * Deletes the key even if it is a directory, along with everything under it. By default, etcd refuses to delete a
+     * directory.
+     */
     public static DeleteOptions recursive() {
         return new DeleteOptions(Optional.empty(), OptionalLong.empty(), true, false);
     }
 
-    /** Deletes an empty directory. By default, etcd refuses to delete a directory. */
+    /** Deletes the key if it is an empty directory or holds a value. By default, etcd refuses to delete a directory. */
     public static DeleteOptions dir() {
         return new DeleteOptions(Optional.empty(), OptionalLong.empty(), false, true);
     }
@@ -66,7 +69,7 @@ public record DeleteOptions(Optional<String> prevValue, OptionalLong prevIndex, 
     /**
      * Deletes the key only if it has this value. By default, the value does not matter.
      *
-     * @throws IllegalArgumentException if the value is empty, or a directory is to be deleted
+     * @throws IllegalArgumentException if the value is empty, or if {@code dir} or {@code recursive} is set
      */
     public DeleteOptions withPrevValue(String value) {
         return new DeleteOptions(Optional.of(value), prevIndex, isRecursive, isDir);
@@ -75,14 +78,14 @@ public record DeleteOptions(Optional<String> prevValue, OptionalLong prevIndex, 
     /**
      * Deletes the key only if it has this {@code modifiedIndex}. By default, the index does not matter.
      *
-     * @throws IllegalArgumentException if the index is below 1, or a directory is to be deleted
+     * @throws IllegalArgumentException if the index is below 1, or if {@code dir} or {@code recursive} is set
      */
     public DeleteOptions withPrevIndex(long index) {
         return new DeleteOptions(prevValue, OptionalLong.of(index), isRecursive, isDir);
     }
 
     /**
-     * Deletes an empty directory.
+     * Allows deleting an empty directory.
      *
      * @deprecated Use {@link #dir()}.
      */
@@ -92,7 +95,7 @@ public record DeleteOptions(Optional<String> prevValue, OptionalLong prevIndex, 
     }
 
     /**
-     * Deletes a directory with everything below it.
+     * Deletes a directory with everything under it.
      *
      * @deprecated Use {@link #recursive()}.
      */

@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.v2.keys;
 
-/** The error codes of etcd's v2 API for keys. Current servers no longer send all of them. */
+/** The error codes of etcd's v2 keys API. Current servers no longer use some of them. */
 public enum ErrorCode {
     /** The key, or a directory above it, does not exist. */
     KEY_NOT_FOUND(100),
@@ -12,7 +12,7 @@ public enum ErrorCode {
     NO_MORE_PEER(103),
     /** The key has a value, but the request needs a directory. */
     NOT_A_DIRECTORY(104),
-    /** The key exists already. */
+    /** The key already exists. */
     NODE_EXISTS(105),
     /** The key is reserved. */
     KEY_IS_RESERVED(106),
@@ -28,11 +28,11 @@ public enum ErrorCode {
     VALUE_REQUIRED(200),
     /** The request has an empty {@code prevValue}. */
     PREV_VALUE_REQUIRED(201),
-    /** The time to live is not a number. */
+    /** The TTL is not a number. */
     TTL_NOT_A_NUMBER(202),
     /** An index is not a number. */
     INDEX_NOT_A_NUMBER(203),
-    /** The request has neither a value nor a time to live. */
+    /** The request has neither a value nor a TTL. */
     VALUE_OR_TTL_REQUIRED(204),
     /** The timeout is not a number. */
     TIMEOUT_NOT_A_NUMBER(205),
@@ -48,15 +48,15 @@ public enum ErrorCode {
     INVALID_FORM(210),
     /** A refresh must not have a value. */
     REFRESH_VALUE(211),
-    /** A refresh must have a time to live. */
+    /** A refresh must have a TTL. */
     REFRESH_TTL_REQUIRED(212),
-    /** The cluster did not agree to the request: a timeout, no quorum, or the member is stopping. */
+    /** The member could not confirm the request through Raft, because it timed out, has no quorum, or is stopping. */
     RAFT_INTERNAL(300),
     /** There is no leader. */
     DURING_LEADER_ELECTION(301),
     /** The server ended the watch while it recovered its store. */
     WATCHER_CLEARED(400),
-    /** The member no longer has the history from the watched index on. */
+    /** The watched index is no longer in the member's event history. */
     EVENT_INDEX_CLEARED(401),
     /** A stand-by member failed. */
     STANDBY_INTERNAL(402),

@@ -1,23 +1,23 @@
 package dev.pinwheel.etcd.v2.keys;
 
 /**
- * Options for {@link KeysApi#get}. Immutable. Start with a static method and add more:
+ * Options for {@link KeysApi#get}. Immutable. Start with a static factory method and chain other options:
  * {@code GetOptions.recursive().withQuorum()}.
  *
- * @param isRecursive whether to list everything below a directory, and not only its children
+ * @param isRecursive whether to list everything under a directory, and not only its children
  * @param isSorted whether to sort listings by the bytes of the keys. Otherwise their order is random
- * @param isQuorum whether to read through the cluster's consensus. Such a read sees every write that was acknowledged
- *     before it. Otherwise one member answers by itself, and its data may be out of date
+ * @param isQuorum whether to perform a quorum read, which sees every previously acknowledged write. Otherwise, one
+ *     member responds from its local data, which may be stale
  */
 public record GetOptions(boolean isRecursive, boolean isSorted, boolean isQuorum) {
     private static final GetOptions NONE = new GetOptions(false, false, false);
 
-    /** Returns the default: one level, in random order, from one member. */
+    /** Returns the default options: a non-recursive, unsorted read from one member's local data. */
     public static GetOptions none() {
         return NONE;
     }
 
-    /** Lists everything below a directory. */
+    /** Lists everything under a directory, except hidden nodes, whose names start with an underscore. */
     public static GetOptions recursive() {
         return NONE.withRecursive();
     }
@@ -27,12 +27,12 @@ public record GetOptions(boolean isRecursive, boolean isSorted, boolean isQuorum
         return NONE.withSorted();
     }
 
-    /** Reads through the cluster's consensus, and so sees every write that was acknowledged before. */
+    /** Performs a quorum read, which sees every previously acknowledged write. */
     public static GetOptions quorum() {
         return NONE.withQuorum();
     }
 
-    /** Lists everything below a directory. By default, a listing has only its children. */
+    /** Lists everything under a directory, except hidden nodes. By default, only its direct children are listed. */
     public GetOptions withRecursive() {
         return new GetOptions(true, isSorted, isQuorum);
     }
@@ -43,8 +43,8 @@ public record GetOptions(boolean isRecursive, boolean isSorted, boolean isQuorum
     }
 
     /**
-     * Reads through the cluster's consensus, and so sees every write that was acknowledged before. By default, one
-     * member answers from its own copy, which may be out of date.
+     * Performs a quorum read, which sees every previously acknowledged write. By default, one member responds from its
+     * local data, which may be stale.
      */
     public GetOptions withQuorum() {
         return new GetOptions(isRecursive, isSorted, true);

@@ -5,19 +5,22 @@ import java.time.Duration;
 /**
  * Reads and writes keys.
  *
- * <p>A key is a path such as {@code "/config/flags"}. A node holds either a value or, as a directory, further nodes. A
- * missing slash at the beginning is added, and repeated slashes count as one.
+ * <p>A key is a path such as {@code "/config/flags"}. A node either holds a value or is a directory of other nodes. The
+ * client adds a missing leading slash and collapses repeated slashes.
  *
- * <p>Every method can throw an {@link dev.pinwheel.etcd.EtcdException}: a {@link KeysException} if etcd refuses, and
- * others if no endpoint can serve the call in time. Unusable arguments, such as a key with a segment {@code ..}, are an
- * {@link IllegalArgumentException}, thrown before anything is sent. Thread-safe.
+ * <p>Every method can throw an {@link dev.pinwheel.etcd.EtcdException}: a {@link KeysException} if etcd rejects the
+ * request, or another subclass if no endpoint can serve the call in time. Invalid arguments, such as a key with a
+ * {@code ..} segment, cause an {@link IllegalArgumentException} before anything is sent. Thread-safe.
  *
- * <p>By default, the client retries a write only if the write has certainly not been applied. If a member may have
- * received it, and no response comes, the call fails with the outcome {@code UNKNOWN}.
+ * <p>By default, the client retries a write only if it is certain that the write was not applied. If a member may have
+ * received the write but no response arrives, the call fails with the outcome {@code UNKNOWN}.
  */
 public interface KeysApi {
 
-    /** Returns the node at a key. For a directory, the result has its children. */
+    /**
+     * Returns the node at a key. For a directory, the result includes its children, except hidden ones, whose names
+     * start with an underscore.
+     */
     default KeysResponse get(String key) {
         return get(key, GetOptions.none());
     }
@@ -25,7 +28,7 @@ public interface KeysApi {
     /** Returns the node at a key. */
     KeysResponse get(String key, GetOptions options);
 
-    /** Writes a value, whether the key exists or not. Removes the time to live that the key may have had. */
+    /** Writes a value, whether or not the key exists. Removes any TTL that the key had. */
     default KeysResponse set(String key, String value) {
         return set(key, value, SetOptions.none());
     }
@@ -37,12 +40,18 @@ public interface KeysApi {
      */
     KeysResponse set(String key, String value, SetOptions options);
 
-    /** Writes a value only if the key does not exist. Otherwise {@link KeysException#isNodeExists()} is true. */
+    /**
+     * Writes a value only if the key does not exist. Otherwise, throws an exception for which
+     * {@link KeysException#isNodeExists()} is true.
+     */
     default KeysResponse create(String key, String value) {
         return set(key, value, SetOptions.prevExist(PrevExist.NO));
     }
 
-    /** Writes a value only if the key exists. Otherwise {@link KeysException#isKeyNotFound()} is true. */
+    /**
+     * Writes a value only if the key exists, and removes any TTL that the key had. If the key does not exist, throws an
+     * exception for which {@link KeysException#isKeyNotFound()} is true.
+     */
     default KeysResponse update(String key, String value) {
         return set(key, value, SetOptions.prevExist(PrevExist.YES));
     }
@@ -57,7 +66,7 @@ public interface KeysApi {
 
     /**
      * Adds a value to a directory under a new key, which sorts after all earlier ones. Use it for queues. The response
-     * has the key.
+     * contains the generated key.
      */
     default KeysResponse createInOrder(String dir, String value) {
         return createInOrder(dir, value, CreateInOrderOptions.none());
@@ -71,14 +80,20 @@ public interface KeysApi {
         return set(dir, "", SetOptions.dir().withPrevExist(PrevExist.NO));
     }
 
-    /** Renews the time to live of a key. The value stays as it is, and watches see no change. */
+    /**
+     * Resets a key's TTL without changing its value or notifying watches. The key's {@code modifiedIndex} does change,
+     * unless it is a directory.
+     */
     default KeysResponse refresh(String key, Duration ttl) {
         return set(key, "", SetOptions.refresh(ttl));
     }
 
     /**
-     * Removes the time to live of a key, so that it no longer expires. Reads the key and writes it again with the same
-     * value; retries if another client has changed the key meanwhile.
+     * Removes a key's TTL, so that the key no longer expires. Reads the key and writes the same value back, which
+     * watches see as a change. If the key has no TTL, returns the result of the read.
+     *
+     * <p>If the key changes between the read and the write, the client starts over. After 10 attempts, it throws an
+     * exception for which {@link KeysException#isCompareFailed()} is true.
      */
     KeysResponse removeTtl(String key);
 
@@ -88,8 +103,8 @@ public interface KeysApi {
     }
 
     /**
-     * Watches a key, or everything below a directory. The watcher delivers every change once and in order, whatever
-     * endpoints fail, or reports which changes may be missing.
+     * Watches a key, or everything under a directory. Even if endpoints fail, the watcher either delivers every change
+     * once and in order, or reports which changes may be missing. See {@link Watcher} for rare exceptions.
      *
      * <pre>{@code
      * try (Watcher watcher = keys.watcher("/services", WatchOptions.recursive())) {
@@ -99,8 +114,8 @@ public interface KeysApi {
      * }
      * }</pre>
      *
-     * <p>Returns when the start of the watch is fixed: every later change will be delivered. The key need not exist
-     * yet.
+     * <p>Returns once the watch's start position is known, so the watch covers every later change. The key does not
+     * have to exist yet.
      */
     Watcher watcher(String key, WatchOptions options);
 

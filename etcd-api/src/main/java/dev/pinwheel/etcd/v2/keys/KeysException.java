@@ -8,7 +8,7 @@ import java.io.Serial;
 import java.net.URI;
 
 /**
- * etcd refused a call on keys and changed nothing.
+ * Thrown when etcd rejects a key operation. Nothing was changed.
  *
  * <p>If a {@code prevValue} comparison fails, the message and {@link #detail()} contain both the expected and the
  * stored value. Do not log them if the values are secret.
@@ -27,7 +27,7 @@ public final class KeysException extends RefusedException {
      * Creates an exception.
      *
      * @param call the method and path of the request
-     * @param index the index of the store, or 0 if etcd refused before it asked its store
+     * @param index the store's index, or 0 if the request did not reach the store
      */
     public KeysException(String call, int number, String serverMessage, String detail, long index, URI endpoint) {
         super(reasonOf(number), describe(call, number, serverMessage, detail, index, endpoint));
@@ -58,7 +58,7 @@ public final class KeysException extends RefusedException {
         return detail;
     }
 
-    /** Returns the index of the store when etcd refused, or 0 if etcd refused before it asked its store. */
+    /** Returns the store's index when etcd rejected the request, or 0 if the request did not reach the store. */
     public long index() {
         return index;
     }
@@ -73,12 +73,12 @@ public final class KeysException extends RefusedException {
         return code() == ErrorCode.KEY_NOT_FOUND;
     }
 
-    /** Returns whether the node was not as {@code prevValue} or {@code prevIndex} expected. */
+    /** Returns whether the node did not match {@code prevValue} or {@code prevIndex}. */
     public boolean isCompareFailed() {
         return code() == ErrorCode.COMPARE_FAILED;
     }
 
-    /** Returns whether the key exists already. */
+    /** Returns whether the key already exists. */
     public boolean isNodeExists() {
         return code() == ErrorCode.NODE_EXISTS;
     }

@@ -6,7 +6,7 @@ import java.net.URI;
 import java.util.Optional;
 
 /**
- * The response to a call on keys.
+ * The response to a key operation.
  *
  * @param action what etcd did
  * @param nodeIfSent the node after the action. Empty only if {@code noValueOnSuccess} was set; {@link #node()} is more

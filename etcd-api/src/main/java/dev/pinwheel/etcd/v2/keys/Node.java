@@ -20,11 +20,12 @@ import org.jspecify.annotations.Nullable;
  *     value
  * @param dir whether this is a directory
  * @param nodes the children that the server listed, in its order
- * @param createdIndex the index at which the node was created. A {@code set} changes it even if the key exists
- * @param modifiedIndex the index of the last change; for a directory, that of its creation
+ * @param createdIndex the index at which the node was created. An unconditional {@code set} resets it, even if the key
+ *     already exists
+ * @param modifiedIndex the index of the last change. Reading a directory always returns its creation index here
  * @param expiration when the node expires by the server's clock, if ever
- * @param ttl the remaining time to live in whole seconds, rounded up. Zero or negative if the node has expired, but the
- *     cluster has not removed it yet
+ * @param ttl the remaining TTL in whole seconds, rounded up. Zero or negative if the node has expired, but the cluster
+ *     has not removed it yet
  */
 public record Node(
         String key,
@@ -46,13 +47,13 @@ public record Node(
         requireNonNull(ttl, "ttl");
     }
 
-    /** Compares the nodes with everything below them. */
+    /** Compares the two nodes, including all their descendants. */
     @Override
     public boolean equals(@Nullable Object other) {
         if (!(other instanceof Node that)) {
             return false;
         }
-        // Without recursion, because a directory tree can be deeper than the thread's stack.
+        // Iterate instead of recursing, because a deep directory tree could overflow the stack.
         Deque<Node> left = new ArrayDeque<>(List.of(this));
         Deque<Node> right = new ArrayDeque<>(List.of(that));
         while (!left.isEmpty()) {
@@ -84,7 +85,7 @@ public record Node(
         return Objects.hash(key, value, dir, nodes.size(), createdIndex, modifiedIndex, expiration, ttl);
     }
 
-    /** Returns one line for a log, with the number of children and at most 64 characters of the value. */
+    /** Returns a one-line summary, with the number of children and at most 64 characters of the value. */
     @Override
     public String toString() {
         String shown = value.length() > SHOWN ? value.substring(0, SHOWN) + "…" : value;

@@ -12,8 +12,8 @@ public enum OnGap {
     RESYNC,
 
     /**
-     * Like {@link #RESYNC}, and the event also lists what has changed since the last event. For this the watch keeps
-     * all watched nodes in memory.
+     * Like {@link #RESYNC}, but the event also lists what has changed since the last event. To compute that, the watch
+     * keeps all watched nodes in memory.
      */
     RESYNC_WITH_DIFFERENCES
 }

@@ -7,18 +7,19 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Options for {@link KeysApi#set}. Immutable. Start with a static method and add more:
+ * Options for {@link KeysApi#set}. Immutable. Start with a static factory method and chain other options:
  * {@code SetOptions.ttl(Duration.ofSeconds(30)).withPrevExist(PrevExist.NO)}.
  *
- * <p>Combinations of which etcd would ignore a part are an {@link IllegalArgumentException}.
+ * <p>Combining options causes an {@link IllegalArgumentException} if etcd would ignore one of them. See {@link #dir()}
+ * for one combination that is not rejected.
  *
  * @param prevValue the value that the key must have
  * @param prevIndex the {@code modifiedIndex} that the key must have
  * @param prevExist whether the key must exist
- * @param ttl the time to live, rounded up to whole seconds. If empty, the key does not expire, even if it did before
- * @param isRefresh whether to renew only the time to live. The value stays as it is, and watches see no change
+ * @param ttl the time to live (TTL), rounded up to whole seconds. If empty, the write removes any TTL that the key had
+ * @param isRefresh whether to renew only the TTL. The value is unchanged, and watches are not notified
  * @param isDir whether to create a directory
- * @param isNoValueOnSuccess whether the response leaves out the nodes, which saves traffic if values are large
+ * @param isNoValueOnSuccess whether the response omits the nodes, which saves traffic if values are large
  */
 public record SetOptions(
         Optional<String> prevValue,
@@ -34,8 +35,8 @@ public record SetOptions(
     /**
      * Checks the options.
      *
-     * @throws IllegalArgumentException if {@code prevValue} is empty, {@code prevIndex} is below 1, the time to live is
-     *     not positive or longer than 200 years, a refresh has no time to live, or options contradict each other
+     * @throws IllegalArgumentException if {@code prevValue} is empty, {@code prevIndex} is below 1, the TTL is not
+     *     positive or longer than 200 years, a refresh has no TTL, or options contradict each other
      */
     public SetOptions {
         prevValue.ifPresent(Condition::prevValue);
@@ -58,7 +59,7 @@ public record SetOptions(
         }
     }
 
-    /** Returns the default: write the value unconditionally, without a time to live. */
+    /** Returns the default: write the value unconditionally, without a TTL. */
     public static SetOptions none() {
         return NONE;
     }
@@ -87,18 +88,19 @@ public record SetOptions(
     }
 
     /**
-     * Lets the key expire.
+     * Sets the key's TTL.
      *
-     * @throws IllegalArgumentException if the time to live is not positive, or longer than 200 years
+     * @throws IllegalArgumentException if the TTL is not positive, or longer than 200 years
      */
     public static SetOptions ttl(Duration ttl) {
         return NONE.withTtl(ttl);
     }
 
     /**
-     * Renews the time to live of an existing key, and changes nothing else. The value to set must be empty.
+     * Resets the TTL of an existing key without changing its value or notifying watches. The key's
+     * {@code modifiedIndex} does change, unless it is a directory. Pass an empty value to {@code set}.
      *
-     * @throws IllegalArgumentException if the time to live is not positive, or longer than 200 years
+     * @throws IllegalArgumentException if the TTL is not positive, or longer than 200 years
      */
     public static SetOptions refresh(Duration ttl) {
         return new SetOptions(
@@ -106,7 +108,8 @@ public record SetOptions(
     }
 
     /**
-     * Creates a directory. The value to set must be empty.
+     * Creates a directory. Pass an empty value to {@code set}. If the key already holds a value, the directory replaces
+     * it; use {@link KeysApi#makeDir} to fail instead.
      *
      * <p>With {@link PrevExist#YES}, etcd ignores this option and updates the existing node. <b>If that node is not a
      * directory, its value is erased.</b> To change only a TTL, use {@link #refresh}.
@@ -116,7 +119,7 @@ public record SetOptions(
                 Optional.empty(), OptionalLong.empty(), PrevExist.IGNORE, Optional.empty(), false, true, false);
     }
 
-    /** Leaves the nodes out of the response. Needs etcd 3.1 or later. */
+    /** Omits the nodes from the response. Requires etcd 3.1 or later. */
     public static SetOptions noValueOnSuccess() {
         return NONE.withNoValueOnSuccess();
     }
@@ -149,16 +152,16 @@ public record SetOptions(
     }
 
     /**
-     * Lets the key expire. By default, it does not expire, even if it did before.
+     * Sets the key's TTL. By default, the write removes any TTL that the key had.
      *
-     * @throws IllegalArgumentException if the time to live is not positive, or longer than 200 years
+     * @throws IllegalArgumentException if the TTL is not positive, or longer than 200 years
      */
     public SetOptions withTtl(Duration value) {
         return new SetOptions(
                 prevValue, prevIndex, prevExist, Optional.of(value), isRefresh, isDir, isNoValueOnSuccess);
     }
 
-    /** Leaves the nodes out of the response. Needs etcd 3.1 or later. By default, the response contains the nodes. */
+    /** Omits the nodes from the response. Requires etcd 3.1 or later. By default, the response contains the nodes. */
     public SetOptions withNoValueOnSuccess() {
         return new SetOptions(prevValue, prevIndex, prevExist, ttl, isRefresh, isDir, true);
     }
@@ -174,7 +177,7 @@ public record SetOptions(
     }
 
     /**
-     * Renews only the time to live.
+     * Renews only the TTL.
      *
      * @deprecated Use {@link #refresh(Duration)}.
      */

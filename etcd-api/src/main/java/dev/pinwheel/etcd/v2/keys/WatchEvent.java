@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An event of a watch: a {@link Change}, or a {@link Gap} if the watch was opened with {@link OnGap#RESYNC}.
+ * A watch event: either a {@link Change} or a {@link Gap}. Gaps are delivered only with {@link OnGap#RESYNC} or
+ * {@link OnGap#RESYNC_WITH_DIFFERENCES}.
  *
  * <pre>{@code
  * if (event instanceof WatchEvent.Change change) {
@@ -36,7 +37,7 @@ public sealed interface WatchEvent {
     URI endpoint();
 
     /**
-     * A change of a watched node.
+     * A change to a watched node.
      *
      * <p>If a directory above the watched key is deleted or expires, the event is about that directory:
      * {@code node().key()} is its key. After a deletion, {@code prevNode} has the old value.
@@ -62,12 +63,13 @@ public sealed interface WatchEvent {
     /**
      * A range of indexes in which changes may be missing, and the state after it.
      *
-     * <p>The range is from {@code from} to {@link #index()}, both included. If the watch has met another cluster or a
-     * restored one, the two numbers are from different counts, and the second may be lower.
+     * <p>The range runs from {@code from} to {@link #index()}, inclusive. If the watch has reached a different cluster,
+     * or one restored from a backup, the two indexes belong to different histories, and {@code index()} may be the
+     * lower one.
      *
      * @param from the first index at which a change may be missing
      * @param reason why the watch cannot know whether it has missed changes
-     * @param snapshot the watched node at {@link #index()}, from a quorum read; with everything below it if the watch
+     * @param snapshot the watched node at {@link #index()}, from a quorum read; including its descendants if the watch
      *     is recursive. Empty if the key does not exist
      * @param differences what has changed since the last event, sorted by key; empty unless the watch was opened with
      *     {@link OnGap#RESYNC_WITH_DIFFERENCES}
@@ -92,7 +94,7 @@ public sealed interface WatchEvent {
             requireNonNull(endpoint, "endpoint");
         }
 
-        /** Returns one line for a log, with the number of differences. */
+        /** Returns a one-line summary, with the number of differences. */
         @Override
         public String toString() {
             return "Gap[" + from + " to " + index() + ": " + reason + ", "
@@ -103,10 +105,11 @@ public sealed interface WatchEvent {
     }
 
     /**
-     * A node that is not as the watch last saw it.
+     * A node that has changed since the watch last saw it. A change to only its TTL or {@code modifiedIndex} is not a
+     * difference.
      *
-     * <p>If a watch started from a position in the past, it knows only the nodes that it has seen change. A node that
-     * it has not seen and that was deleted in the gap is not among the differences.
+     * <p>A watch that started from a past position knows only the nodes that it has seen change. If any other node was
+     * deleted during the gap, the differences do not include it.
      *
      * @param key the key of the node
      * @param before the node as the watch last saw it, without children; empty if it did not know the node

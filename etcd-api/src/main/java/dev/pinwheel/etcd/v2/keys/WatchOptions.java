@@ -7,11 +7,11 @@ import dev.pinwheel.etcd.WatchPosition.ApiVersion;
 import java.util.Optional;
 
 /**
- * Options for {@link KeysApi#watcher}. Immutable. Start with a static method and add more:
+ * Options for {@link KeysApi#watcher}. Immutable. Start with a static factory method and chain other options:
  * {@code WatchOptions.recursive().withAfter(response.index())}.
  *
- * @param isRecursive whether to watch everything below the key, too. Hidden nodes, whose names begin with an
- *     underscore, are left out
+ * @param isRecursive whether to also watch everything under the key, except hidden nodes, whose names start with an
+ *     underscore
  * @param start the position after which the watch starts; empty to start now
  * @param onGap what to do if changes may be missing
  */
@@ -21,7 +21,7 @@ public record WatchOptions(boolean isRecursive, Optional<WatchPosition> start, O
     /**
      * Checks the values.
      *
-     * @throws IllegalArgumentException if the position is one of the v3 API
+     * @throws IllegalArgumentException if the position comes from the v3 API
      */
     public WatchOptions {
         requireNonNull(onGap, "onGap");
@@ -40,7 +40,7 @@ public record WatchOptions(boolean isRecursive, Optional<WatchPosition> start, O
         return NONE;
     }
 
-    /** Watches everything below the key, too. */
+    /** Also watches everything under the key, except hidden nodes. */
     public static WatchOptions recursive() {
         return NONE.withRecursive();
     }
@@ -55,15 +55,15 @@ public record WatchOptions(boolean isRecursive, Optional<WatchPosition> start, O
     }
 
     /**
-     * Continues after the position of another watch. See {@link #withFrom}.
+     * Resumes from another watch's position. See {@link #withFrom}.
      *
-     * @throws IllegalArgumentException if the position is one of the v3 API
+     * @throws IllegalArgumentException if the position comes from the v3 API
      */
     public static WatchOptions from(WatchPosition position) {
         return NONE.withFrom(position);
     }
 
-    /** Watches everything below the key, too. By default, a watch covers only the key. */
+    /** Also watches everything under the key, except hidden nodes. By default, a watch covers only the key. */
     public WatchOptions withRecursive() {
         return new WatchOptions(true, start, onGap);
     }
@@ -71,10 +71,10 @@ public record WatchOptions(boolean isRecursive, Optional<WatchPosition> start, O
     /**
      * Starts after an index, in whichever cluster responds. By default, a watch starts now.
      *
-     * <p>An index that the servers no longer remember leads to a gap. So does an index that the cluster has not reached
-     * yet, because the cluster must have been restored from a backup.
+     * <p>The watch reports a gap if the index is no longer in the servers' history. It also reports a gap if the
+     * cluster has not reached the index yet, because it assumes that the cluster was restored from a backup.
      *
-     * @param index the last index that the watch leaves out, such as {@link KeysResponse#index()} of an earlier read
+     * @param index the last index that the watch skips, such as {@link KeysResponse#index()} of an earlier read
      * @throws IllegalArgumentException if the index is negative
      */
     public WatchOptions withAfter(long index) {
@@ -82,11 +82,11 @@ public record WatchOptions(boolean isRecursive, Optional<WatchPosition> start, O
     }
 
     /**
-     * Continues after the position of another watch. If the position is from another cluster, the watch starts with a
-     * gap. By default, a watch starts now.
+     * Resumes from another watch's position. If the position is from another cluster, the watch starts with a gap. By
+     * default, a watch starts now.
      *
      * @param position such as {@link WatchEvent#position()} of the last event that you have processed
-     * @throws IllegalArgumentException if the position is one of the v3 API
+     * @throws IllegalArgumentException if the position comes from the v3 API
      */
     public WatchOptions withFrom(WatchPosition position) {
         return new WatchOptions(isRecursive, Optional.of(position), onGap);

@@ -10,7 +10,7 @@ import java.util.Iterator;
 import java.util.Optional;
 
 /**
- * Delivers every change of a key, or of everything below a directory, once and in order.
+ * Delivers every change to a key, or to anything under a directory, once and in order.
  *
  * <pre>{@code
  * try (Watcher watcher = keys.watcher("/services", WatchOptions.recursive())) {
@@ -20,52 +20,55 @@ import java.util.Optional;
  * }
  * }</pre>
  *
- * <p>Failing endpoints do not end a watch: it continues at others, and waits while there is none. A watch ends with
+ * <p>Endpoint failures do not end a watch. It resumes on another endpoint, or waits until one is available. A watch
+ * ends with:
  *
  * <ul>
- *   <li>a {@link WatchGapException} if changes may be missing, unless {@link OnGap#RESYNC} was asked for;
- *   <li>a {@link KeysException} if etcd refuses it, for example because the permission to read the key was revoked;
- *   <li>an {@link InvalidResponseException} if what responds again and again is not etcd;
+ *   <li>a {@link WatchGapException} if changes may be missing, unless its {@link OnGap} option is set to resync;
+ *   <li>a {@link KeysException} if etcd rejects it, for example because the permission to read the key was revoked;
+ *   <li>an {@link InvalidResponseException} if it repeatedly receives responses that are not valid etcd responses;
  *   <li>{@link #close()}.
  * </ul>
  *
- * <p>A watch leaves a stopped member within about two seconds, and a member that is cut off from the cluster within
- * about four seconds.
+ * <p>A watch fails over from a hung member within about two seconds, and from a partitioned member within about four
+ * seconds.
  *
- * <p>etcd remembers only the last 1,000 changes, counted over all keys. A watch that needs an older change has a gap,
- * unless it watches a single key that is not a directory and has not changed. The cause can be an old stored position,
- * a sudden burst of changes, or a slow consumer, which delays only its own watch.
+ * <p>etcd keeps only the last 1,000 changes across all keys. A watch that needs an older change reports a gap, unless
+ * it watches a single key that is not a directory and has not changed. Typical causes are an old stored position, a
+ * sudden burst of changes, or a slow consumer. A slow consumer delays only its own watch.
  *
  * <p>Not thread-safe, except for {@link #close()}.
  *
  * <h2>What a watch costs</h2>
  *
- * <p>Each watch keeps one long poll open: a request that etcd answers when a change happens. The client replaces a poll
- * after almost a minute if the store is quiet, and after two seconds if the store has 100 changes a second.
+ * <p>Each watch keeps one long poll open, which is a request that etcd responds to when a change happens. The client
+ * replaces a poll after just under a minute if the store is quiet, and after about two seconds at 100 changes per
+ * second.
  *
- * <p>To notice a burst of changes in time, one watch of each client briefly opens a second poll, which shows the
- * store's index. The client does so if no response has shown the index for a while: up to ten seconds on a quiet store,
- * and less on a busy one. In your limit for open files, allow two files for each watch.
+ * <p>To detect a burst of changes in time, one watch per client briefly opens a second poll to read the store's index.
+ * This happens when no response has reported the index for a while: up to ten seconds on a quiet store, and less on a
+ * busy one. Allow two file descriptors per watch in your open-file limit.
  *
- * <p>Thousands of watches can delay the probes with which the client checks a member. The client does not count a
- * member as failed for that reason, as long as the member answers other requests.
+ * <p>Thousands of watches can delay the client's health probes. The client does not treat a member as failed because of
+ * that, as long as the member responds to other requests.
  *
  * <h2>Proxies and rare losses</h2>
  *
- * <p>When a member itself leaves polls unanswered, the client concludes that the watched keys have not changed. It
- * cannot conclude that if a poll was redirected, or went through a proxy that adds a {@code Via} header. There, a watch
- * of a quiet directory gets a gap after 1,000 changes of other keys. The same holds behind a proxy that holds back the
- * response until a change comes, as {@code etcd --proxy on} does, and nginx unless it has {@code proxy_buffering off}.
+ * <p>If polls sent directly to a member return no event, the client concludes that the watched keys have not changed.
+ * It cannot conclude that if a poll was redirected, or passed through a proxy that adds a {@code Via} header. In those
+ * cases, a watch on a quiet directory reports a gap after 1,000 changes to other keys. The same applies behind a proxy
+ * that buffers the response until a change arrives, such as {@code etcd --proxy on}, or nginx without
+ * {@code proxy_buffering off}.
  *
  * <p>In four rare cases, a watch can lose a change without reporting a gap:
  *
  * <ul>
- *   <li>A proxy ends polls by itself with a complete response, and adds no {@code Via} header. The client takes that
- *       response for the member's statement that nothing has changed.
+ *   <li>A proxy ends a poll with a complete response of its own, without a {@code Via} header. The client mistakes that
+ *       for the member's confirmation that nothing has changed.
  *   <li>The cluster was restored from a backup and has kept its id. If it passes the watch's index before the watch
  *       polls again, the watch cannot tell that the history is different.
- *   <li>A follower of etcd 3.4.23 has caught up from a snapshot. That damages its history of changes, until it restarts
- *       or 1,000 more changes have happened. The watch leaves such a member only if an event shows the damage.
+ *   <li>An etcd 3.4.23 follower has caught up from a snapshot. That corrupts its event history until it restarts or
+ *       1,000 more changes have happened. The watch switches to another member only if an event reveals the corruption.
  *   <li>The network delays the change twice. Two polls in a row, on different connections, each receive the change only
  *       after the client has stopped waiting for that poll.
  * </ul>
@@ -83,7 +86,8 @@ public interface Watcher extends Iterable<WatchEvent>, AutoCloseable {
     WatchEvent next();
 
     /**
-     * Waits for the next event for a limited time. Returns an empty result if none arrives; nothing is lost by that.
+     * Waits up to {@code atMost} for the next event, and returns empty if none arrives. Timing out does not lose any
+     * events.
      *
      * @throws EtcdException as {@link #next()} does
      * @throws IllegalArgumentException if the time is negative
@@ -92,12 +96,15 @@ public interface Watcher extends Iterable<WatchEvent>, AutoCloseable {
     Optional<WatchEvent> next(Duration atMost);
 
     /**
-     * Returns how far the watch has come. The position also advances while the watched keys do not change. It then
-     * follows the store's index, two or three minutes behind.
+     * Returns the watch's current position. The position advances even while the watched keys do not change, trailing
+     * the store's index by two to three minutes.
      */
     WatchPosition position();
 
-    /** Returns an iterator whose {@code next()} is {@link #next()}. It has a next event until the watcher is closed. */
+    /**
+     * Returns a blocking iterator over the events. Its {@code hasNext()} waits for an event, and returns false once the
+     * watcher is closed. Its {@code next()} calls {@link #next()}, and therefore throws if the watch has failed.
+     */
     @Override
     Iterator<WatchEvent> iterator();
 

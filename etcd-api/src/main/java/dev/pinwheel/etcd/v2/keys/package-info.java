@@ -1,4 +1,4 @@
-/** The key space: {@link dev.pinwheel.etcd.v2.keys.KeysApi} and the values that it takes and gives. */
+/** The key space: {@link dev.pinwheel.etcd.v2.keys.KeysApi} with its options and results. */
 @NullMarked
 package dev.pinwheel.etcd.v2.keys;
 

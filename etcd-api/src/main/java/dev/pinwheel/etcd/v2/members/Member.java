@@ -7,7 +7,7 @@ import java.net.URI;
 import java.util.List;
 
 /**
- * A member of the cluster, as the member that responded knows it.
+ * A cluster member, as reported by the member that responded.
  *
  * @param id the member's id, in lower-case hexadecimal without leading zeros, such as "8e9e05c52164694d"
  * @param name the member's name; empty until it has started for the first time
@@ -23,12 +23,14 @@ public record Member(String id, String name, List<URI> peerUrls, List<URI> clien
         clientUrls = List.copyOf(clientUrls);
     }
 
-    /** Returns whether the member has ever started. One that was only added serves no clients yet. */
+    /**
+     * Returns whether the member has ever started. A member that was added but never started does not serve clients.
+     */
     public boolean hasStarted() {
         return !clientUrls.isEmpty();
     }
 
-    /** Returns one line for a log: the name, the id and the client URLs. */
+    /** Returns a one-line summary: the name, the id and the client URLs. */
     @Override
     public String toString() {
         return ServerText.printable("Member[" + name + ", id " + id + ", clients " + clientUrls + "]");

@@ -5,24 +5,24 @@ import java.util.List;
 /**
  * Lists and changes the members of the cluster.
  *
- * <p>Every method can throw an {@link dev.pinwheel.etcd.EtcdException}: a {@link MembersException} if etcd refuses, and
- * others if no endpoint can serve the call in time. Unusable arguments are an {@link IllegalArgumentException}, thrown
- * before anything is sent. Thread-safe.
+ * <p>Every method can throw an {@link dev.pinwheel.etcd.EtcdException}: a {@link MembersException} if etcd rejects the
+ * request, or another subclass if no endpoint can serve the call in time. Invalid arguments cause an
+ * {@link IllegalArgumentException} before anything is sent. Thread-safe.
  *
- * <p>A change needs a quorum, and etcd may apply it after its own timeout. After an exception with the outcome
- * {@link dev.pinwheel.etcd.Outcome#UNKNOWN}, the change can still be applied, also after a list of the members that
- * does not show it. A member that removes itself may stop before it responds.
+ * <p>A change requires a quorum, and etcd may apply it even after reporting a timeout. If a call fails with the outcome
+ * {@link dev.pinwheel.etcd.Outcome#UNKNOWN}, the change can still take effect later, even if {@link #list} does not
+ * show it yet. A member that removes itself may stop before it responds.
  */
 public interface MembersApi {
 
     /**
-     * Returns all members in the order of their ids, including those that have not started. Works without a leader. A
-     * URL that Java cannot parse is left out of its member, with a warning in the log.
+     * Returns all members sorted by ID, including those that have not started. Works without a leader. If Java cannot
+     * parse one of a member's URLs, the client omits that URL and logs a warning.
      */
     List<Member> list();
 
     /**
-     * Returns the leader. A member that is cut off from the others may name the old leader for a second or two.
+     * Returns the leader. A partitioned member may report the old leader for a second or two.
      *
      * @throws dev.pinwheel.etcd.ClusterException if no endpoint knows a leader
      */
@@ -31,12 +31,12 @@ public interface MembersApi {
     /**
      * Adds a member, and returns it with its id. Start the member afterwards.
      *
-     * <p>It counts for the quorum at once. A cluster of one member therefore accepts no writes until the second has
-     * started.
+     * <p>The new member immediately counts towards the quorum, so a single-member cluster cannot accept writes until
+     * the second member has started.
      *
      * @param peerUrls one or more URLs at which the other members will reach it, such as "http://10.0.0.4:2380",
      *     without a path
-     * @throws MembersException if a member has one of the URLs already ({@link MembersException#isPeerUrlTaken()})
+     * @throws MembersException if a member already has one of the URLs ({@link MembersException#isPeerUrlTaken()})
      */
     Member add(String... peerUrls);
 
@@ -52,11 +52,11 @@ public interface MembersApi {
     void update(String id, String... peerUrls);
 
     /**
-     * Removes a member for good. Its process ends.
+     * Removes a member permanently. The member's process exits.
      *
      * @param id the member's id, in hexadecimal
      * @throws MembersException if the member never existed ({@link MembersException#isMemberNotFound()}), or was
-     *     removed before ({@link MembersException#isMemberRemoved()})
+     *     already removed ({@link MembersException#isMemberRemoved()})
      */
     void remove(String id);
 }

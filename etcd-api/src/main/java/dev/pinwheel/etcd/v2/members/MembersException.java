@@ -7,7 +7,7 @@ import dev.pinwheel.etcd.spi.ServerText;
 import java.io.Serial;
 import java.net.URI;
 
-/** etcd refused a call on members, and changed nothing. */
+/** Thrown when etcd rejects a membership call. Nothing was changed. */
 public final class MembersException extends RefusedException {
     @Serial
     private static final long serialVersionUID = 1L;
@@ -25,7 +25,7 @@ public final class MembersException extends RefusedException {
      * Creates an exception.
      *
      * @param call the method and path of the request
-     * @param status the HTTP status; this API of etcd has no error codes
+     * @param status the HTTP status; this etcd API has no error codes
      */
     public MembersException(String call, int status, String serverMessage, URI endpoint) {
         super(reasonOf(status), describe(call, status, serverMessage, endpoint));
@@ -54,17 +54,17 @@ public final class MembersException extends RefusedException {
         return status == NOT_FOUND;
     }
 
-    /** Returns whether the member was removed before, for example by a call whose response was lost. */
+    /** Returns whether the member was already removed, for example by a call whose response was lost. */
     public boolean isMemberRemoved() {
         return status == GONE;
     }
 
-    /** Returns whether a member has one of the peer URLs already, for example after a call whose response was lost. */
+    /** Returns whether a member already has one of the peer URLs, for example after a call whose response was lost. */
     public boolean isPeerUrlTaken() {
         return status == CONFLICT;
     }
 
-    /** Returns whether the credentials are missing, wrong, or not those of a user with the role "root". */
+    /** Returns whether the credentials are missing or wrong, or belong to a user without the "root" role. */
     public boolean isUnauthorized() {
         return status == UNAUTHORIZED;
     }

@@ -31,7 +31,7 @@ public record LeaderStats(String leader, Map<String, Follower> followers) {
     /**
      * How long requests took.
      *
-     * @param current the time of the last request
+     * @param current the latency of the most recent request
      * @param minimum empty before the first success
      */
     public record Latency(

@@ -24,7 +24,7 @@ public record SelfStats(
      *
      * @param id the leader's id, in hexadecimal; empty if there is none
      * @param uptime how long the member has followed this leader
-     * @param startTime since when the member has followed this leader
+     * @param startTime when the member started following this leader
      */
     public record Leader(String id, Duration uptime, Instant startTime) {
 

@@ -3,14 +3,14 @@ package dev.pinwheel.etcd.v2.stats;
 import java.net.URI;
 
 /**
- * Reads server statistics. Each member has its own; use {@link #at} to ask a certain member.
+ * Reads server statistics. Each member has its own; use {@link #at} to query a specific member.
  *
  * <p>Every method can throw an {@link dev.pinwheel.etcd.EtcdException} if no endpoint can serve the call in time.
  * Thread-safe.
  */
 public interface StatsApi {
 
-    /** Returns the state and the traffic of the member that responds. */
+    /** Returns the responding member's state and traffic. */
     SelfStats self();
 
     /**
@@ -20,13 +20,13 @@ public interface StatsApi {
      */
     LeaderStats leader();
 
-    /** Returns the number of operations on the store of the member that responds. */
+    /** Returns the operation counts of the responding member's store. */
     StoreStats store();
 
     /**
-     * Returns a view that asks only this endpoint. It need not be one of the client's endpoints.
+     * Returns a view that queries only this endpoint, which does not have to be one of the client's endpoints.
      *
-     * @throws IllegalArgumentException if the endpoint is not usable
+     * @throws IllegalArgumentException if the endpoint is invalid
      */
     StatsApi at(URI endpoint);
 }

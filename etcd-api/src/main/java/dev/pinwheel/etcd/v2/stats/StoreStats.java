@@ -8,16 +8,16 @@ import java.net.URI;
  * The number of operations on one member's store since the member started, including those that it replayed from its
  * log.
  *
- * <p>etcd adds to {@code gets} on every request, because it reads whether authentication is on. It also counts some
- * operations as successful that it refused.
+ * <p>{@code gets} includes etcd's internal reads, such as the check on each key request of whether authentication is
+ * enabled. etcd also counts some rejected operations as successful.
  *
  * @param gets reads
  * @param sets unconditional writes
- * @param creates writes on condition that the key does not exist
- * @param updates writes on condition that the key exists
+ * @param creates writes that require the key not to exist
+ * @param updates writes that require the key to exist
  * @param deletes unconditional deletions
- * @param compareAndSwaps writes on condition of a value or index
- * @param compareAndDeletes deletions on condition of a value or index
+ * @param compareAndSwaps writes that compare a value or index
+ * @param compareAndDeletes deletions that compare a value or index
  * @param expired nodes that have expired
  * @param watchers watches that are open now
  * @param endpoint the endpoint that responded, as it was configured
@@ -38,7 +38,7 @@ public record StoreStats(
      * The number of operations of one kind.
      *
      * @param success successful operations
-     * @param fail refused operations
+     * @param fail rejected operations
      */
     public record Count(long success, long fail) {}
 
