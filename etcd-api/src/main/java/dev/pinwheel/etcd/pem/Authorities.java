@@ -14,7 +14,7 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
-/** Trusts the certificate authorities in a PEM file. Reads it again when it has changed. Thread-safe. */
+/** Trusts the certificate authorities in a PEM file. Reloads the file when it changes. Thread-safe. */
 final class Authorities extends X509ExtendedTrustManager {
     private final FileContent<X509ExtendedTrustManager> file;
 
@@ -40,7 +40,9 @@ final class Authorities extends X509ExtendedTrustManager {
         }
     }
 
-    /** Returns the JDK's trust manager for a key store, or for the authorities of the platform. */
+    /**
+     * Returns the JDK's trust manager for a key store, or for the JVM's default trust store if {@code store} is null.
+     */
     static X509ExtendedTrustManager trustManager(@Nullable KeyStore store) throws GeneralSecurityException {
         TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         factory.init(store);

@@ -8,8 +8,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers which servers have asked for a client certificate, and what the client has shown. HTTP stacks often lose
- * the reason when a server refuses it. Thread-safe.
+ * Records which servers requested a client certificate, and which certificate the client had for them. Error messages
+ * use this, because HTTP stacks often lose the reason when a server rejects a certificate. Thread-safe.
  */
 public final class CertificateRequests {
     /** Bounds the memory if redirects lead to ever more servers. */
@@ -27,27 +27,28 @@ public final class CertificateRequests {
     }
 
     /**
-     * Returns what a server was shown: a certificate, or none because the client has none.
+     * Returns the client certificate that was available when a server requested one. The inner optional is empty if the
+     * client had none.
      *
-     * @return empty if the server has not asked
+     * @return empty if the server has not requested a certificate
      */
     public Optional<Optional<ShownCertificate>> shownTo(String host, int port) {
         return Optional.ofNullable(shown.get(key(host, port)));
     }
 
-    /** Remembers that a server has responded, and so has accepted the settings. */
+    /** Records that a server has responded, which proves that it accepted these TLS settings. */
     public void markResponded(String host, int port) {
         if (responded.size() < MAX_SERVERS) {
             responded.add(key(host, port));
         }
     }
 
-    /** Returns whether a server has responded to one of the clients that share the settings. */
+    /** Returns whether a server has responded to any client that uses these TLS settings. */
     public boolean hasResponded(String host, int port) {
         return responded.contains(key(host, port));
     }
 
-    /** Some HTTP stacks leave out the brackets of IPv6 addresses. */
+    /** Builds a map key without IPv6 brackets, because some HTTP stacks omit them. */
     private static String key(String host, int port) {
         return host.replace("[", "").replace("]", "").toLowerCase(Locale.ROOT) + " " + port;
     }

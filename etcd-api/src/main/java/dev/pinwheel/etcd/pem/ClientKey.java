@@ -13,7 +13,7 @@ import java.util.Optional;
 /**
  * A certificate with its private key. {@link #toString} does not show the key (E9).
  *
- * @param chain the certificate, and then those of the authorities between it and the root
+ * @param chain the client certificate, followed by its intermediate CA certificates
  */
 record ClientKey(List<X509Certificate> chain, PrivateKey privateKey) {
 
@@ -22,8 +22,8 @@ record ClientKey(List<X509Certificate> chain, PrivateKey privateKey) {
     }
 
     /**
-     * Finds the certificate of a key. If there are several, for example after a renewal, it is the one that is valid
-     * for longest.
+     * Finds the certificate that matches a private key. If several match, for example after a renewal, picks the one
+     * that expires last.
      *
      * @param certificates in any order
      */
@@ -34,7 +34,10 @@ record ClientKey(List<X509Certificate> chain, PrivateKey privateKey) {
                 .map(own -> new ClientKey(chain(own, certificates), key));
     }
 
-    /** Returns the certificate, and after each certificate that of its authority. Others follow. */
+    /**
+     * Orders the chain so that {@code own} comes first and each certificate is followed by its issuer. Unrelated
+     * certificates go last.
+     */
     private static List<X509Certificate> chain(X509Certificate own, List<X509Certificate> certificates) {
         List<X509Certificate> others = new ArrayList<>(certificates);
         List<X509Certificate> chain = new ArrayList<>();
@@ -51,7 +54,10 @@ record ClientKey(List<X509Certificate> chain, PrivateKey privateKey) {
         return chain;
     }
 
-    /** Returns whether a TLS provider means this key. Bouncy Castle adds the curve, as in "EC/secp256r1". */
+    /**
+     * Returns whether this key has the type that a TLS provider requests. Bouncy Castle appends the curve, as in
+     * "EC/secp256r1".
+     */
     boolean hasType(String keyType) {
         String algorithm = privateKey.getAlgorithm();
         return keyType.equals(algorithm) || keyType.startsWith(algorithm + "/");

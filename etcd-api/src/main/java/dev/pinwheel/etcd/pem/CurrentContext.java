@@ -20,8 +20,9 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 
 /**
- * Looks at the files before each connection. When they have changed, it creates a new context of the JDK, so that new
- * connections cannot resume sessions that began with the old files. Open connections go on. Thread-safe.
+ * Checks the certificate and key files before each connection. If they have changed, creates a new {@link SSLContext},
+ * so that new connections cannot resume TLS sessions established with the old files. Open connections are unaffected.
+ * Thread-safe.
  */
 final class CurrentContext extends SSLContextSpi implements Supplier<SSLContext> {
 
@@ -44,7 +45,7 @@ final class CurrentContext extends SSLContextSpi implements Supplier<SSLContext>
         this.last = new AtomicReference<>(version(trust.get(), key.get()));
     }
 
-    /** Returns the context for a connection that begins now. */
+    /** Returns the context to use for a new connection. */
     @Override
     public SSLContext get() {
         Version known = requireNonNull(last.get());
@@ -62,7 +63,7 @@ final class CurrentContext extends SSLContextSpi implements Supplier<SSLContext>
         return key;
     }
 
-    /** Returns the requests of servers for a client certificate. */
+    /** Returns the record of which servers requested a client certificate. */
     CertificateRequests requests() {
         return requests;
     }
@@ -95,7 +96,7 @@ final class CurrentContext extends SSLContextSpi implements Supplier<SSLContext>
         return new CurrentSocketFactory(() -> get().getSocketFactory());
     }
 
-    // The other methods only forward.
+    // The remaining getters delegate to the current context.
 
     @Override
     protected SSLServerSocketFactory engineGetServerSocketFactory() {

@@ -7,7 +7,7 @@ import java.net.Socket;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLSocketFactory;
 
-/** Creates each socket with the factory that counts at that moment. */
+/** Looks up the current factory for each socket, so that new sockets use reloaded certificates. */
 final class CurrentSocketFactory extends SSLSocketFactory {
     private final Supplier<SSLSocketFactory> current;
 

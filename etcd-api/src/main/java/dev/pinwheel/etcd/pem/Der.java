@@ -14,7 +14,9 @@ final class Der {
     static final int OBJECT_ID = 0x06;
     static final int SEQUENCE = 0x30;
 
-    /** The tag of an optional element, whose meaning depends on the sequence. */
+    /**
+     * The context-specific tag [0], which marks an optional element whose meaning depends on the enclosing sequence.
+     */
     static final int OPTIONAL = 0xa0;
 
     private static final int LONG_FORM = 0x80;
@@ -55,9 +57,9 @@ final class Der {
     }
 
     /**
-     * Returns the elements in the first element of the data, which is a sequence.
+     * Parses the sequence at the start of {@code data} and returns its elements.
      *
-     * @throws IllegalArgumentException if the data ends too early
+     * @throws IllegalArgumentException if the data is truncated
      */
     static List<Element> elements(byte[] data) {
         return elementsIn(read(ByteBuffer.wrap(data)).content());
@@ -66,7 +68,7 @@ final class Der {
     /**
      * Returns the elements in the content of a sequence.
      *
-     * @throws IllegalArgumentException if the content ends too early
+     * @throws IllegalArgumentException if the content is truncated
      */
     static List<Element> elementsIn(byte[] content) {
         List<Element> elements = new ArrayList<>();

@@ -3,14 +3,17 @@ package dev.pinwheel.etcd.pem;
 import java.util.Arrays;
 import java.util.List;
 
-/** Recognises files without text: a certificate or key in DER, or a key store. */
+/** Recognizes binary files: DER certificates, DER keys and key stores. */
 final class DerFile {
     private static final byte[] JAVA_KEY_STORE = {(byte) 0xfe, (byte) 0xed, (byte) 0xfe, (byte) 0xed};
     private static final int LONG_FORM = 0x80;
 
     private DerFile() {}
 
-    /** Returns whether the file is not a text. The tag of DER is also the digit 0, but then a length follows. */
+    /**
+     * Returns whether the file is DER or a Java key store. DER's SEQUENCE tag is also the ASCII digit 0, so the second
+     * byte must look like a DER length as well.
+     */
     static boolean isBinary(byte[] file) {
         boolean isDer = file.length > 1
                 && file[0] == Der.SEQUENCE
@@ -19,7 +22,7 @@ final class DerFile {
     }
 
     /**
-     * Returns the content, with the type that it has in PEM.
+     * Returns the file as a block with the equivalent PEM label.
      *
      * @throws IllegalArgumentException if the file is damaged or a key store
      */

@@ -9,7 +9,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 
-/** Reads whole files with certificates or keys, which are small. */
+/** Reads a certificate or key file into memory. */
 final class FileBytes {
     private static final int MAX_BYTES = 16 * 1024 * 1024;
 
@@ -43,7 +43,7 @@ final class FileBytes {
         }
     }
 
-    /** Returns whether the file is a pipe or a device, which gives its content only once. */
+    /** Returns whether the file is a pipe or a device, which can be read only once. */
     static boolean isReadableOnce(Path file) {
         try {
             return Files.readAttributes(file, BasicFileAttributes.class).isOther();

@@ -13,9 +13,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 
 /**
- * What some files contain. Reads them each time, because they are small and a TLS handshake costs far more, and
- * converts them when they have changed. If they cannot be used then, for example because only one of two was replaced,
- * the last usable content remains. Thread-safe.
+ * A value parsed from files and reloaded when they change. Every access rereads the files, which is cheap compared with
+ * a TLS handshake, but parses them only if they have changed. If the new content is invalid, for example because only
+ * one of two files has been replaced so far, the last valid value is kept. Thread-safe.
  */
 final class FileContent<T> {
     private static final Logger LOG = System.getLogger(FileContent.class.getName());
@@ -29,10 +29,10 @@ final class FileContent<T> {
     private record Reading(List<ByteBuffer> bytes, String problem) {}
 
     /**
-     * What the files had at some time.
+     * One reading of the files, and the value in use after it.
      *
      * @param value the last usable content
-     * @param problem why the content is an earlier one; empty if it is not
+     * @param problem why this reading was rejected; empty if it is valid
      */
     private record Version<T>(Reading reading, T value, String problem) {}
 
@@ -62,7 +62,7 @@ final class FileContent<T> {
         }
         Version<T> next = next(now, last.value());
         if (!current.compareAndSet(last, next)) {
-            return get(); // Another thread was faster, and may have read an older content.
+            return get(); // Retry, because the thread that won the race may have read older content.
         }
         if (next.problem().isEmpty()) {
             LOG.log(Level.INFO, "new connections use the changed content of {0}", files);

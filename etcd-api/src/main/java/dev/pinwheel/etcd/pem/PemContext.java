@@ -4,7 +4,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
-/** A TLS context that uses the content that its PEM files have when a connection begins. */
+/** A TLS context that uses the current content of its PEM files for each new connection. */
 final class PemContext extends SSLContext {
     private final CurrentContext files;
 
@@ -18,7 +18,7 @@ final class PemContext extends SSLContext {
         return files.key();
     }
 
-    /** Returns the requests of servers for a client certificate. */
+    /** Returns the record of which servers requested a client certificate. */
     CertificateRequests requests() {
         return files.requests();
     }

@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.X509TrustManager;
 
-/** Makes TLS contexts whose certificates and keys come from files. They are read again when they change. */
+/** Creates TLS contexts that load certificates and keys from files, and reload them when the files change. */
 public final class PemContexts {
     private PemContexts() {}
 
@@ -54,7 +54,10 @@ public final class PemContexts {
         return new PemContext(new CurrentContext(current, key));
     }
 
-    /** Returns a context with the same client certificate; empty if the context does not come from this class. */
+    /**
+     * Returns a context with the same client certificate but a different trust manager, or empty if this class did not
+     * create {@code context}.
+     */
     public static Optional<SSLContext> withOtherTrust(SSLContext context, X509TrustManager trust) {
         return context instanceof PemContext files ? Optional.of(context(trust, files.key())) : Optional.empty();
     }

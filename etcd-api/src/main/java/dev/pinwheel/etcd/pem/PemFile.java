@@ -6,10 +6,10 @@ import java.util.List;
 /**
  * A file with certificates or keys: PEM with any text around it, or DER.
  *
- * @param name for messages
+ * @param name the file name, for error messages
  */
 record PemFile(String name, List<PemBlock> blocks) {
-    /** How PEM begins that was encoded in Base64 once more, as in the secrets of Kubernetes. */
+    /** The start of a PEM file that has itself been Base64-encoded, as in a Kubernetes Secret. */
     private static final String ENCODED_TWICE = "LS0tLS1CRUdJTi";
 
     PemFile {
@@ -17,7 +17,7 @@ record PemFile(String name, List<PemBlock> blocks) {
     }
 
     /**
-     * Reads what is in a file.
+     * Parses a file's content.
      *
      * @throws IllegalArgumentException if a part of it is damaged, or the file has another format
      */
@@ -37,7 +37,7 @@ record PemFile(String name, List<PemBlock> blocks) {
             throw new IllegalArgumentException(name + " is JSON; if cfssl has written it, make PEM files from it with:"
                     + " cfssljson -f " + quoted(name) + " -bare NEW_NAME");
         }
-        // Programs that take a file from JSON or a variable often leave \n in it instead of line ends.
+        // Unescape literal \n sequences, which often remain when PEM is copied from JSON or an environment variable.
         return new PemFile(name, new PemText(name, text.replace("\\n", "\n")).blocks());
     }
 
@@ -49,12 +49,12 @@ record PemFile(String name, List<PemBlock> blocks) {
         }
     }
 
-    /** Returns whether one of the blocks has a type that ends like this. */
+    /** Returns whether any block's type ends with {@code type}. */
     boolean has(String type) {
         return blocks.stream().anyMatch(block -> block.type().endsWith(type));
     }
 
-    /** Returns the name of a file as an argument for a shell. */
+    /** Quotes a file name for use in a shell command. */
     static String quoted(String name) {
         return "'" + name.replace("'", "'\\''") + "'";
     }

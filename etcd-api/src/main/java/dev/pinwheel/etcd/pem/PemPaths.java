@@ -5,17 +5,23 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 
-/** Keeps a private key out of messages, if a user has given the key in place of the path of its file (E9). */
+/** Keeps a private key out of error messages when a user passes the key itself instead of its file path (E9). */
 public final class PemPaths {
-    /** The backslash stands for an escaped line end, and for a slash that Windows has replaced. */
+    /**
+     * The characters of Base64 text. Includes the backslash, which appears in escaped line breaks and where a Windows
+     * path has replaced a slash.
+     */
     private static final String BASE64 = "A-Za-z0-9+/=\\s\\\\";
 
-    /** In Base64: the dashes of PEM, and the first bytes of a long, a medium and a short key in DER. */
+    /**
+     * Matches the Base64 encoding of PEM's leading dashes, or of the first bytes of a long, medium or short DER key.
+     */
     private static final String KEY_START = "(LS0t|MII|MI[GH].(AgE|M)|M[C-H].CAQ)";
 
     /**
-     * Many paths consist of the characters of Base64, so a text must also start like a key, or be longer than such
-     * paths are. The shortest key has 64 characters, and a path may drop some of its slashes.
+     * Matches a PEM boundary or a Base64 key. Many real paths contain only Base64 characters, so the text must also
+     * start like a key or be unusually long. The minimum length is below the 64 characters of the shortest key, because
+     * path normalization may remove slashes.
      */
     private static final Pattern KEY =
             Pattern.compile("-----(BEGIN|END)|" + KEY_START + "[" + BASE64 + "_-]{50}|[" + BASE64 + "]{200}");
@@ -28,7 +34,8 @@ public final class PemPaths {
     }
 
     /**
-     * Converts a text to a path. Unlike {@link Path#of}, which refuses line ends on Windows, it never quotes a key.
+     * Converts a string to a path without leaking a key into the exception. {@link Path#of} quotes its input when it
+     * rejects it, as it does for line breaks on Windows.
      *
      * @throws IllegalArgumentException if the text is not a valid path
      */
@@ -40,7 +47,7 @@ public final class PemPaths {
         }
     }
 
-    /** Refuses a path that looks like a key, unless there is such a file. */
+    /** Rejects a path that looks like a key, unless that file exists. */
     static void requireNoKey(Path file) {
         if (mayContainKey(file.toString()) && !Files.exists(file)) {
             throw notAPath();

@@ -12,11 +12,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Finds certificates and keys in a text, whatever surrounds them. */
+/** Extracts PEM certificates and keys, ignoring any surrounding text. */
 final class PemText {
     /**
-     * The first or last line of a block. Some editors replace hyphens by dashes. Each repetition has a limit, which
-     * bounds time and stack; Base64 ignores the further dashes.
+     * Matches a block's BEGIN or END marker. Accepts any Unicode dash, because some editors replace hyphens. Every
+     * repetition is bounded, to limit matching time and stack depth. Only three dashes are matched on each side; the
+     * Base64 decoder ignores the rest.
      */
     private static final Pattern MARK = Pattern.compile(
             "\\p{Pd}{3} ?(BEGIN|END) ((?:[A-Z0-9]{1,32} ){0,8}(?:CERTIFICATE|REQUEST|KEY|PKCS7)) ?\\p{Pd}{3}");
@@ -35,7 +36,7 @@ final class PemText {
     private final boolean isOneLine;
 
     /**
-     * Prepares the search.
+     * Creates a parser for the text.
      *
      * @param name the name of the file, for messages
      */
@@ -45,7 +46,7 @@ final class PemText {
         this.isOneLine = text.strip().lines().count() == 1;
     }
 
-    /** Decodes UTF-8, and UTF-16 as Windows writes it. */
+    /** Decodes the file as UTF-8, or as UTF-16, which some Windows tools write. */
     static String decode(byte[] file) {
         Charset charset = UTF_8;
         if (file.length > 1 && (file[1] == 0 || file[0] == (byte) 0xff)) {

@@ -7,7 +7,7 @@ import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.HexFormat;
 import java.util.List;
 
-/** Reads private keys in all formats that OpenSSL writes without a password. Java itself reads only PKCS#8. */
+/** Reads unencrypted private keys in PKCS#8, PKCS#1 (RSA) and SEC 1 (EC) format. Java itself reads only PKCS#8. */
 final class PrivateKeys {
     private static final List<String> ALGORITHMS = List.of("RSA", "EC", "EdDSA");
     private static final byte[] VERSION = hex("020100");
@@ -46,7 +46,7 @@ final class PrivateKeys {
             try {
                 return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
             } catch (GeneralSecurityException another) {
-                // It is a key for another algorithm, or none.
+                // Not a valid key for this algorithm, so try the next one.
             }
         }
         throw new IllegalArgumentException(

@@ -9,10 +9,10 @@ import java.util.Optional;
 import javax.net.ssl.X509TrustManager;
 
 /**
- * The certificate that a client has shown to a server.
+ * The certificate that a client presented to a server.
  *
  * @param chain the certificate, and then the others in its file
- * @param trust knows the authorities of servers, which often sign the certificates of clients, too
+ * @param trust provides the trusted server CAs, which often also issue the client certificates
  */
 public record ShownCertificate(List<X509Certificate> chain, X509TrustManager trust) {
 
@@ -26,11 +26,14 @@ public record ShownCertificate(List<X509Certificate> chain, X509TrustManager tru
         return chain.get(0);
     }
 
-    /** Returns the authorities above the certificate, as far as the client knows them. A renewed one counts once. */
+    /**
+     * Returns the certificate's chain of issuers, as far as the client knows them. For a renewed CA, includes only the
+     * certificate that expires last.
+     */
     public List<X509Certificate> authorities() {
         List<X509Certificate> known = new ArrayList<>(chain);
         X509Certificate[] trusted = trust.getAcceptedIssuers();
-        if (trusted != null) { // Some trust managers break their contract.
+        if (trusted != null) { // Some trust managers return null, against their contract.
             known.addAll(List.of(trusted));
         }
         List<X509Certificate> authorities = new ArrayList<>();

@@ -1,5 +1,6 @@
 /**
- * Reads certificates and private keys from files in PEM or DER. Not part of the API: {@link dev.pinwheel.etcd.Tls} is.
+ * Reads certificates and private keys from PEM or DER files. This package is internal; applications use
+ * {@link dev.pinwheel.etcd.Tls}.
  */
 @NullMarked
 package dev.pinwheel.etcd.pem;

@@ -4,15 +4,20 @@ import dev.pinwheel.etcd.v3.EtcdClient;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Gives extensions calls for their own work, which must not wait for etcd as those of the application may. */
+/**
+ * Lets extensions make background calls that fail fast when etcd is down, even if the application has enabled
+ * {@code waitForReady}.
+ */
 public interface BackgroundView {
 
-    /** Returns a view that ignores {@code waitForReady}. A client of another class stays as it is. */
+    /**
+     * Returns a view that ignores {@code waitForReady}, or {@code etcd} itself if it does not implement this interface.
+     */
     static EtcdClient of(EtcdClient etcd) {
         return etcd instanceof BackgroundView own ? own.withoutWaiting() : etcd;
     }
 
-    /** Returns how long a call of a client or view may take; empty for a client of another class. */
+    /** Returns the call timeout of a client or view, or empty if it has none or does not implement this interface. */
     static Optional<Duration> deadlineOf(EtcdClient etcd) {
         return etcd instanceof BackgroundView own ? own.deadline() : Optional.empty();
     }
@@ -20,6 +25,6 @@ public interface BackgroundView {
     /** Returns a view of this client that ignores {@code waitForReady}. */
     EtcdClient withoutWaiting();
 
-    /** Returns how long a call that begins now may take. */
+    /** Returns how long a call that starts now may take. */
     Optional<Duration> deadline();
 }

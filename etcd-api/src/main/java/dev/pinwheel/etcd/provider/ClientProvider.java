@@ -4,14 +4,16 @@ import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.util.ServiceLoader;
 
-/** Connects the API to the engine, which implements this. Found by {@link ServiceLoader}. */
+/**
+ * Creates client builders. {@code etcd-core} implements this interface, and the API finds it with
+ * {@link ServiceLoader}.
+ */
 public interface ClientProvider {
 
     /**
-     * Finds the engine.
+     * Loads the implementation from {@code etcd-core}.
      *
-     * @throws IllegalStateException if it is not on the path; the message names its artifact, and the transports that
-     *     bring it along
+     * @throws IllegalStateException if {@code etcd-core} is missing; the message lists the dependencies that provide it
      */
     static ClientProvider load() {
         return ServiceLoader.load(ClientProvider.class, ClientProvider.class.getClassLoader())

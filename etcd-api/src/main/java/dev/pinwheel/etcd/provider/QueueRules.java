@@ -13,45 +13,55 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
- * The rules of a queue, such as that of a lock or a semaphore: what a contender sends, and what the responses mean.
- * Immutable, without I/O. Messages call the queue by its {@code toString}.
+ * The protocol of a wait queue in etcd, such as a lock's or a semaphore's. It defines which transactions a contender
+ * sends and how to interpret the responses. Implementations are immutable and do no I/O. Error messages use
+ * {@code toString()} to name the queue.
  *
- * <p>A method that reads a response throws a {@link dev.pinwheel.etcd.RefusedException} if the queue can never move.
+ * <p>A method that interprets a response throws {@link dev.pinwheel.etcd.RefusedException} if the queue can never make
+ * progress.
  */
 public interface QueueRules {
-    /** Returns the name that the application has given. */
+    /** Returns the name that the application gave the queue. */
     String name();
 
-    /** Returns a read that shows whether a new contender would have to wait; empty if only entering shows that. */
+    /**
+     * Returns a read that checks whether a new contender would have to wait, or empty if the contender must join the
+     * queue to find out.
+     */
     default Optional<Peek> peek() {
         return Optional.empty();
     }
 
     /**
-     * Returns whether a {@link #peek} that gets no response in an outage fails with {@code ClusterException}. Programs
-     * for the released versions expect {@code DeadlineExceededException} from the recipes.
+     * Returns whether a {@link #peek} that gets no response during an outage fails with {@code ClusterException}. The
+     * recipes return false, because existing applications expect them to throw {@code DeadlineExceededException}.
      */
     default boolean reportsOutageOfPeek() {
         return false;
     }
 
-    /** Returns the first transaction of a lease without keys. */
+    /** Returns the first transaction for joining the queue. The lease must not have any keys yet. */
     Send enter(long lease, RandomGenerator random);
 
     /**
-     * Returns whether the first transaction can be sent twice, and then finds the key of its earlier copy. Otherwise a
-     * contender that gets no response enters again with a new lease.
+     * Returns whether the {@link #enter} transaction is safe to retry, because a retry finds the key that an earlier
+     * attempt created. If not, a contender that gets no response starts over with a new lease.
      */
     default boolean isEntryRepeatable() {
         return false;
     }
 
-    /** Returns whether the holder is a leader. A leader writes its key again and stays long, so it reuses no lease. */
+    /**
+     * Returns whether this queue is an election. Elections do not reuse leases, because a leader rewrites its key and
+     * holds it for a long time.
+     */
     default boolean isElection() {
         return false;
     }
 
-    /** A transaction that only reads, and what its response says. */
+    /**
+     * A read-only transaction, and a predicate that tells from its result whether a new contender would have to wait.
+     */
     record Peek(Txn txn, Predicate<Txn.Result> isTaken) {}
 
     /**
@@ -60,7 +70,10 @@ public interface QueueRules {
      * @param created the revision at which the key was created, which is the fencing token of a holder
      */
     record OwnKey(String key, long lease, long created) {
-        /** Begins a transaction whose first branch needs the key to be that of the contender. */
+        /**
+         * Starts a transaction that succeeds only if the key still has its original create revision and lease, and the
+         * additional conditions hold.
+         */
         public Txn ifIntact(Condition... more) {
             Stream<Condition> own = Stream.of(
                     Condition.createRevision(key).is(created),
@@ -69,8 +82,8 @@ public interface QueueRules {
         }
 
         /**
-         * Returns the deletion of the key if a put has overwritten it. Off its lease, it would block the queue for
-         * good.
+         * Returns a transaction that deletes the key if a put has overwritten it. The put may have detached the key
+         * from its lease, in which case the key would block the queue forever.
          */
         public Txn deletionIfOverwritten() {
             return Txn.when(
@@ -79,7 +92,10 @@ public interface QueueRules {
                     .then(Delete.key(key));
         }
 
-        /** Returns whether an entry of this name is still the contender's: a put can take a key off its lease. */
+        /**
+         * Returns whether {@code entry} is still this contender's key. Also compares the lease, because a put can
+         * detach a key from its lease.
+         */
         public boolean isIntact(KeyValue entry) {
             return entry.createRevision() == created && entry.leaseId() == lease;
         }
@@ -89,24 +105,25 @@ public interface QueueRules {
     sealed interface Step {}
 
     /**
-     * Sends a transaction. After the first one, at most one copy of each can take effect.
+     * Sends a transaction. Except for the {@link #enter} transaction, each one takes effect at most once even if it is
+     * retried.
      *
-     * @param instead returns the step to take at once after a failure, such as a smaller read, if there is one
+     * @param instead returns an optional fallback to send immediately after a failure, such as a smaller read
      */
     record Send(Txn txn, Function<Txn.Result, Step> next, Function<EtcdException, Optional<Send>> instead)
             implements Step {
-        /** Sends a transaction that nothing can replace. */
+        /** Creates a step without a fallback. */
         public Send(Txn txn, Function<Txn.Result, Step> next) {
             this(txn, next, failure -> Optional.empty());
         }
     }
 
-    /** Waits until a key of the blockers is deleted after a revision, and then sends {@code recheck}. */
+    /** Waits until a key in {@code blockers} is deleted after {@code revision}, and then sends {@code recheck}. */
     record Wait(KeyRange blockers, OwnKey own, long revision, Send recheck) implements Step {}
 
-    /** Ends as the holder of a key, which was intact at the revision. */
+    /** The final step: the contender is now a holder, and its key was intact at {@code revision}. */
     record Held(OwnKey own, long revision) implements Step {}
 
-    /** Enters again with a new lease, because the contender has lost its lease or its key. */
+    /** Rejoins the queue with a new lease, because the contender has lost its lease or its key. */
     record Gone() implements Step {}
 }

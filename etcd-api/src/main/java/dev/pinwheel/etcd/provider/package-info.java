@@ -1,4 +1,7 @@
-/** How the API, the recipes and the starter find the engine. Applications do not use it. */
+/**
+ * Internal interfaces that connect the API, the recipes and the Spring starter to {@code etcd-core}. Not for use by
+ * applications.
+ */
 @NullMarked
 package dev.pinwheel.etcd.provider;
 

@@ -14,14 +14,17 @@ public enum Capability {
     CALLER_RUNS,
 
     /**
-     * Does what gRPC needs: HTTP/2 without an upgrade, trailers, and {@linkplain HttpRequest.Builder#openBody() open
-     * request bodies}.
+     * Supports what gRPC needs: trailers, HTTP/2 with prior knowledge, and {@linkplain HttpRequest.Builder#openBody()
+     * open request bodies}.
      */
     GRPC,
 
-    /** Connects each request as its {@linkplain HttpRequest#route() route} says. */
+    /** Chooses each request's connection according to its {@linkplain HttpRequest#route() route}. */
     ROUTES,
 
-    /** Applies {@link TransportConfig#serverName()}. A client with that option refuses other transports. */
+    /**
+     * Applies {@link TransportConfig#serverName()}. If that option is set, the client rejects transports without this
+     * capability.
+     */
     SERVER_NAME
 }

@@ -4,8 +4,8 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Names threads "prefix-1", "prefix-2", … and makes them daemons, so that a forgotten client keeps no JVM alive. They
- * serve all callers, so they inherit no {@link InheritableThreadLocal}.
+ * Creates threads named "prefix-1", "prefix-2" and so on. They are daemons, so that an unclosed client does not keep
+ * the JVM alive. They do not inherit {@link InheritableThreadLocal} values, because all callers share them.
  */
 final class DaemonThreads {
     private DaemonThreads() {}

@@ -3,28 +3,28 @@ package dev.pinwheel.etcd.spi;
 /**
  * Lets a listener control its exchange: request more data, or cancel.
  *
- * <p>Any thread may call the methods, also inside a callback, from {@link ResponseListener#onStart} on. After the end
- * of the exchange they do nothing.
+ * <p>Once {@link ResponseListener#onStart} has been called, these methods may be called from any thread, including
+ * inside a callback. They do nothing after the exchange has ended.
  */
 public interface Exchange {
 
     /**
-     * Allows this many more calls of {@link ResponseListener#onData}. Requests add up; {@link Long#MAX_VALUE} means no
-     * limit.
+     * Allows this many more calls to {@link ResponseListener#onData}. Demand is cumulative, and {@link Long#MAX_VALUE}
+     * means unbounded.
      *
      * @param chunks at least 1. A lower number ends the exchange with {@link TransportException.Kind#LISTENER}
      */
     void request(long chunks);
 
     /**
-     * Ends the exchange. The terminal signal follows within a second. If the request was already on its way, the server
-     * sees the end as well.
+     * Cancels the exchange. The terminal signal follows within a second. If the request is already in flight, the
+     * server also sees the cancellation.
      */
     void cancel();
 
     /**
-     * Sends a part of an {@linkplain HttpRequest.Builder#openBody() open request body}, at once and after the parts
-     * before it. Does not block. After the last part it does nothing.
+     * Sends the next part of an {@linkplain HttpRequest.Builder#openBody() open request body} without blocking. Parts
+     * are sent in order, without waiting for more data. Does nothing after the last part.
      *
      * @param data may be empty. The array is not copied: do not change it
      * @param isLast whether the request ends with this part

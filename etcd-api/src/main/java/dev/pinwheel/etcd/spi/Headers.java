@@ -10,9 +10,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * HTTP headers in the order in which they are sent, including duplicates. Names are compared without regard to case.
- */
+/** An ordered list of HTTP headers, including duplicates. Lookups by name are case-insensitive. */
 public record Headers(List<Field> fields) {
     private static final Headers NONE = new Headers(List.of());
     private static final Set<String> SECRET =
@@ -27,9 +25,10 @@ public record Headers(List<Field> fields) {
     public record Field(String name, String value) {
 
         /**
-         * Checks that the field cannot add further lines to the request.
+         * Validates the field to prevent header injection.
          *
-         * @throws IllegalArgumentException if the name is not an HTTP token, or the value has a line break or NUL
+         * @throws IllegalArgumentException if the name is empty or contains a colon or anything other than visible
+         *     ASCII characters, or if the value contains a line break or NUL
          */
         public Field {
             requireNonNull(name, "name");
@@ -43,7 +42,8 @@ public record Headers(List<Field> fields) {
             }
         }
 
-        // The generated methods do the same, but linking them slows the first call of a new process.
+        // equals and hashCode are written out because bootstrapping a record's generated methods slows the first call
+        // in a new JVM.
 
         @Override
         public boolean equals(@Nullable Object other) {
@@ -55,7 +55,7 @@ public record Headers(List<Field> fields) {
             return 31 * name.hashCode() + value.hashCode();
         }
 
-        // Loops instead of streams, which made a seventh of all allocations of a get.
+        // These checks use loops because streams here accounted for a seventh of all allocations in a get call.
 
         private static boolean isToken(String name) {
             for (int i = 0; i < name.length(); i++) {

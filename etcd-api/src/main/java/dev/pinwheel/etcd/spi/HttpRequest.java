@@ -26,16 +26,16 @@ public final class HttpRequest {
     }
 
     /**
-     * Starts a request without headers or body.
+     * Returns a builder for a request that initially has no headers or body.
      *
      * @param method the HTTP method in upper case
-     * @param uri an absolute URI; the transport sends its raw path and query as they are
+     * @param uri an absolute URI; the transport sends its raw path and query unchanged
      */
     public static Builder builder(String method, URI uri) {
         return new Builder(method, uri);
     }
 
-    /** Returns a builder that has all parts of this request. */
+    /** Returns a builder initialized from this request. */
     public Builder toBuilder() {
         Builder builder = new Builder(method, uri).headers(headers).route(route);
         builder.hasOpenBody = hasOpenBody;
@@ -47,14 +47,15 @@ public final class HttpRequest {
         return method;
     }
 
-    /** Returns the URI. The transport sends its raw path and query as they are. */
+    /** Returns the URI. The transport sends its raw path and query unchanged. */
     public URI uri() {
         return uri;
     }
 
     /**
-     * Returns the headers, which the transport sends as they are. It adds only {@code Host}, the framing and
-     * {@code Connection}, and {@code User-Agent} and {@code Accept-Encoding} if they are missing.
+     * Returns the headers, which the transport sends unchanged. It may add only {@code Host}, {@code Connection} and
+     * framing headers such as {@code Content-Length}, plus {@code User-Agent} and {@code Accept-Encoding} if they are
+     * missing.
      */
     public Headers headers() {
         return headers;
@@ -65,7 +66,7 @@ public final class HttpRequest {
         return Optional.ofNullable(body);
     }
 
-    /** Returns whether {@link Exchange#send} sends the body. */
+    /** Returns whether the body is streamed with {@link Exchange#send}. */
     public boolean hasOpenBody() {
         return hasOpenBody;
     }
@@ -81,7 +82,7 @@ public final class HttpRequest {
         return method + " " + uri + " " + headers + (body == null ? "" : " and " + body.length + " bytes");
     }
 
-    /** Collects the parts of a request. Not thread-safe. */
+    /** Builds a request. Not thread-safe. */
     public static final class Builder {
         private final String method;
         private URI uri;
@@ -95,7 +96,7 @@ public final class HttpRequest {
             this.uri = requireNonNull(uri, "uri");
         }
 
-        /** Changes the URI, for example to follow a redirect. With another host, the route loses its address. */
+        /** Changes the URI, for example to follow a redirect. Clears the route's address if the host changes. */
         public Builder uri(URI uri) {
             if (!HttpUris.host(requireNonNull(uri, "uri")).equalsIgnoreCase(HttpUris.host(this.uri))) {
                 route = new Route(Optional.empty(), route.generation());
@@ -117,8 +118,8 @@ public final class HttpRequest {
         }
 
         /**
-         * Leaves the body open: {@link Exchange#send} sends it, while the response arrives. Only for transports that
-         * declare {@link Capability#GRPC}.
+         * Leaves the body open, so that {@link Exchange#send} can stream it while the response arrives. Only for
+         * transports that declare {@link Capability#GRPC}.
          */
         public Builder openBody() {
             this.hasOpenBody = true;

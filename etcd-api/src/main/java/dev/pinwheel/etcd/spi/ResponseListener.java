@@ -6,36 +6,38 @@ import java.nio.ByteBuffer;
  * Receives the signals of one exchange, in this order: {@code onStart ( onHeaders onData* onTrailers? onComplete |
  * (onHeaders onData*)? onFailure )}.
  *
- * <p>The signals come one after the other, and each happens-before the next. A listener must not block. If it throws
- * from a signal that is not the last, the exchange ends with {@link TransportException.Kind#LISTENER}.
+ * <p>Signals are delivered serially, and each happens-before the next. A listener must not block. If it throws from a
+ * non-terminal signal, the exchange fails with {@link TransportException.Kind#LISTENER}.
  */
 public interface ResponseListener {
 
     /**
-     * The first signal, on the thread that called {@link Transport#execute}.
+     * Called first, on the thread that called {@link Transport#execute}.
      *
      * @param exchange requests data and cancels the exchange
      */
     void onStart(Exchange exchange);
 
-    /** The status and headers have arrived. Comes without a request for data, and never for a 1xx response. */
+    /**
+     * Called when the status and headers arrive, even if no data has been requested. Never called for a 1xx response.
+     */
     void onHeaders(ResponseHead head);
 
     /**
-     * Bytes of the body have arrived. Comes only after {@link Exchange#request}.
+     * Called with the next chunk of the body, but only if it was requested with {@link Exchange#request}.
      *
      * @param chunk 1 to 65,536 bytes. The listener may keep and change them
      */
     void onData(ByteBuffer chunk);
 
-    /** The trailers have arrived. Comes after the last chunk, if the response has any. */
+    /** Called after the last chunk if the response has trailers. */
     default void onTrailers(Headers trailers) {}
 
-    /** The response is complete. The last signal. */
+    /** Called when the response is complete. This is a terminal signal. */
     void onComplete();
 
     /**
-     * The exchange has failed, or was cancelled. The last signal.
+     * Called when the exchange fails or is cancelled. This is a terminal signal.
      *
      * @param failure what happened, and whether the server may have received the request
      */

@@ -7,24 +7,24 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says which connections a request may use. A transport without {@link Capability#ROUTES} ignores it.
+ * Determines which connections a request may use. A transport without {@link Capability#ROUTES} ignores it.
  *
- * <p>Requests to one origin share a connection only if their routes are equal. That holds for HTTP/1.1 and HTTP/2, and
- * for {@link Transport#execute} and {@link Transport#executeOnCaller}.
- * {@link TransportConfig#maxConnectionsPerEndpoint()} counts for each route, so that dead connections cannot block new
+ * <p>Requests to the same origin share a connection only if their routes are equal. This applies to HTTP/1.1 and
+ * HTTP/2, and to both {@link Transport#execute} and {@link Transport#executeOnCaller}.
+ * {@link TransportConfig#maxConnectionsPerEndpoint()} applies per route, so that dead connections cannot block new
  * ones.
  *
- * <p>The client raises the generation of an origin and address to get a new connection, at most about once a second.
- * Exchanges of older generations go on undisturbed, and a late request of an older generation is still sent. The
- * transport closes their connections as soon as they are idle, and keeps nothing of them.
+ * <p>The generation is a counter that the client increments to force a new connection to an origin and address, at most
+ * about once a second. Exchanges from older generations keep running, and a late request from an older generation is
+ * still sent. The transport closes an older generation's connections as soon as they are idle, and discards its state.
  *
- * @param address where to connect, without a look-up; empty to resolve the host of the URI. The {@code Host} header,
- *     the server name indication and the check of the certificate never use it
+ * @param address the IP address to connect to, or empty to resolve the URI's host. It is never used for the
+ *     {@code Host} header, SNI or hostname verification
  * @param generation zero or more
  */
 public record Route(Optional<InetAddress> address, long generation) {
 
-    /** The route of a request that has no other: no address, and the generation 0. */
+    /** The default route, which has no address and generation 0. */
     public static final Route DEFAULT = new Route(Optional.empty(), 0);
 
     /**
@@ -39,7 +39,8 @@ public record Route(Optional<InetAddress> address, long generation) {
         }
     }
 
-    // The generated methods do the same, but linking them slows the first call of a new process.
+    // equals and hashCode are written out because bootstrapping a record's generated methods slows the first call in a
+    // new JVM.
 
     @Override
     public boolean equals(@Nullable Object other) {

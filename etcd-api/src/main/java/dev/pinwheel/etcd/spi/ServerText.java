@@ -5,18 +5,21 @@ import java.util.regex.Pattern;
 /**
  * Makes text from a server or an HTTP stack safe for messages and logs.
  *
- * <p>Such text can be of any length, can contain line breaks and terminal escapes, and can repeat the request with its
- * secrets, as the error pages of some proxies do.
+ * <p>This text can be arbitrarily long and can contain line breaks and terminal escape sequences. It can also echo the
+ * request, including its secrets, as some proxies' error pages do.
  */
 public final class ServerText {
     private static final int MAX_LENGTH = 200;
 
-    /** Bounds the time that masking takes. Longer than the result, as masking can shorten the text. */
+    /**
+     * How much of the input to scan, which bounds the cost of masking. Exceeds MAX_LENGTH because masking can shorten
+     * the text.
+     */
     private static final int MAX_READ = 4 * MAX_LENGTH;
 
     /**
-     * The value of the headers Authorization and Token, all text after a JSON field "password", and the user info of a
-     * URI. Each has a colon or an equals sign.
+     * Matches Authorization and Token header values, everything after a JSON "password" field, and a URI's user info.
+     * Every match contains a colon or an equals sign, so {@link #printable} skips the pattern if the text has neither.
      */
     private static final Pattern SECRET =
             Pattern.compile("(?is)((?:authorization|\\btoken)(?:&#?\\w+;|[^a-z0-9]){0,5}[:=](?:&#?\\w+;|[^a-z0-9]){0,9}"
@@ -26,10 +29,10 @@ public final class ServerText {
     private ServerText() {}
 
     /**
-     * Returns the text on one line, shortened to 200 characters, without credentials.
+     * Returns the text as a single line of at most 200 characters, with recognizable credentials masked.
      *
      * @param text text from a server or an HTTP stack
-     * @return the text with a dot for each character that cannot be printed, and "…" at its end if it was cut
+     * @return the text with each unprintable character replaced by a dot, ending in "…" if the masked text was too long
      */
     public static String printable(String text) {
         String start = text.length() <= MAX_READ ? text : text.substring(0, MAX_READ);

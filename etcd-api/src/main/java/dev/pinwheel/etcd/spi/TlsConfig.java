@@ -20,7 +20,7 @@ public record TlsConfig(SSLContext context, X509TrustManager trustManager, boole
         requireNonNull(trustManager, "trustManager");
     }
 
-    /** Returns the protocol; nothing about keys or certificates. */
+    /** Returns the protocol and {@code verifyHostname}. Omits keys and certificates. */
     @Override
     public String toString() {
         return "TlsConfig[" + context.getProtocol() + ", verifyHostname=" + verifyHostname + "]";

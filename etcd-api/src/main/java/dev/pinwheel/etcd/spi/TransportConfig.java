@@ -9,7 +9,7 @@ import java.util.concurrent.ThreadFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The options of a transport. A transport must apply each option, or refuse it with an
+ * The options of a transport. A transport must apply each option, or reject it with an
  * {@link UnsupportedOptionException}. Immutable.
  */
 public final class TransportConfig {
@@ -38,7 +38,7 @@ public final class TransportConfig {
         return new Builder();
     }
 
-    /** Returns a builder that has all of these options. */
+    /** Returns a builder initialized with these options. */
     public Builder toBuilder() {
         Builder builder = new Builder()
                 .connectTimeout(connectTimeout)
@@ -51,27 +51,31 @@ public final class TransportConfig {
         return tls == null ? builder : builder.tls(tls);
     }
 
-    /** Returns the longest time for TCP connect and TLS handshake together, or zero for no limit. */
+    /** Returns the combined timeout for the TCP connect and the TLS handshake, or zero for no limit. */
     public Duration connectTimeout() {
         return connectTimeout;
     }
 
     /**
-     * Returns how long a pooled connection may be idle before it is closed, or zero for no limit. An exchange may be
-     * silent for longer.
+     * Returns how long a pooled connection may be idle before it is closed, or zero for no limit. This does not apply
+     * to a connection with an open exchange, even a silent one.
      */
     public Duration connectionIdleTimeout() {
         return connectionIdleTimeout;
     }
 
-    /** Returns the largest number of connections to one origin, for each {@link Route}. Further exchanges wait. */
+    /**
+     * Returns the maximum number of connections per origin and {@link Route}. Exchanges that need another connection
+     * wait.
+     */
     public int maxConnectionsPerEndpoint() {
         return maxConnectionsPerEndpoint;
     }
 
     /**
-     * Returns the most bytes that a listener with unlimited demand takes of one response. It is a hint, and no option
-     * to enforce: over HTTP/2, a transport may give such a response a window of this size from the start.
+     * Returns the largest response body, in bytes, that a listener with unbounded demand accepts. This is a hint that
+     * the transport does not have to enforce. Over HTTP/2, it may use the value as the initial flow-control window for
+     * these responses.
      */
     public int bodyLimit() {
         return bodyLimit;
@@ -82,15 +86,14 @@ public final class TransportConfig {
         return http2;
     }
 
-    /** Returns how to make https connections; empty for {@link javax.net.ssl.SSLContext#getDefault()}. */
+    /** Returns the TLS settings, or empty to use {@link javax.net.ssl.SSLContext#getDefault()}. */
     public Optional<TlsConfig> tls() {
         return Optional.ofNullable(tls);
     }
 
     /**
-     * Returns the name that replaces the host of the URI in the server name indication (SNI), and in the check of the
-     * certificate. The {@code Host} header keeps the host. Only for transports that declare
-     * {@link Capability#SERVER_NAME}.
+     * Returns the name to use instead of the URI's host for server name indication (SNI) and hostname verification. It
+     * does not affect the {@code Host} header. Only for transports that declare {@link Capability#SERVER_NAME}.
      */
     public Optional<String> serverName() {
         return Optional.ofNullable(serverName);
@@ -101,7 +104,7 @@ public final class TransportConfig {
         return threads;
     }
 
-    /** Collects the options of a transport. Not thread-safe. */
+    /** Builds a transport's options. Not thread-safe. */
     public static final class Builder {
         private Duration connectTimeout = Duration.ofSeconds(2);
         private Duration connectionIdleTimeout = Duration.ofSeconds(60);
@@ -115,7 +118,7 @@ public final class TransportConfig {
         private Builder() {}
 
         /**
-         * Sets the longest time for TCP connect and TLS handshake together. The default is 2 s.
+         * Sets the combined timeout for the TCP connect and the TLS handshake. The default is 2 s.
          *
          * @param timeout zero for no limit
          * @throws IllegalArgumentException if the timeout is negative
@@ -137,8 +140,8 @@ public final class TransportConfig {
         }
 
         /**
-         * Sets the largest number of connections to one origin, for each {@link Route}. There is no limit by default.
-         * The limit counts for each address of a name, without the connections that are being replaced.
+         * Sets the maximum number of connections per origin and {@link Route}. There is no limit by default. The limit
+         * applies separately to each of a host's IP addresses, and excludes connections that are being replaced.
          *
          * @throws IllegalArgumentException if the number is below 1
          */
@@ -152,8 +155,8 @@ public final class TransportConfig {
         }
 
         /**
-         * Sets the most bytes that a listener with unlimited demand takes. The default is 64 MiB. A client replaces it
-         * with its own limit.
+         * Sets the {@link TransportConfig#bodyLimit()} hint, in bytes. The default is 64 MiB. A client overrides it
+         * with its own body limit.
          *
          * @throws IllegalArgumentException if the number is below 1
          */
@@ -172,7 +175,7 @@ public final class TransportConfig {
         }
 
         /**
-         * Sets {@link Http2#NEGOTIATE} or, by default, {@link Http2#OFF}.
+         * Sets {@link Http2#NEGOTIATE} if true, or {@link Http2#OFF}, the default, if false.
          *
          * @deprecated Use {@link #http2(Http2)}.
          */
@@ -182,7 +185,7 @@ public final class TransportConfig {
             return http2(isNegotiated ? Http2.NEGOTIATE : Http2.OFF);
         }
 
-        /** Sets how to make https connections. The platform's defaults apply otherwise. */
+        /** Sets the TLS settings for https connections. By default, the JVM's settings apply. */
         public Builder tls(TlsConfig tls) {
             this.tls = requireNonNull(tls, "tls");
             return this;

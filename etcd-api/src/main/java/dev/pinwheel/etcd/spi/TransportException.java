@@ -7,9 +7,9 @@ import java.io.Serial;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says how an exchange failed. The cause is the HTTP stack's own exception.
+ * Describes how an exchange failed. The cause, if any, is usually the HTTP stack's own exception.
  *
- * <p>{@link #provesUnprocessed()} says whether a write is safe to retry, which the kind alone does not.
+ * <p>Use {@link #provesUnprocessed()} to decide whether a write is safe to retry. The kind alone is not enough.
  */
 public final class TransportException extends IOException {
     @Serial
@@ -19,15 +19,15 @@ public final class TransportException extends IOException {
     public enum Kind {
         /** The server refused the connection, is unreachable, or its host name is unknown. */
         CONNECT_FAILED(true),
-        /** The connect timeout passed during the TCP connect or the TLS handshake. */
+        /** The connect timeout expired during the TCP connect or the TLS handshake. */
         CONNECT_TIMEOUT(true),
         /** The TLS handshake failed, for example because of an untrusted certificate. */
         TLS(false),
-        /** The client has reached a limit of its own. */
+        /** A client-side limit was reached. */
         CAPACITY(true),
         /**
-         * An HTTP/2 server refused the request. That alone proves nothing, because a proxy may refuse a request that it
-         * has forwarded: see {@link TransportException#provesUnprocessed()}.
+         * An HTTP/2 server refused the request. The request may still have been processed, because a proxy can refuse a
+         * request that it has already forwarded. Check {@link TransportException#provesUnprocessed()}.
          */
         UNPROCESSED(true),
         /** The connection ended before the response was complete. */
@@ -56,8 +56,9 @@ public final class TransportException extends IOException {
     private final boolean followsGoAway;
 
     /**
-     * Creates an exception. With the kind UNPROCESSED it proves nothing, which is right for REFUSED_STREAM after the
-     * whole request was sent. {@link #afterGoAway} and {@link #refusedWhileSending} create the proofs.
+     * Creates an exception. If the kind is UNPROCESSED, {@link #provesUnprocessed()} returns false, which is correct
+     * for a REFUSED_STREAM received after the whole request was sent. Use {@link #afterGoAway} or
+     * {@link #refusedWhileSending} for a refused request that was certainly not processed.
      *
      * @param requestNotSent whether it is certain that the server has not received the whole request. Always true for
      *     CONNECT_FAILED, CONNECT_TIMEOUT, CAPACITY and UNPROCESSED
@@ -88,16 +89,18 @@ public final class TransportException extends IOException {
     }
 
     /**
-     * Creates an exception of the kind UNPROCESSED for a request that a GOAWAY has kept from the server. Either it was
-     * not sent because the connection is going away, or its stream id is above the last id of the GOAWAY.
+     * Creates an UNPROCESSED exception for a request that was not processed because of a GOAWAY. Either the request was
+     * never sent because the connection is shutting down, or its stream ID is greater than the GOAWAY frame's last
+     * stream ID.
      */
     public static TransportException afterGoAway(String message, @Nullable Throwable cause) {
         return new TransportException(Kind.UNPROCESSED, true, true, true, message, cause);
     }
 
     /**
-     * Creates an exception of the kind UNPROCESSED for a request that was refused before the last byte of its body had
-     * left, and whose rest will never leave. Not for an open body of which a part has left: a server acts on each part.
+     * Creates an UNPROCESSED exception for a request that was refused before its body was fully sent. The rest of the
+     * body must never be sent. Do not use this once any part of an open body has been sent, because the server acts on
+     * each part.
      */
     public static TransportException refusedWhileSending(String message, @Nullable Throwable cause) {
         return new TransportException(Kind.UNPROCESSED, true, true, false, message, cause);
@@ -109,8 +112,8 @@ public final class TransportException extends IOException {
     }
 
     /**
-     * Returns whether it is certain that the server has not received the whole request. With the kind UNPROCESSED it is
-     * always true, and may be only the server's claim. Ask {@link #provesUnprocessed()} before you retry a write.
+     * Returns whether it is certain that the server has not received the whole request. For UNPROCESSED this is always
+     * true, but may only reflect what the server claims. Check {@link #provesUnprocessed()} before you retry a write.
      */
     public boolean requestNotSent() {
         return requestNotSent;
@@ -126,7 +129,8 @@ public final class TransportException extends IOException {
     }
 
     /**
-     * Returns whether {@link #afterGoAway} made this exception. Healthy servers cause it when they replace connections.
+     * Returns whether {@link #afterGoAway} created this exception. Healthy servers also send GOAWAY, to recycle
+     * connections.
      */
     public boolean followsGoAway() {
         return followsGoAway;

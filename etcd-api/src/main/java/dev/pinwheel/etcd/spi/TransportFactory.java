@@ -5,15 +5,14 @@ import java.util.Set;
 /**
  * Creates the transports of one HTTP stack. Thread-safe.
  *
- * <p>{@link java.util.ServiceLoader} finds the implementation, which therefore needs a public constructor without
- * parameters.
+ * <p>{@link java.util.ServiceLoader} finds the implementation, which therefore needs a public no-argument constructor.
  */
 public interface TransportFactory {
 
     /** Returns the name by which users choose this HTTP stack: a short lower-case word, such as "jetty". */
     String name();
 
-    /** Returns the optional features that the transports of this factory have. */
+    /** Returns the optional features that this factory's transports support. */
     Set<Capability> capabilities();
 
     /**

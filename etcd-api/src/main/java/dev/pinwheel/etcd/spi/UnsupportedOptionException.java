@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.spi;
 
 import java.io.Serial;
 
-/** The HTTP stack of a transport cannot apply an option. */
+/** Thrown when a transport's HTTP stack cannot apply an option. */
 public final class UnsupportedOptionException extends IllegalArgumentException {
     @Serial
     private static final long serialVersionUID = 1L;

@@ -1,5 +1,5 @@
 /**
- * The interface between the client and an HTTP stack. Only authors of a transport need it.
+ * The interface between the client and an HTTP stack. Only transport authors need it.
  *
  * <p>A {@link dev.pinwheel.etcd.spi.Transport} sends one request and signals its response to a
  * {@link dev.pinwheel.etcd.spi.ResponseListener}. It does not retry, follow redirects or choose an endpoint.

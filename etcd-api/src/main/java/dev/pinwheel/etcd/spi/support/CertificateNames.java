@@ -17,11 +17,11 @@ import javax.net.ssl.SSLSession;
 /**
  * Checks that a server's certificate was issued for the host that the client asked for.
  *
- * <p>Only subject alternative names count, never the common name. A name may start with the label {@code *}, which
- * stands for exactly one label. Addresses match literally.
+ * <p>Only subject alternative names are checked, never the common name. A leading {@code *} wildcard matches exactly
+ * one label. IP addresses must match exactly.
  *
- * <p>Adapters call this after the handshake of every connection, because a user's own trust manager may check the
- * certificate chain alone.
+ * <p>Adapters call this after every handshake, because a custom trust manager may validate the certificate chain
+ * without verifying the hostname.
  */
 public final class CertificateNames {
     private static final int DNS_NAME = 2;
@@ -84,8 +84,8 @@ public final class CertificateNames {
 
     private static boolean isSameAddress(String asked, String allowed) {
         try {
-            // Neither is looked up: both are literal addresses. The zone of a link-local address is not in
-            // certificates.
+            // Both are IP literals, so getByName does no DNS lookup. Strip the zone ID of a link-local address, because
+            // certificates do not include it.
             return InetAddress.getByName(asked.replaceFirst("%.*", "")).equals(InetAddress.getByName(allowed));
         } catch (UnknownHostException malformed) {
             return false;

@@ -5,14 +5,14 @@ import java.security.NoSuchAlgorithmException;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 
-/** The JVM's default TLS settings, for transports that were given none. */
+/** The JVM's default TLS settings, for transports without a TLS configuration. */
 public final class DefaultTls {
 
     private DefaultTls() {}
 
     /**
-     * Returns {@link SSLContext#getDefault()}, which obeys the system properties {@code javax.net.ssl.*}. The first
-     * call in a JVM is slow, so wait for the first https connection.
+     * Returns {@link SSLContext#getDefault()}, which honors the {@code javax.net.ssl.*} system properties. The first
+     * call in a JVM is slow, so defer it until the first https connection.
      *
      * @throws UncheckedIOException with an {@link SSLException} as its cause, if these settings cannot be used
      */

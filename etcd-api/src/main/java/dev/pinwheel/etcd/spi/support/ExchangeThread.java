@@ -19,10 +19,13 @@ public final class ExchangeThread implements Executor {
     /** How the thread waits while there is no task. */
     public interface Waiting {
 
-        /** Waits until {@link #wake} is called, or was called since the last time. May return earlier. */
+        /**
+         * Blocks until {@link #wake} is called. Returns immediately if it was called since the previous wait. May
+         * return spuriously.
+         */
         void await();
 
-        /** Ends the wait of the thread. Any thread may call this. */
+        /** Wakes the waiting thread. May be called from any thread. */
         void wake(Thread waiting);
     }
 
@@ -42,7 +45,7 @@ public final class ExchangeThread implements Executor {
     private final Waiting waiting;
     private volatile @Nullable Thread thread;
 
-    /** Creates an executor that keeps its tasks until {@link #run} is called. */
+    /** Creates an executor that queues its tasks until {@link #run} is called. */
     public ExchangeThread() {
         this(PARKED);
     }
@@ -52,7 +55,7 @@ public final class ExchangeThread implements Executor {
         this.waiting = requireNonNull(waiting, "waiting");
     }
 
-    /** Runs the task at once if called on the exchange's thread, and otherwise as soon as that thread is free. */
+    /** Runs the task immediately if called on the exchange's thread, and otherwise as soon as that thread is free. */
     @Override
     public void execute(Runnable task) {
         if (thread == Thread.currentThread()) {
@@ -67,8 +70,8 @@ public final class ExchangeThread implements Executor {
     }
 
     /**
-     * Makes the current thread the exchange's until the exchange has ended. An interrupt cancels the exchange. The
-     * thread's interrupt flag stays set, also while the listener is called, so that the listener can see the reason.
+     * Runs the exchange's tasks on the current thread until the exchange ends. An interrupt cancels the exchange. The
+     * interrupt flag stays set, including during callbacks, so that the listener can tell why it was cancelled.
      */
     public void run(SerialExchange exchange) {
         Thread current = Thread.currentThread();
@@ -91,10 +94,13 @@ public final class ExchangeThread implements Executor {
         thread = null;
     }
 
-    /** Sets the flag again only when there is something to do, because setting it also ends the next wait. */
+    /**
+     * Waits uninterruptibly for a task or for the exchange to end. Restores the interrupt flag only after the loop,
+     * because setting the flag would make the next wait return immediately.
+     */
     private void awaitDespiteInterrupt(SerialExchange exchange) {
         while (tasks.isEmpty() && !exchange.isEnded()) {
-            Thread.interrupted(); // A thread whose flag is set cannot wait.
+            Thread.interrupted(); // Clear the flag, or await() would return immediately.
             waiting.await();
         }
         Thread.currentThread().interrupt();

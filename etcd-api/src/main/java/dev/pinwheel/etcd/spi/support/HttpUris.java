@@ -4,22 +4,22 @@ import java.net.URI;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Checks and shortens the URIs of requests. */
+/** Validates request URIs and extracts their host, port and origin. */
 public final class HttpUris {
     private static final Pattern ADDRESS =
             Pattern.compile(".*:.*|((25[0-5]|2[0-4][0-9]|1[0-9]{2}|[0-9]{1,2})(\\.(?!$)|$)){4}");
 
     /**
-     * Matches what {@link URI} takes for no host: a name with an underscore, or one whose last part starts with a
-     * digit.
+     * Matches a host name and an optional port. Used for names that {@link URI} does not parse as a host: those with an
+     * underscore, or whose last label starts with a digit.
      */
     private static final Pattern NAME = Pattern.compile("([\\w.-]+)(?::(\\d{1,5}))?");
 
     private HttpUris() {}
 
     /**
-     * Returns the host, or an empty text if there is none. Unlike {@link URI#getHost()}, this knows names with an
-     * underscore, which containers often have.
+     * Returns the host, or an empty string if there is none. Unlike {@link URI#getHost()}, this supports underscores,
+     * which are common in container names.
      */
     public static String host(URI uri) {
         if (uri.getHost() != null) {
@@ -46,7 +46,7 @@ public final class HttpUris {
     /**
      * Checks that a request can be sent to a URI.
      *
-     * @throws IllegalArgumentException if the URI is not absolute, with http or https and a host
+     * @throws IllegalArgumentException if the URI is not an absolute http or https URI with a host
      */
     public static void requireHttp(URI uri) {
         String scheme = uri.getScheme();
@@ -58,12 +58,12 @@ public final class HttpUris {
         }
     }
 
-    /** Returns whether a host is an IPv4 or IPv6 address, which needs no name service. */
+    /** Returns whether a host is an IPv4 or IPv6 literal, which does not need a DNS lookup. */
     public static boolean isAddress(String host) {
         return ADDRESS.matcher(host).matches();
     }
 
-    /** Returns scheme, host and port, as far as the URI has them. */
+    /** Returns {@code scheme://host:port}, omitting the port if the URI has none. */
     public static String origin(URI uri) {
         return uri.getScheme() + "://" + host(uri) + (port(uri) < 0 ? "" : ":" + port(uri));
     }

@@ -6,11 +6,12 @@ import java.nio.channels.SocketChannel;
 import java.time.Duration;
 
 /**
- * Checks an idle HTTP/1.1 connection before the next request. It must not be used if the server has ended it, or has
- * sent bytes that no request had asked for: they would be read as the next response.
+ * Checks whether an idle HTTP/1.1 connection can be reused. It cannot if the server has closed it, or has sent
+ * unsolicited bytes, which would be read as the next response.
  *
- * <p>To find the end of a connection takes five system calls, a tenth of the time of a short call. So a connection that
- * was in use during the last millisecond is not checked for its end, which could as well arrive after the check.
+ * <p>The check for a closed connection is skipped if the connection was used within the last millisecond. That check
+ * takes five system calls, a tenth of a short call's time, and the server could just as well close the connection right
+ * after it.
  */
 public final class IdleChannel {
     private static final long JUST_USED_NANOS = Duration.ofMillis(1).toNanos();
@@ -20,16 +21,16 @@ public final class IdleChannel {
     /**
      * Returns whether a connection can be used. If not, it must be closed, because this method may have read a byte.
      *
-     * @param channel may block, or be registered with a selector; it keeps its mode
-     * @param idleNanos the time since the connection was in use
+     * @param channel a blocking channel, or one registered with a selector; its blocking mode is preserved
+     * @param idleNanos the time since the connection was last used
      */
     public static boolean isUsable(SocketChannel channel, long idleNanos) throws IOException {
         return needsNoCheck(channel, idleNanos) || isSilent(channel);
     }
 
     /**
-     * Returns whether a connection can be used without a further check: it was in use during the last millisecond, and
-     * has no unread bytes. Reads nothing.
+     * Returns whether a connection can be used without a further check: it was last used during the last millisecond,
+     * and has no unread bytes. Reads nothing.
      */
     public static boolean needsNoCheck(SocketChannel channel, long idleNanos) throws IOException {
         return idleNanos < JUST_USED_NANOS && channel.socket().getInputStream().available() == 0;

@@ -7,13 +7,16 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** Sends the parts of an open request body one after the other, as soon as the stack's exchange exists. Thread-safe. */
+/**
+ * Passes the parts of a streaming request body to the HTTP stack in order, queueing them until {@link #attach} is
+ * called. Thread-safe.
+ */
 final class OpenBody {
     @SuppressWarnings("ArrayRecordComponent") // Parts are never compared.
     private record Part(byte[] data, boolean isLast) {}
 
     private final Queue<Part> unsent = new ConcurrentLinkedQueue<>();
-    private final AtomicInteger work = new AtomicInteger(1); // 1 until the stack's exchange exists.
+    private final AtomicInteger work = new AtomicInteger(1); // Starts at 1, so send() only queues until attach().
     private volatile SerialExchange.@Nullable Stack stack;
     private volatile boolean isClosed;
 
@@ -29,7 +32,7 @@ final class OpenBody {
         sendAll();
     }
 
-    /** Drops all parts that are sent from now on. */
+    /** Discards queued parts and any later ones instead of sending them. */
     void close() {
         isClosed = true;
     }

@@ -10,8 +10,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
 /**
- * The open exchanges of one transport. An adapter uses it to end them all when it is closed, because closing some HTTP
- * stacks does not complete their exchanges. Thread-safe.
+ * Tracks a transport's open exchanges, so that the adapter can fail them all when it closes. Some HTTP stacks leave
+ * their exchanges pending when they are closed. Thread-safe.
  */
 public final class OpenExchanges {
     private final Set<SerialExchange> open = ConcurrentHashMap.newKeySet();
@@ -37,7 +37,7 @@ public final class OpenExchanges {
      * Starts an exchange whose later signals run on an executor. For adapters that keep an exchange on one thread, such
      * as the caller's.
      *
-     * @param signals runs the tasks of one exchange one after the other, at once or later
+     * @param signals runs the tasks of one exchange serially, either inline or later
      * @return as for {@link #start(ResponseListener)}
      */
     public Optional<SerialExchange> start(ResponseListener listener, Executor signals) {

@@ -17,8 +17,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
 /**
- * Keeps one pool of connections for each origin and {@link Route} of a transport. Closes the idle connections of older
- * generations, and forgets their pools after their last exchange. Thread-safe.
+ * Keeps one connection pool per origin and {@link Route}. When a request uses a newer {@link Route#generation()}, the
+ * older pools' idle connections are closed, and each of those pools is discarded after its last exchange. Thread-safe.
  *
  * @param <P> the adapter's pool
  */
@@ -27,10 +27,10 @@ public final class RoutePools<P extends RoutePools.Pool> implements AutoCloseabl
     /** The connections of one origin and route. */
     public interface Pool {
 
-        /** Closes the connections that carry no exchange. */
+        /** Closes the connections that have no active exchange. */
         void closeIdle();
 
-        /** Closes all connections, because no exchange needs them any more. May be called more than once. */
+        /** Closes all connections, when the pool is discarded or the transport closes. May be called more than once. */
         void close();
     }
 
@@ -38,7 +38,7 @@ public final class RoutePools<P extends RoutePools.Pool> implements AutoCloseabl
      * What a pool connects to.
      *
      * @param host in lower case; an IPv6 address has no brackets
-     * @param port that of the scheme, if the URI has none
+     * @param port the URI's port, or the scheme's default port
      */
     public record Target(boolean isSecure, String host, int port, Route route) {
 
@@ -76,9 +76,10 @@ public final class RoutePools<P extends RoutePools.Pool> implements AutoCloseabl
     /**
      * Creates an empty set of pools.
      *
-     * @param idleTimeout a pool that was unused for so long may be forgotten; zero for never
+     * @param idleTimeout how long a pool must be unused before it may be discarded; zero for no limit
      * @param closer runs the methods of {@link Pool}, which may block
-     * @param create creates a pool without connections or threads, because a surplus one is just dropped
+     * @param create creates a pool. It must not open connections or start threads, because if two threads race to
+     *     create the same pool, one result is dropped without being closed
      */
     public RoutePools(Duration idleTimeout, Executor closer, Function<Target, P> create) {
         this.idleNanos =
@@ -88,10 +89,10 @@ public final class RoutePools<P extends RoutePools.Pool> implements AutoCloseabl
     }
 
     /**
-     * Returns the pool for a request, which stays open until the exchange has ended. Call it once for an exchange,
-     * before the stack gets the request.
+     * Returns the pool for a request, and keeps that pool open until the exchange ends. Call this once per exchange,
+     * before passing the request to the HTTP stack.
      *
-     * @throws IllegalArgumentException if the URI is not absolute, with http or https and a host
+     * @throws IllegalArgumentException if the URI is not an absolute http or https URI with a host
      */
     public P use(HttpRequest request, SerialExchange exchange) {
         Target target = Target.of(request);
@@ -129,20 +130,20 @@ public final class RoutePools<P extends RoutePools.Pool> implements AutoCloseabl
         return unclosed.stream().map(entry -> entry.pool).toList();
     }
 
-    /** Closes all pools on this thread. A later one is closed when its exchange ends. */
+    /** Closes all pools on the calling thread. A pool created afterwards is closed when its exchange ends. */
     @Override
     public void close() {
         closed = true;
         unclosed.forEach(Entry::close);
     }
 
-    /** A pool with the number of its exchanges. Runs after the end of each. */
+    /** A pool and its count of active exchanges. {@link #run} is called whenever one of them ends. */
     private final class Entry implements Runnable {
         private final Target target;
         private final P pool;
         private final AtomicInteger exchanges = new AtomicInteger(1);
         private volatile long lastUsed = System.nanoTime();
-        private volatile boolean isOutdated; // Written with the lock of the pools.
+        private volatile boolean isOutdated; // Written while holding the RoutePools lock.
 
         Entry(Target target, P pool) {
             this.target = target;

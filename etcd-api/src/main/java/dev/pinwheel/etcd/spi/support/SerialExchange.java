@@ -16,11 +16,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One exchange of an adapter. Turns the reports of an HTTP stack, which may come from any thread, into the serial
- * signals that a {@link ResponseListener} expects.
+ * Turns an HTTP stack's callbacks for one exchange, which may come from any thread, into the serial signals that a
+ * {@link ResponseListener} expects.
  *
- * <p>The adapter reports {@link #headers}, {@link #data} and the end. This class decides when the listener receives
- * them. It reads one chunk ahead of demand, to notice the end of the response in time without holding more data.
+ * <p>The adapter calls {@link #headers}, {@link #data}, and finally {@link #complete} or {@link #fail}. This class
+ * decides when to signal the listener. It reads one chunk ahead of demand, so that it detects the end of the response
+ * promptly without buffering more.
  *
  * <p>If the listener or {@link OpenExchanges#close} ends the exchange early, the terminal signal waits until the stack
  * has reported its own end. Only then is it certain whether the request was sent.
@@ -36,13 +37,13 @@ public final class SerialExchange implements Exchange {
          * Reads one chunk. The adapter responds with one call of {@link SerialExchange#data},
          * {@link SerialExchange#complete} or {@link SerialExchange#fail}, now or later, on any thread.
          *
-         * <p>Never called before {@link SerialExchange#headers}, nor while the listener has not yet received the last
+         * <p>Never called before {@link SerialExchange#headers}, or before the listener has received the previous
          * chunk.
          */
         void read();
 
         /**
-         * Ends the stack's exchange at once, so that the server sees it. The adapter must call
+         * Aborts the stack's exchange immediately, so that the server sees it. The adapter must call
          * {@link SerialExchange#fail} or {@link SerialExchange#complete} within a second. Called at most once.
          *
          * @param reason for stacks that accept a cause
@@ -50,8 +51,7 @@ public final class SerialExchange implements Exchange {
         void abort(TransportException reason);
 
         /**
-         * Sends a part of an open request body, without blocking. Calls come one after the other, and none comes after
-         * the last part.
+         * Sends a part of an open request body without blocking. Calls are serial, and stop after the last part.
          *
          * @param isLast whether the request ends with this part
          */
@@ -74,7 +74,7 @@ public final class SerialExchange implements Exchange {
     private final Consumer<SerialExchange> whenEnded;
     private final Executor signals;
     private final AtomicInteger work =
-            new AtomicInteger(1); // 1 until onStart has returned, because no signal may precede it.
+            new AtomicInteger(1); // Starts at 1, which holds back all signals until onStart has returned.
     private final AtomicLong demand = new AtomicLong();
     private final AtomicBoolean aborted = new AtomicBoolean();
     private final AtomicReference<@Nullable TransportException> decided = new AtomicReference<>();
@@ -117,8 +117,8 @@ public final class SerialExchange implements Exchange {
     }
 
     /**
-     * Connects the stack's side, as soon as the stack's exchange exists. Aborts it at once if the exchange has ended
-     * already.
+     * Attaches the HTTP stack's side of the exchange. Call this as soon as that side exists. If this exchange was
+     * already cancelled or closed, the stack's side is aborted immediately.
      */
     public void attach(Stack nativeSide) {
         stack = nativeSide;
@@ -148,28 +148,34 @@ public final class SerialExchange implements Exchange {
         trailers = arrived;
     }
 
-    /** Reports that the response is complete, after its last chunk. Ignored after an earlier end. */
+    /**
+     * Reports that the response is complete, after its last chunk. Ignored if completion or failure was already
+     * reported.
+     */
     public void complete() {
         end(Complete.COMPLETE);
     }
 
     /**
-     * Reports that the stack's exchange has failed, or has ended after {@link Stack#abort}. Ignored after an earlier
-     * end.
+     * Reports that the stack's exchange has failed, or has ended after {@link Stack#abort}. Ignored if completion or
+     * failure was already reported.
      *
-     * @param failure what happened. Its {@link TransportException#provesUnprocessed()} counts even if the listener
-     *     ended the exchange before
+     * @param failure what happened. Its {@link TransportException#provesUnprocessed()} is passed on even if the
+     *     listener has already cancelled the exchange
      */
     public void fail(TransportException failure) {
         end(failure);
     }
 
-    /** Returns whether the listener has asked for all chunks, so that nothing holds the response up. */
+    /** Returns whether the listener's demand is unbounded, so that it never applies backpressure. */
     public boolean takesWholeResponse() {
         return demand.get() == Long.MAX_VALUE;
     }
 
-    /** Sets what runs after the terminal signal. Only before the adapter can report the end. */
+    /**
+     * Sets an action to run after the terminal signal. Must be called before the adapter can complete or fail the
+     * exchange.
+     */
     void afterEnd(Runnable action) {
         afterEnd = action;
     }
@@ -237,8 +243,8 @@ public final class SerialExchange implements Exchange {
     }
 
     /**
-     * Sends all signals that are due. If another thread or a caller of this method is sending already, leaves them to
-     * it.
+     * Delivers all pending signals. If the drain loop is already running, on another thread or further up this thread's
+     * stack, that loop delivers them instead.
      */
     private void emit() {
         if (work.getAndIncrement() == 0) {
@@ -258,7 +264,7 @@ public final class SerialExchange implements Exchange {
     }
 
     private void emitTo(ResponseListener to) {
-        Object how = terminal; // Read first: what was reported before the end must not be missed when the end is seen.
+        Object how = terminal; // Read before head and body, so that data reported before the end is not missed.
         if (decided.get() == null && !(how instanceof TransportException)) {
             emitHead(to);
             emitBody(to);
@@ -294,7 +300,7 @@ public final class SerialExchange implements Exchange {
 
     private void emitBody(ResponseListener to) {
         while (headDelivered && decided.get() == null) {
-            Object now = body; // Read once: the stack may put a chunk in the place of READING at any moment.
+            Object now = body; // Read once: the stack may replace READING with a chunk at any moment.
             if (now instanceof ByteBuffer chunk) {
                 if (demand.get() == 0) {
                     return;
@@ -357,7 +363,7 @@ public final class SerialExchange implements Exchange {
                 to.onFailure(ended(early, false, null));
             }
         } catch (Throwable dropped) {
-            // No later signal could report this to the listener.
+            // Only log the exception, because the listener cannot be signalled again after a terminal signal.
             System.getLogger(SerialExchange.class.getName())
                     .log(System.Logger.Level.DEBUG, "a terminal signal threw", dropped);
         }

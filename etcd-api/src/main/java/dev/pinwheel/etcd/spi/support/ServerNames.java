@@ -7,14 +7,15 @@ import javax.net.ssl.SNIServerName;
 import javax.net.ssl.SSLParameters;
 
 /**
- * Chooses the server name indication (SNI) of a TLS handshake. The JDK by itself sends none for a name without a dot.
+ * Chooses the server name indication (SNI) for a TLS handshake. By default, the JDK omits SNI if the host name has no
+ * dot.
  */
 public final class ServerNames {
     private ServerNames() {}
 
     /**
-     * Returns the value for {@link SSLParameters#setServerNames}. It is empty for an address, and for a name that TLS
-     * does not allow, such as one with an underscore.
+     * Returns the value for {@link SSLParameters#setServerNames}. It is empty for an IP address, and for a name that
+     * TLS does not allow, such as one with an underscore.
      *
      * @param name the configured server name, or else the host of the request's URI
      */
@@ -29,7 +30,9 @@ public final class ServerNames {
         }
     }
 
-    /** Adds the {@link #indication} to parameters that have none, and returns them. */
+    /**
+     * Sets the parameters' server names to {@link #indication} unless they are already set. Returns {@code parameters}.
+     */
     public static SSLParameters indicating(String name, SSLParameters parameters) {
         List<SNIServerName> present = parameters.getServerNames();
         if (present == null || present.isEmpty()) {
@@ -39,7 +42,7 @@ public final class ServerNames {
     }
 
     /**
-     * Returns the name, if a certificate can have it.
+     * Checks that {@code name} is a host name or an IP address, and returns it.
      *
      * @throws IllegalArgumentException if it is neither a host name nor an IP address
      */

@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.io.Serial;
 
 /**
- * The cause of a failure, whose message says why an open connection has ended an exchange. The client shows it to its
- * users.
+ * Explains why an exchange ended on an established connection, for example after RST_STREAM or GOAWAY. Adapters use it
+ * as a failure's cause, and the client includes its message in the error that users see.
  */
 public final class StreamEndedException extends IOException {
     @Serial

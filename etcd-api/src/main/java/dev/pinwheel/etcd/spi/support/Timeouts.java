@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 
-/** Converts and runs timeouts. */
+/** Helpers for converting and scheduling timeouts. */
 public final class Timeouts {
 
     /**
@@ -15,8 +15,8 @@ public final class Timeouts {
     private Timeouts() {}
 
     /**
-     * Returns a timeout in milliseconds. Rounds up, because a fraction of a millisecond must not become zero, which
-     * means "no limit" in most HTTP stacks.
+     * Returns a timeout in milliseconds, capped at {@link #LONGEST}. Rounds up, because a fraction of a millisecond
+     * must not become zero, which means "no limit" in most HTTP stacks.
      */
     public static long millis(Duration timeout) {
         return (timeout.compareTo(LONGEST) < 0 ? timeout : LONGEST)
@@ -24,7 +24,7 @@ public final class Timeouts {
                 .toMillis();
     }
 
-    /** Returns an executor with one thread, which forgets a timeout when it is cancelled. */
+    /** Returns a single-threaded scheduler that removes cancelled tasks from its queue. */
     public static ScheduledThreadPoolExecutor timer(ThreadFactory threads) {
         ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, threads);
         timer.setRemoveOnCancelPolicy(true);

@@ -10,8 +10,9 @@ public final class TransportFailures {
     private TransportFailures() {}
 
     /**
-     * Creates the exception for an exchange that the HTTP stack had accepted. With the kind UNPROCESSED it proves
-     * nothing: use {@link #afterGoAway} or {@link #refused}.
+     * Creates the exception for an exchange that failed after the HTTP stack accepted it. For UNPROCESSED, use
+     * {@link #afterGoAway} or {@link #refused} instead, because with that kind this method never sets
+     * {@link TransportException#provesUnprocessed()}.
      *
      * @param asked the URI of the request
      * @param maybeSent whether the server may have received the request
@@ -23,7 +24,7 @@ public final class TransportFailures {
     }
 
     /**
-     * Creates the exception for a request that a GOAWAY has kept from the server: see
+     * Creates the exception for a request that was not processed because of a GOAWAY. See
      * {@link TransportException#afterGoAway}.
      */
     public static TransportException afterGoAway(URI asked, Throwable cause) {
@@ -33,8 +34,8 @@ public final class TransportFailures {
     /**
      * Creates the exception for a refused request, as after REFUSED_STREAM.
      *
-     * @param maybeSent whether the whole request may have left, or any part of an open body. The refusal then proves
-     *     nothing
+     * @param maybeSent whether the whole request or any part of an open body may have been sent. If so, the refusal
+     *     does not prove that the request was unprocessed
      */
     public static TransportException refused(URI asked, boolean maybeSent, Throwable cause) {
         return maybeSent
@@ -51,10 +52,10 @@ public final class TransportFailures {
     }
 
     /**
-     * Creates the exception for a request that the HTTP stack has not accepted, or would change.
+     * Creates the exception for a request that the HTTP stack rejected, or cannot send unchanged.
      *
      * @param asked the URI of the request
-     * @param cause says why
+     * @param cause the reason
      */
     public static TransportException notAccepted(URI asked, Throwable cause) {
         String message = HttpUris.origin(asked) + ": the request cannot be sent: " + messageOf(cause);
@@ -79,7 +80,8 @@ public final class TransportFailures {
     }
 
     /**
-     * Returns the failure of a TLS handshake as one of TLS, because some servers refuse a handshake with a reset.
+     * Wraps a handshake failure in an {@link SSLException}, unless it already is one. Some servers reject a handshake
+     * by resetting the connection, which would otherwise not look like a TLS failure.
      *
      * @param failure any exception between the TCP connect and the end of the handshake
      */
