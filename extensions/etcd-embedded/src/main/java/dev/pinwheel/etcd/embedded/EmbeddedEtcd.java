@@ -23,20 +23,22 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * An etcd cluster in memory for tests. It serves the v3 API by gRPC and the v2 API by HTTP, on the same ports.
+ * An in-memory etcd cluster for tests. It serves the v3 API over gRPC and the v2 API over HTTP, on the same ports.
  *
  * <p>It behaves like etcd 3.6, but still serves the v2 API as etcd 3.4 does with {@code --enable-v2}.
  * {@link Builder#version} chooses another version. The members listen on free ports of 127.0.0.1. As in a real cluster,
- * a plain read through one member can return an old value just after a write through another; a quorum read cannot. See
- * {@link Builder#followerLag}. The cluster writes nothing to disk and logs nothing.
+ * a plain read (serializable in v3, non-quorum in v2) from one member can be stale just after a write through another.
+ * A linearizable or quorum read cannot. See {@link Builder#followerLag}. The cluster writes nothing to disk and logs
+ * nothing.
  *
- * <p>Tests can kill, pause, isolate and hold back members, see {@link EmbeddedMember}. The cluster needs more than half
- * of its members. At the start, the first member leads. If it fails, the others elect a new leader after
- * {@link Builder#electionTimeout}. Writes until then are lost, and time out after {@link Builder#requestTimeout}.
- * Unlike keys, changes of users, roles, members and alarms reach isolated members at once.
+ * <p>Tests can kill, pause, isolate and hold back members; see {@link EmbeddedMember}. The cluster needs a majority of
+ * its members. The first member is the initial leader. If it fails, the others elect a new leader after
+ * {@link Builder#electionTimeout}. Writes sent in the meantime are lost, and time out after
+ * {@link Builder#requestTimeout}. Unlike changes to keys, changes to users, roles, members and alarms reach even
+ * isolated members immediately.
  *
- * <p>A member that a client adds starts with {@link #startAdded()}. A member that a client removes stops within a
- * second.
+ * <p>After a client adds a member, call {@link #startAdded()} to start it. A member that a client removes stops within
+ * a second.
  *
  * <pre>{@code
  * try (EmbeddedEtcd etcd = EmbeddedEtcd.start(3)) {
@@ -120,7 +122,7 @@ public final class EmbeddedEtcd implements AutoCloseable {
         }
 
         /**
-         * Sets how often a v3 watch that asked for it reports its progress while there are no events.
+         * Sets how often an idle v3 watch receives a progress notification, if it requested them.
          *
          * @param interval more than zero; by default 10 minutes, as in etcd
          * @throws IllegalArgumentException if {@code interval} is zero or less
@@ -146,7 +148,7 @@ public final class EmbeddedEtcd implements AutoCloseable {
         }
 
         /**
-         * Sets the port of the first member. The others use the following ones.
+         * Sets the first member's port. The other members use consecutive ports after it.
          *
          * @param first from 1 to 65535; or 0, the default, for any free ports
          * @throws IllegalArgumentException if {@code first} is out of range
@@ -161,11 +163,11 @@ public final class EmbeddedEtcd implements AutoCloseable {
         }
 
         /**
-         * Sets the clock for times to live, so that a test does not have to wait. By default, the cluster uses the
-         * system's clock.
+         * Sets the clock that TTLs are measured with, so that a test can advance time instead of waiting. By default,
+         * the cluster uses the system clock.
          *
-         * <p>The first request after its expiration removes a node. Without requests, the cluster removes expired nodes
-         * every half second by the system's clock, and at {@link EmbeddedEtcd#expireDue()}.
+         * <p>An expired v2 node is removed by the next request. The cluster also removes expired nodes and v3 leases
+         * every half second of real time, and when you call {@link EmbeddedEtcd#expireDue()}.
          *
          * @param source must be thread-safe
          */
@@ -197,15 +199,15 @@ public final class EmbeddedEtcd implements AutoCloseable {
         }
 
         /**
-         * Sets how long the other members return the old value after a write.
+         * Sets how long followers keep returning the old value after a write.
          *
          * <p>The leader and the member that received the write apply it before they respond. The others apply it after
-         * this time, or after twice this time if they lag already. Until then, plain reads there return the old value,
-         * and watches there get no event. Quorum reads return the new value everywhere.
+         * this time, or after twice this time if they are already lagging. Until then, plain reads there return the old
+         * value, and watches there get no event. Quorum reads return the new value everywhere.
          *
-         * <p>A real cluster on one machine does this, too: one plain read in five returned an old value when it
-         * followed a write through another member at once, for 1.4 ms at the median. With zero, every member applies a
-         * write before its client gets the response.
+         * <p>Real clusters also lag, even on one machine. In our measurements, one in five plain reads was stale
+         * immediately after a write through another member, for a median of 1.4 ms. With a lag of zero, every member
+         * applies a write before the client receives the response.
          *
          * @param lag zero or more; by default 2 ms
          * @throws IllegalArgumentException if {@code lag} is less than zero
@@ -224,7 +226,7 @@ public final class EmbeddedEtcd implements AutoCloseable {
          *
          * <p>Clients connect to 127.0.0.1 or localhost, so the certificate must include these names.
          * {@link dev.pinwheel.etcd.embedded.tls.CertificateAuthority#serverTls()} creates one; {@code mutualTls()} also
-         * requires client certificates. To test bad certificates, let the authority issue a
+         * requires client certificates. To test bad certificates, have the authority issue a
          * {@link dev.pinwheel.etcd.embedded.tls.CertificateSpec} that has expired, or that is for another host.
          */
         public Builder tls(ServerTls how) {
@@ -281,18 +283,18 @@ public final class EmbeddedEtcd implements AutoCloseable {
     }
 
     /**
-     * Returns all members in the order of their names, including stopped ones. Members that clients add are in this
-     * list after {@link #startAdded()}.
+     * Returns all members, including stopped ones, in the order {@code m1}, {@code m2} and so on. A member that a
+     * client adds appears here after {@link #startAdded()}.
      */
     public List<EmbeddedMember> members() {
         return members.all();
     }
 
     /**
-     * Starts the member that a client has added, as the administrator of a real cluster does. It gets a free port and
-     * the data of the others. A learner can be promoted when this returns.
+     * Starts a member that a client has added, as an administrator would in a real cluster. The member gets a free port
+     * and a copy of the cluster's data. A learner can be promoted as soon as this returns.
      *
-     * @throws IllegalStateException if there is no such member
+     * @throws IllegalStateException if no added member is waiting to start
      */
     public EmbeddedMember startAdded() {
         return members.startAdded();
@@ -304,7 +306,7 @@ public final class EmbeddedEtcd implements AutoCloseable {
     }
 
     /**
-     * Returns the member with an endpoint.
+     * Returns the member that has this endpoint.
      *
      * @throws IllegalArgumentException if no member has this endpoint
      */
@@ -316,7 +318,7 @@ public final class EmbeddedEtcd implements AutoCloseable {
                         "no member has the endpoint " + endpoint + "; use one of " + endpoints()));
     }
 
-    /** Returns the faults of this cluster, to inject more. */
+    /** Returns the API for injecting faults into this cluster. */
     public Faults faults() {
         return faults;
     }
@@ -327,25 +329,25 @@ public final class EmbeddedEtcd implements AutoCloseable {
     }
 
     /**
-     * Removes expired nodes now, as the cluster does every half second. For tests that set the clock. Does nothing
-     * without a leader.
+     * Removes expired v2 nodes and v3 leases now, as the cluster does every half second. Use it after advancing a
+     * custom clock. Does nothing without a leader.
      */
     public void expireDue() {
         replication.expireDue();
     }
 
     /**
-     * Ends all leases of the v3 API as if their time were up, and so deletes their keys, including those of locks.
-     * Clients learn of it from their watches and renewals, so a holder still believes in its lock for a moment.
+     * Expires all v3 leases, which deletes their keys, including lock keys. Clients find out through their watches and
+     * renewals, so a lock holder briefly still believes that it holds the lock.
      *
-     * @throws IllegalStateException if the cluster has no leader, or the leader holds back
+     * @throws IllegalStateException if the cluster has no leader, or the leader is held back
      */
     public void expireLeases() {
         replication.storeControl().expireLeases();
     }
 
     /**
-     * Lets all watches of the v3 API miss some writes, so that each of them has a gap.
+     * Makes all v3 watches miss some writes, so that each watch reports a gap.
      *
      * <pre>{@code
      * cluster.loseWatchHistory(() -> client.kv().put("color", "green"));
@@ -358,7 +360,7 @@ public final class EmbeddedEtcd implements AutoCloseable {
      *
      * @param writes runs on this thread, and must not wait for a watch or for a lock that is held. If it throws, the
      *     watches continue without a gap
-     * @throws IllegalStateException if the cluster has no leader after the writes, or the leader holds back
+     * @throws IllegalStateException if the cluster has no leader after the writes, or the leader is held back
      */
     public void loseWatchHistory(Runnable writes) {
         replication.storeControl().loseWatchHistory(Objects.requireNonNull(writes, "writes"));
@@ -389,7 +391,7 @@ public final class EmbeddedEtcd implements AutoCloseable {
         replication.isolate(Stream.of(side).map(this::idOf).toList());
     }
 
-    /** Connects all members again. See {@link EmbeddedMember#heal()}. */
+    /** Reconnects all isolated members. See {@link EmbeddedMember#heal()}. */
     public void heal() {
         replication.heal(members().stream().map(EmbeddedMember::id).toList());
     }

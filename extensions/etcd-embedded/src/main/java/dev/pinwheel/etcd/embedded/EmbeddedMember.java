@@ -11,11 +11,11 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * One member of an {@link EmbeddedEtcd}: a real server with its own copy of the data. Tests can stop and disturb it as
+ * One member of an {@link EmbeddedEtcd}: a real server with its own copy of the data. Tests can stop and disrupt it as
  * often as they want.
  *
- * <p>A member is running, paused, ending, killed or closed. Closing the cluster closes all members. A client can close
- * a member by removing it. The effect of a call depends on this state:
+ * <p>A member is running, paused, ending (shutting down), killed or closed. Closing the cluster closes all members, and
+ * a client can close a member by removing it. The table shows the result of each call in each state:
  *
  * <table>
  *   <caption>Calls and states</caption>
@@ -80,9 +80,9 @@ public final class EmbeddedMember {
     /**
      * Stops this member like SIGKILL: its connections end, and new ones are refused.
      *
-     * <p>Clients see the end of the stream (FIN), as when the kernel closes the sockets of a killed process. Only
-     * clients with unread bytes, such as a request to a paused member, see a reset (RST). To test resets, call
-     * {@link #resetConnections()} first.
+     * <p>Clients see the end of the stream (FIN), as when the kernel closes the sockets of a killed process. A client
+     * sees a reset (RST) only if the member had not read all of its data, such as a request to a paused member. To test
+     * resets, call {@link #resetConnections()} first.
      *
      * <p>The port stays reserved for {@link #restart()}. Requests that were waiting at a paused member are lost.
      * Requests in progress may have been applied. Does nothing if this member is killed or closed.
@@ -104,9 +104,9 @@ public final class EmbeddedMember {
     }
 
     /**
-     * Ends this member like SIGTERM. It refuses new connections, asks the clients of gRPC to leave (GOAWAY), and hands
-     * the lead over. Its open calls continue until {@link #kill()}, which etcd does after 7 seconds since 3.5, and at
-     * once before.
+     * Starts a graceful shutdown, like SIGTERM. The member refuses new connections, sends GOAWAY to gRPC clients, and
+     * transfers leadership if it is the leader. Open calls continue until you call {@link #kill()}. A real etcd ends
+     * them after 7 seconds since 3.5, and immediately in earlier versions.
      *
      * @throws IllegalStateException if this member is not running
      */
@@ -124,11 +124,11 @@ public final class EmbeddedMember {
     /**
      * Starts this member again after {@link #kill()}, with the same port and data.
      *
-     * <p>When the member has found a leader, it applies the commands that it missed. The start takes one index, as in a
-     * real cluster. Until then it accepts connections but <strong>sends no responses</strong>. Does nothing if this
-     * member is running.
+     * <p>Until the member finds a leader, it accepts connections but <strong>does not respond</strong>. It then applies
+     * the writes that it missed. As in a real cluster, a restart consumes one v2 index. Does nothing if this member is
+     * running.
      *
-     * @throws IllegalStateException if this member is paused or closed
+     * @throws IllegalStateException if this member is paused, shutting down or closed
      * @throws UncheckedIOException if another process took the port at that moment; the member is then closed
      */
     public void restart() {
@@ -163,10 +163,10 @@ public final class EmbeddedMember {
     /**
      * Pauses this member like SIGSTOP: connections are accepted and stay open, but get no responses.
      *
-     * <p>New requests wait, without a thread. A request in progress may still get its response. Does nothing if this
-     * member is paused.
+     * <p>New requests wait without occupying a thread. A request in progress may still get its response. Does nothing
+     * if this member is paused.
      *
-     * @throws IllegalStateException if this member is killed or closed
+     * @throws IllegalStateException if this member is shutting down, killed or closed
      */
     public void pause() {
         synchronized (lock) {
@@ -188,7 +188,7 @@ public final class EmbeddedMember {
      * <p>As in a real process, this includes requests whose clients have closed the connection. Their bytes are still
      * in the socket, so <strong>the member applies their writes now</strong>. Does nothing if this member is running.
      *
-     * @throws IllegalStateException if this member is killed or closed
+     * @throws IllegalStateException if this member is shutting down, killed or closed
      */
     public void resume() {
         synchronized (lock) {
@@ -210,8 +210,8 @@ public final class EmbeddedMember {
      *
      * <p>Plain reads return old values, watches get no events, and writes and quorum reads time out. Until the election
      * timeout, the member still reports its old leader, perhaps itself. If it was the leader, the others elect a new
-     * one. <strong>Writes that an isolated leader accepts are then lost. But if the test heals the leader first, the
-     * cluster applies them, even if their clients got a timeout.</strong>
+     * one. <strong>Writes that an isolated leader accepts are then lost. But if the test heals the leader before that
+     * election, the cluster applies them, even if their clients got a timeout.</strong>
      *
      * <pre>{@code
      * EmbeddedMember leader = etcd.leader().orElseThrow();
@@ -228,27 +228,27 @@ public final class EmbeddedMember {
     }
 
     /**
-     * Ends {@link #isolate()}. If there is a leader, this member applies the commands that it missed, and its watches
-     * get the events. Does nothing if this member is not isolated.
+     * Ends {@link #isolate()}. If there is a leader, this member applies the writes that it missed, and its watches get
+     * the events. Does nothing if this member is not isolated.
      */
     public void heal() {
         control.heal();
     }
 
     /**
-     * Stops applying commands at this member. It still counts towards the quorum.
+     * Stops this member from applying writes, so that it falls behind. It still counts towards the quorum.
      *
-     * <p>Plain reads return old values, and watches get no events. Writes and quorum reads get a response after
-     * {@link #catchUp()}, or time out; the other members apply such a write. Ends with {@link #catchUp()},
-     * {@link #catchUpFromSnapshot()} or {@link #kill()}.
+     * <p>Plain reads on this member return stale values, and its watches receive no events. Writes and quorum reads
+     * sent to it wait for {@link #catchUp()} or time out, but the other members still apply those writes. This lasts
+     * until {@link #catchUp()}, {@link #catchUpFromSnapshot()} or {@link #kill()}.
      */
     public void holdBack() {
         control.holdBack();
     }
 
     /**
-     * Ends {@link #holdBack()}. This member applies the commands that it missed, and its watches get the events. Does
-     * nothing if it holds nothing back.
+     * Ends {@link #holdBack()}. This member applies the writes that it missed, and its watches get the events. Does
+     * nothing if the member is not held back.
      */
     public void catchUp() {
         control.catchUp();
@@ -259,9 +259,9 @@ public final class EmbeddedMember {
      * long.
      *
      * <p><strong>Its open v2 watches miss the events in between.</strong> They stay open and get the next event, as on
-     * real servers. Watches of the v3 API get all events, unless a compaction has removed some; then they end.
+     * real servers. Its v3 watches receive all events, unless a compaction has removed some; then they end.
      *
-     * @throws IllegalStateException if this member is not running, leads, or would reach no leader
+     * @throws IllegalStateException if this member is not running, is the leader, or could not reach a leader
      */
     public void catchUpFromSnapshot() {
         if (!control.catchUpFromSnapshot()) {
@@ -271,7 +271,7 @@ public final class EmbeddedMember {
     }
 
     /**
-     * Makes this member the leader at once. Does nothing if it leads already.
+     * Makes this member the leader immediately. Does nothing if it already is the leader.
      *
      * @throws IllegalStateException if this member is not running or has no quorum
      */
@@ -283,8 +283,8 @@ public final class EmbeddedMember {
     }
 
     /**
-     * Returns whether this member believes that it leads. For an isolated leader, this is true until the election
-     * timeout; {@link EmbeddedEtcd#leader()} is exact.
+     * Returns whether this member believes that it is the leader. An isolated leader keeps believing that until the
+     * election timeout. Use {@link EmbeddedEtcd#leader()} for the actual leader.
      */
     public boolean isLeader() {
         return control.isLeader();

@@ -13,7 +13,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 
 /**
- * The faults of a cluster. Each fault has a number of requests, a member and a pattern of requests.
+ * Injects faults into a cluster. You can limit a fault to a number of requests, to one member, and to requests that
+ * match a pattern.
  *
  * <pre>{@code
  * Injection lost = etcd.faults().next(1)
@@ -24,11 +25,11 @@ import java.util.function.BooleanSupplier;
  * }</pre>
  *
  * <p>If several faults match a request, only the one that was injected first applies. When it is used up, the next one
- * applies. A fault counts complete requests, before the member handles them. The {@link EmbeddedEtcd#journal() journal}
- * shows which fault applied to which request.
+ * applies. A request is counted once it has been fully received, before the member handles it. The
+ * {@link EmbeddedEtcd#journal() journal} shows which fault applied to which request.
  *
- * <p>Thread-safe. A fault applies from the end of {@code inject} to the end of {@link #clear()}, which can miss
- * requests in progress.
+ * <p>Thread-safe. A fault is active once {@code inject} returns, and inactive once {@link #clear()} returns. Requests
+ * that are in flight during those calls may or may not be affected.
  */
 public final class Faults {
     private final ActiveFaults activeFaults;
@@ -45,8 +46,8 @@ public final class Faults {
     }
 
     /**
-     * Starts a fault for the next matching requests. It spares the probes that Pinwheel's client sends by itself,
-     * unless the fault is {@link Fault#resetOnConnect()}.
+     * Plans a fault for the next {@code count} matching requests. The fault skips the Pinwheel client's background
+     * probes, unless it is {@link Fault#resetOnConnect()}.
      *
      * @param count at least 1
      * @throws IllegalArgumentException if {@code count} is less than 1
@@ -59,15 +60,15 @@ public final class Faults {
     }
 
     /**
-     * Starts a fault for all matching requests, until it is cancelled. It also hits the probes with which Pinwheel's
-     * client checks a member.
+     * Plans a fault that applies to all matching requests until it is cancelled, including the Pinwheel client's
+     * background probes.
      */
     public Plan always() {
         return new Plan(new FaultTarget(OptionalInt.empty(), Optional.empty(), Requests.any()));
     }
 
     /**
-     * Loses requests and responses, and restarts members, at random until it is cancelled.
+     * Randomly drops requests and responses and restarts members, until you cancel the returned injection.
      *
      * <pre>{@code
      * Injection faults = cluster.faults().random(seed);
@@ -76,12 +77,12 @@ public final class Faults {
      * assertThat(balance()).as("%s", faults).isEqualTo(100);
      * }</pre>
      *
-     * <p>About one request in twenty is lost, and as many responses, each with a reset of the connection. About once a
-     * second, a member is killed for up to 0.2 s, but not while the cluster has no leader. Cancelling restarts that
-     * member at once; the cluster may still need an election then.
+     * <p>About one in twenty requests and one in twenty responses are dropped by resetting the connection. About once a
+     * second, a member is killed for up to 0.2 s, unless the cluster has no leader. Cancelling restarts that member
+     * immediately, but the cluster may still need to elect a leader.
      *
-     * @param seed chooses the random numbers. Threads and timers are real, so the same seed does not repeat a run
-     * @return the faults. Their {@code toString()} lists what they did, and {@code hits()} counts it
+     * @param seed the random seed. Threads and timers are real, so the same seed does not reproduce a run
+     * @return an injection whose {@code toString()} lists the faults so far, and whose {@code hits()} counts them
      */
     public Injection random(long seed) {
         RandomFaults started = new RandomFaults(seed, members, scheduler, hasLeader);
@@ -107,7 +108,7 @@ public final class Faults {
         }
 
         /**
-         * Restricts the fault to one member.
+         * Restricts the fault to one member, replacing any member chosen earlier.
          *
          * @throws IllegalArgumentException if {@code member} belongs to another cluster, or has been removed or closed
          */
@@ -123,7 +124,7 @@ public final class Faults {
             return new Plan(new FaultTarget(target.count(), Optional.of(member.name()), target.requests()));
         }
 
-        /** Restricts the fault to some requests. */
+        /** Restricts the fault to requests that match a pattern, replacing any earlier pattern. */
         public Plan matching(Requests requests) {
             return new Plan(new FaultTarget(target.count(), target.member(), requests));
         }
@@ -131,8 +132,8 @@ public final class Faults {
         /**
          * Injects the fault.
          *
-         * @throws IllegalArgumentException if the fault affects connections, which have no request to match; or if it
-         *     is {@link Fault#refuse()} with a count
+         * @throws IllegalArgumentException if a {@link Fault.OfConnection} fault is combined with {@link #matching}, or
+         *     {@link Fault#refuse()} with {@link Faults#next}
          */
         public Injection inject(Fault fault) {
             if (fault instanceof Fault.OfConnection && target.requests() != Requests.any()) {

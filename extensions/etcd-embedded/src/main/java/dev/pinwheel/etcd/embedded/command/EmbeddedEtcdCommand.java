@@ -15,16 +15,16 @@ import java.util.stream.Collectors;
  *
  * <p>Prints {@code ready URL,URL,…} on one line when all members are ready. {@code --help} prints the usage.
  *
- * <p>With {@code --tls}, the members use certificates of a new authority for localhost and 127.0.0.1. The command
- * writes {@code ca.pem}, {@code client.pem} and {@code client-key.pem} for clients into the directory, readable only by
- * the owner. It overwrites no files, but fails if one exists. With {@code --client-cert-auth}, clients need a
- * certificate.
+ * <p>With {@code --tls}, a new CA issues the members' certificates for localhost and 127.0.0.1. The command writes
+ * {@code ca.pem}, {@code client.pem} and {@code client-key.pem} to the directory for clients to use, and fails if one
+ * of them already exists. On POSIX file systems, only the owner can read the key. With {@code --client-cert-auth},
+ * clients must present a certificate.
  */
 public final class EmbeddedEtcdCommand {
     private EmbeddedEtcdCommand() {}
 
     /**
-     * Runs the command. Exits with status 2 for a wrong command line, and 1 if the cluster cannot start.
+     * Runs the command. Exits with status 2 for invalid arguments, and 1 if the cluster cannot start.
      *
      * @throws InterruptedException if the waiting thread is interrupted
      */

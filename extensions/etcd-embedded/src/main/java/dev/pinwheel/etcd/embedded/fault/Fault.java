@@ -15,23 +15,23 @@ import java.time.Duration;
  *   <li>{@link AfterRequest}: the member executes the request, but the response fails.
  * </ul>
  *
- * <p>All faults work on gRPC calls of the v3 API, too. There, a request is one message of the client, so that a fault
- * can hit any message of a stream. {@link OfGrpc} faults ignore other requests. Faults that stall only affect the call;
- * those that reset or close affect the connection with all its calls.
+ * <p>All faults also work on v3 gRPC calls. Each client message is treated as a request, so a fault can hit any message
+ * in a stream. {@link OfGrpc} faults ignore non-gRPC requests. A stall affects only its own call, whereas a reset or
+ * close affects every call on the connection.
  *
- * <p>Faults that stall keep their connection open until the client closes it, or until the end of the fault:
- * {@link Injection#cancel()}, {@code Faults.clear()} or the end of the member. This resets the connection. A stalled
- * connection needs no thread.
+ * <p>A stalled connection stays open until the client closes it or the member stops. {@link Injection#cancel()} and
+ * {@code Faults.clear()} reset the connection, or for gRPC only the stalled stream. A stalled connection does not
+ * occupy a thread.
  */
 public sealed interface Fault {
 
-    /** A fault of a new connection, before a request. */
+    /** A fault that affects a new connection before any request is read. */
     sealed interface OfConnection extends Fault {}
 
     /** A fault that replaces the execution of a request. */
     sealed interface InsteadOfRequest extends Fault {}
 
-    /** A fault of the response, after the member has executed the request. */
+    /** A fault that affects the response after the member has executed the request. */
     sealed interface AfterRequest extends Fault {}
 
     /** A fault that only applies to gRPC calls of the v3 API. */
@@ -169,8 +169,8 @@ public sealed interface Fault {
      * Refuses new connections: the member closes its listening socket, but keeps the port. Clients see
      * {@code ECONNREFUSED}. Open connections continue, unlike with {@code EmbeddedMember.kill()}.
      *
-     * <p>The member does not notice refused connections. So this fault has no hits, needs {@code always()}, and lasts
-     * until it is cancelled. To fail the next <i>n</i> connections, use {@link #resetOnConnect()}.
+     * <p>Because the member never sees refused connections, this fault records no hits, requires {@code always()}, and
+     * lasts until it is cancelled. To fail the next <i>n</i> connections, use {@link #resetOnConnect()}.
      */
     static Fault refuse() {
         return new Refuse();
@@ -213,22 +213,23 @@ public sealed interface Fault {
     }
 
     /**
-     * Executes the request, and closes the connection (FIN) after the first half of the body. A watch gets only the
-     * head. Responses without a body are complete.
+     * Executes the request, and closes the connection (FIN) after the first half of the body. A watch receives only the
+     * response headers. Responses without a body are complete.
      *
-     * @param framing whether the head promises more bytes, or the last chunk is missing; a watch is always chunked
+     * @param framing whether the body is shorter than its Content-Length, or lacks the final chunk; a watch is always
+     *     chunked
      */
     static Fault truncateBody(BodyFraming framing) {
         return new TruncateBody(framing);
     }
 
     /**
-     * Executes the request, and sends the head and body a few bytes at a time. The next response on the connection has
-     * normal speed.
+     * Executes the request, and sends the headers and body a few bytes at a time. The next response on the connection
+     * is sent at normal speed.
      *
      * @param bytes at least 1; with TLS, the size of each record
      * @param interval at least 1 ms
-     * @throws IllegalArgumentException if either is less
+     * @throws IllegalArgumentException if either argument is below its minimum
      */
     static Fault slowDrip(int bytes, Duration interval) {
         return new SlowDrip(bytes, interval);
@@ -246,7 +247,7 @@ public sealed interface Fault {
     }
 
     /**
-     * Sends a text instead of executing the request, like a proxy.
+     * Sends a plain-text response instead of executing the request, as a proxy might.
      *
      * @param status from 200 to 999
      * @param text sent in UTF-8 as {@code text/plain}
@@ -262,7 +263,7 @@ public sealed interface Fault {
      *
      * @param status from 300 to 399
      * @param location the value of the {@code Location} header
-     * @throws IllegalArgumentException if {@code status} is out of range, or {@code location} has a line end
+     * @throws IllegalArgumentException if {@code status} is out of range, or {@code location} contains a line break
      */
     static Fault redirect(int status, String location) {
         if (status < 300 || status > 399) {
@@ -310,10 +311,9 @@ public sealed interface Fault {
     }
 
     /**
-     * Answers a request for a v3 watch as if the revisions that it needs had been compacted: with a message that the
-     * watch is created, and another one that it is cancelled. Use it with
-     * {@code Requests.path("/etcdserverpb.Watch/Watch")}. It skips the messages that create no watch, such as requests
-     * for progress. Other calls get the error "required revision has been compacted".
+     * Responds to a v3 watch request as if its revisions had been compacted: the member confirms the watch and then
+     * cancels it. Use it with {@code Requests.path("/etcdserverpb.Watch/Watch")}. The fault skips watch messages that
+     * do not create a watch, such as progress requests. Other calls fail with "required revision has been compacted".
      *
      * @param revision the compacted revision that the client sees, at least 1
      * @throws IllegalArgumentException if {@code revision} is less than 1
@@ -323,8 +323,7 @@ public sealed interface Fault {
     }
 
     /**
-     * Executes the request and asks the client to leave the connection (GOAWAY). Open calls continue, but the client
-     * needs another connection for new ones.
+     * Executes the request and sends GOAWAY. Open calls continue, but the client needs a new connection for new calls.
      */
     static Fault goAway() {
         return new GoAway();

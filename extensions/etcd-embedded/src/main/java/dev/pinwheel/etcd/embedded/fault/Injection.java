@@ -19,9 +19,12 @@ public interface Injection {
      */
     int hits();
 
-    /** Returns to how many requests the fault will still apply; empty for any number. */
+    /** Returns how many more requests the fault will apply to, or empty if there is no limit. */
     OptionalInt remaining();
 
-    /** Ends the fault, and resets the connections that it has stalled. Does nothing if it has ended. */
+    /**
+     * Cancels the fault, and resets the connections and gRPC streams that it has stalled, even if its count is used up.
+     * Cancelling twice does nothing.
+     */
     void cancel();
 }

@@ -4,14 +4,14 @@ package dev.pinwheel.etcd.embedded.journal;
 public enum Effect {
     /** The request changed keys, users, roles or members. */
     APPLIED,
-    /** etcd refused the request, for example because a comparison failed. */
+    /** etcd rejected the request, for example because a comparison failed. */
     REFUSED,
     /** The request changed nothing: a read, a watch, or a request that a fault replaced. */
     NONE,
     /**
-     * The effect is not known yet: the request is in progress, was interrupted, or got a status of 5xx. It becomes
-     * {@link #APPLIED} if the member applies the change later. It stays pending if the member is killed or skips the
-     * change with a snapshot, even if the other members have applied it.
+     * The effect is not known yet: the request is in progress, was interrupted, or got a 5xx status. It becomes
+     * {@link #APPLIED} if the member applies the change later. It stays pending if the member is killed or catches up
+     * from a snapshot instead, even if the other members have applied it.
      */
     PENDING
 }

@@ -10,10 +10,10 @@ import java.util.OptionalLong;
  * One request that a member received, and its effect when the journal was read.
  *
  * @param number 1 for the first request to the cluster; clearing the journal does not reset it
- * @param appliedIndex the index of a change of keys: in v3 the revision; in v2 the {@code modifiedIndex} of the node,
- *     and the {@code X-Etcd-Index} of the response
- * @param status the status of HTTP, or for v3 that of gRPC, where 0 means success; empty if there was no response, or a
- *     fault changed it; for a v2 watch, the status of the head
+ * @param appliedIndex present if the request changed keys. In v3, this is the revision. In v2, it is the node's
+ *     {@code modifiedIndex}, which equals the response's {@code X-Etcd-Index}
+ * @param status the HTTP status in v2, or the gRPC status in v3, where 0 means success. Empty if there was no response
+ *     or a fault changed it. For a v2 watch, this is the status sent with the response headers
  * @param fault the fault that applied to the request, see {@link dev.pinwheel.etcd.embedded.Faults}
  */
 public record Entry(
@@ -24,7 +24,10 @@ public record Entry(
         OptionalInt status,
         Optional<Fault> fault) {
 
-    /** Returns whether the client got a complete response. */
+    /**
+     * Returns whether the member responded, that is, whether {@link #status()} is present. This does not prove that the
+     * client received the response, or that a streaming response has ended.
+     */
     public boolean isAnswered() {
         return status.isPresent();
     }

@@ -4,23 +4,23 @@ import dev.pinwheel.etcd.embedded.request.Requests;
 import java.util.List;
 
 /**
- * The requests that the members of a cluster received, in order, and their effects. So a test can check that a write
- * was applied exactly once.
+ * Records the requests that a cluster's members received, in order, along with their effects. A test can use it to
+ * check that a write was applied exactly once.
  *
  * <pre>{@code
  * assertThat(etcd.journal().applied(Requests.method("PUT").withPath("/v2/keys/foo"))).hasSize(1);
  * }</pre>
  *
- * <p>A complete request has an entry before the member handles it. The entry has the effect before the client gets the
- * response. Malformed v2 requests and requests waiting at a paused member have no entry. In v3, each message of a
- * client has an entry, except the probes with which Pinwheel's client checks a member. The journal keeps the last
- * 100,000 requests, or fewer if they need more than about 64 MiB.
+ * <p>A request is recorded once it has been fully received, before the member handles it. Its effect is recorded before
+ * the client receives the response. In v3, each client message has its own entry. The journal omits malformed v2
+ * requests, requests waiting at a paused member, and the Pinwheel client's background probes. It keeps the last 100,000
+ * requests, or fewer if they take more than about 64 MiB.
  *
  * <p>Thread-safe. You can still read it after the cluster is closed. Not for implementation by users.
  */
 public interface Journal {
 
-    /** Returns all entries in order of arrival. The list does not change. */
+    /** Returns a snapshot of all entries, in order of arrival. */
     List<Entry> entries();
 
     /** Returns the entries of matching requests, in order of arrival. */
@@ -40,6 +40,6 @@ public interface Journal {
     /** Returns how many old entries were dropped since the start or the last {@link #clear()}. */
     long dropped();
 
-    /** Removes all entries. Requests in progress get no new entry. */
+    /** Removes all entries. Requests in progress are not recorded again when they finish. */
     void clear();
 }

@@ -21,14 +21,14 @@ public record Headers(List<Header> fields) {
         return NONE.with(name, value);
     }
 
-    /** Returns these headers and one more. */
+    /** Returns a copy with one more header at the end. */
     public Headers with(String name, String value) {
         List<Header> more = new ArrayList<>(fields);
         more.add(new Header(name, value));
         return new Headers(more);
     }
 
-    /** Returns whether there is a header with this name, in any case. */
+    /** Returns whether there is a header with this name, ignoring case. */
     public boolean contains(String name) {
         return first(name).isPresent();
     }

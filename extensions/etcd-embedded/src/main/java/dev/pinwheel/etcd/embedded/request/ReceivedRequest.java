@@ -8,16 +8,17 @@ import java.util.regex.Pattern;
 /**
  * A request that a member received, decoded for tests.
  *
- * <p>It contains no credentials: neither the {@code Authorization} header, nor a parameter named {@code password}, nor
- * any body except the forms of {@code /v2/keys}.
+ * <p>It omits credentials: the {@code Authorization} header, any {@code password} parameter, and all HTTP bodies except
+ * {@code /v2/keys} forms.
  *
- * <p>Each message of a v3 client is a request, too, with the method {@code POST} and a path such as
+ * <p>Each message from a v3 client is also a request, with the {@code POST} method and a path such as
  * {@code /etcdserverpb.KV/Put}. Its parameters are {@code key}, {@code rangeEnd}, {@code value}, {@code lease} and
- * {@code ttl}, if it has them. Those of a transaction are the keys that it can change, joined by commas.
+ * {@code ttl}, where present. For a transaction, {@code key} is a comma-separated list of the keys that it can change.
  *
  * @param member the name of the member, such as {@code m1}
  * @param path decoded, such as {@code /v2/keys/foo}; unchanged if it is malformed
- * @param parameters of the form and the query, sorted by name; the value that etcd uses if a name occurs twice
+ * @param parameters the form and query parameters, sorted by name. If a name occurs twice, the map has the value that
+ *     etcd uses
  */
 public record ReceivedRequest(String member, String method, String path, Map<String, String> parameters) {
 
@@ -28,7 +29,7 @@ public record ReceivedRequest(String member, String method, String path, Map<Str
         parameters = Collections.unmodifiableMap(new TreeMap<>(parameters));
     }
 
-    /** Returns whether this is a message of a gRPC call, and not a request of the v2 API. */
+    /** Returns whether this is a gRPC message rather than a plain HTTP request. */
     public boolean isGrpc() {
         return GRPC_PATH.matcher(path).matches();
     }

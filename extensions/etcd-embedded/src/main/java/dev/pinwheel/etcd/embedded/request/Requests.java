@@ -4,7 +4,7 @@ import java.util.Objects;
 import java.util.function.Predicate;
 
 /**
- * A pattern for requests: by method, path, parameters or any condition. Immutable.
+ * Matches requests by method, path, parameters or a custom predicate. Immutable.
  *
  * <pre>{@code
  * Requests.method("PUT").withPath("/v2/keys/foo").withParameter("value", "bar")
@@ -45,7 +45,7 @@ public final class Requests {
     }
 
     /**
-     * Matches the requests to a path and everything below it.
+     * Matches the requests to a path and everything under it.
      *
      * @param path decoded; {@code /v2/keys/queue} includes {@code /v2/keys/queue/1} but not {@code /v2/keys/queues}
      * @throws IllegalArgumentException if {@code path} does not start with a slash
@@ -66,7 +66,7 @@ public final class Requests {
         return and("path " + complete, request -> request.path().equals(complete));
     }
 
-    /** Also requires a path or one below it, see {@link #pathBelow}. */
+    /** Also requires a path or one under it, see {@link #pathBelow}. */
     public Requests withPathBelow(String path) {
         String parent = checked(path);
         String prefix = parent.endsWith("/") ? parent : parent + "/";
@@ -84,7 +84,7 @@ public final class Requests {
     }
 
     /**
-     * Also requires any condition.
+     * Also requires a custom predicate to match.
      *
      * @param rule called on the members' threads, so it must not block; if it throws an exception, the member resets
      *     the connection

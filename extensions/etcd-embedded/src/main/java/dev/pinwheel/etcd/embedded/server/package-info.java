@@ -1,4 +1,4 @@
-/** The name that the TLS configuration of a server had in the first versions. */
+/** The deprecated original location of {@code ServerTls}, kept for compatibility. */
 @NullMarked
 package dev.pinwheel.etcd.embedded.server;
 

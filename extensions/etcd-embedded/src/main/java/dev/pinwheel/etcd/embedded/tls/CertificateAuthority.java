@@ -11,7 +11,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.X509TrustManager;
 
 /**
- * A certificate authority in memory, for one test or one test cluster.
+ * An in-memory certificate authority for one test or test cluster.
  *
  * <pre>{@code
  * CertificateAuthority authority = CertificateAuthority.create();
@@ -40,7 +40,9 @@ public final class CertificateAuthority implements OldServerTlsSource {
         this.trustManager = trustManager;
     }
 
-    /** Creates an authority with a new key and name, valid from three days ago, for a year. */
+    /**
+     * Creates an authority with a new key and name. Its certificate is valid from three days ago until a year from now.
+     */
     public static CertificateAuthority create() {
         // With the same name, a client would report an invalid signature instead of an unknown authority.
         String name = "throw-away authority " + new BigInteger(NAME_BITS, new SecureRandom()).toString(16);
@@ -52,7 +54,7 @@ public final class CertificateAuthority implements OldServerTlsSource {
         });
     }
 
-    /** Returns the self-signed certificate of this authority. */
+    /** Returns this authority's self-signed certificate. */
     public X509Certificate certificate() {
         return certificate;
     }
@@ -67,31 +69,31 @@ public final class CertificateAuthority implements OldServerTlsSource {
         return create(() -> issuer.issue(spec, Instant.now()));
     }
 
-    /** Returns a trust manager that trusts only certificates of this authority. */
+    /** Returns a trust manager that trusts only certificates issued by this authority. */
     public X509TrustManager trustManager() {
         return trustManager;
     }
 
     /**
-     * Creates the context of a server. It trusts clients with a certificate of this authority.
+     * Creates a server context. It trusts clients with a certificate issued by this authority.
      *
-     * @param identity of the server, from any authority
+     * @param identity the server's certificate and key, from any authority
      */
     public SSLContext serverContext(Identity identity) {
         return create(() -> Contexts.of(Contexts.keyManagers(identity), trustManager));
     }
 
     /**
-     * Creates the context of a client without a certificate. It trusts servers with a certificate of this authority.
+     * Creates a client context without a certificate. It trusts servers with a certificate issued by this authority.
      */
     public SSLContext clientContext() {
         return create(() -> Contexts.of(new KeyManager[0], trustManager));
     }
 
     /**
-     * Creates the context of a client with a certificate. It trusts servers with a certificate of this authority.
+     * Creates a client context with a certificate. It trusts servers with a certificate issued by this authority.
      *
-     * @param identity of the client, from any authority
+     * @param identity the client's certificate and key, from any authority
      */
     public SSLContext clientContext(Identity identity) {
         return create(() -> Contexts.of(Contexts.keyManagers(identity), trustManager));
@@ -99,14 +101,17 @@ public final class CertificateAuthority implements OldServerTlsSource {
 
     /**
      * Creates a server configuration with a new certificate for this machine, see {@link CertificateSpec#server()}.
-     * Clients need no certificate.
+     * Clients do not need a certificate.
      */
     @Override
     public ServerTls serverTls() {
         return new ServerTls(serverContext(issue(CertificateSpec.server())), ServerTls.ClientAuth.NONE);
     }
 
-    /** Creates a server configuration like {@link #serverTls()}, but clients need a certificate of this authority. */
+    /**
+     * Creates a server configuration like {@link #serverTls()}, but clients need a certificate issued by this
+     * authority.
+     */
     @Override
     public ServerTls mutualTls() {
         return new ServerTls(serverContext(issue(CertificateSpec.server())), ServerTls.ClientAuth.REQUIRED);

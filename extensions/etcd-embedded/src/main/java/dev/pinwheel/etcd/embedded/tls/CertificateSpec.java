@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The content of a certificate: the name, the purpose and the validity. Immutable.
+ * Describes a certificate to issue: its name, purpose and validity period. Immutable.
  *
  * <pre>{@code
  * authority.issue(CertificateSpec.server());                     // for the members of an embedded cluster
@@ -39,15 +39,15 @@ public final class CertificateSpec {
     }
 
     /**
-     * Returns a certificate for a server on this machine: {@code localhost}, {@code 127.0.0.1} and {@code ::1}. Valid
-     * from yesterday, for a year.
+     * Describes a certificate for a server on this machine: {@code localhost}, {@code 127.0.0.1} and {@code ::1}. Valid
+     * from yesterday until a year from now.
      */
     public static CertificateSpec server() {
         return server("localhost", "127.0.0.1", "::1");
     }
 
     /**
-     * Returns a certificate for a server with these hosts. Valid from yesterday, for a year.
+     * Describes a certificate for a server with these hosts. Valid from yesterday until a year from now.
      *
      * @param host a DNS name, which may start with {@code *.}, or an IP address; it is also the common name
      * @throws IllegalArgumentException if a host is neither
@@ -58,7 +58,7 @@ public final class CertificateSpec {
     }
 
     /**
-     * Returns a certificate for a client. Valid from yesterday, for a year.
+     * Describes a certificate for a client. Valid from yesterday until a year from now.
      *
      * @param commonName members with {@code mutualTls()} use it as the user name
      * @throws IllegalArgumentException if {@code commonName} is blank

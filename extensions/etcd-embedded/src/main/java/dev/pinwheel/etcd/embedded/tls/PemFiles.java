@@ -17,16 +17,17 @@ import java.util.Deque;
  * curl --cacert DIR/ca.pem --cert DIR/client.pem --key DIR/client-key.pem https://127.0.0.1:2379/version
  * }</pre>
  *
- * @param authority the certificate of the authority, {@code ca.pem}
- * @param certificate the certificate of the client, {@code client.pem}
- * @param privateKey the key of the client without a password, {@code client-key.pem}; readable only by the owner
+ * @param authority the CA certificate, {@code ca.pem}
+ * @param certificate the client certificate, {@code client.pem}
+ * @param privateKey the client's unencrypted key, {@code client-key.pem}; readable only by the owner on POSIX file
+ *     systems
  */
 public record PemFiles(Path authority, Path certificate, Path privateKey) {
 
     /**
      * Writes all files, or none. Never overwrites existing files.
      *
-     * @param directory created if it is missing, with access for the owner only
+     * @param directory created if it is missing, with owner-only access on POSIX file systems
      * @throws UncheckedIOException if a file exists or cannot be written; the message names it
      */
     public static PemFiles write(Path directory, CertificateAuthority authority, Identity client) {

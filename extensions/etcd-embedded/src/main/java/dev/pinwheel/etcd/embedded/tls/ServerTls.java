@@ -15,7 +15,7 @@ public record ServerTls(SSLContext context, ClientAuth clientAuth)
         implements dev.pinwheel.etcd.embedded.server.ServerTls {
     /** Whether clients need a certificate. */
     public enum ClientAuth {
-        /** Clients need no certificate. */
+        /** Clients do not need a certificate. */
         NONE,
         /** The handshake fails without a trusted certificate. */
         REQUIRED

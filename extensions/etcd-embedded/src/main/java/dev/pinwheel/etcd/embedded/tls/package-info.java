@@ -1,5 +1,6 @@
 /**
- * Certificates for tests, valid or with errors. Start with {@link dev.pinwheel.etcd.embedded.tls.CertificateAuthority}.
+ * Valid and deliberately invalid certificates for tests. Start with
+ * {@link dev.pinwheel.etcd.embedded.tls.CertificateAuthority}.
  */
 @NullMarked
 package dev.pinwheel.etcd.embedded.tls;
