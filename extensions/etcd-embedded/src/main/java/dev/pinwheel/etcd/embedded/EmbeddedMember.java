@@ -406,7 +406,12 @@ public final class EmbeddedMember {
     }
 
     private IllegalStateException wrongState(String call, String remedy) {
-        String advice = state instanceof Closed ? "start another cluster" : remedy;
+        String advice = remedy;
+        if (state instanceof Closed) {
+            advice = "start another cluster";
+        } else if (state instanceof Ending) {
+            advice = "call kill() and then restart()";
+        }
         return new IllegalStateException(
                 "cannot " + call + " member " + name + ": it is " + stateName() + "; " + advice);
     }

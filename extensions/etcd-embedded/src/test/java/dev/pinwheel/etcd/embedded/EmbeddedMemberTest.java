@@ -284,6 +284,19 @@ final class EmbeddedMemberTest {
     }
 
     @Test
+    void pause_whileShuttingDown_suggestsCallsThatWork() {
+        member.shutDown();
+
+        assertThatIllegalStateException()
+                .isThrownBy(member::pause)
+                .withMessage("cannot pause member m2: it is ending; call kill() and then restart()");
+
+        member.kill();
+        member.restart();
+        member.pause();
+    }
+
+    @Test
     void closedMember_refusesAllButKill() {
         etcd.close();
         member.kill();
