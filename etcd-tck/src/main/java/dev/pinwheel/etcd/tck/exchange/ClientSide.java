@@ -21,6 +21,7 @@ import java.util.function.Consumer;
 final class ClientSide {
     private final ExchangeScript script;
     private final Content request;
+    private final long maxDemand;
     private final Transport transport;
     private final Timeouts timeouts;
     private final RecordingListener listener;
@@ -32,9 +33,10 @@ final class ClientSide {
     /** Gives the parts of an open body an order. The last part keeps the permit. */
     private final Semaphore sending = new Semaphore(1);
 
-    ClientSide(ExchangeScript script, Content request, Transport transport, Timeouts timeouts) {
+    ClientSide(ExchangeScript script, Content request, long maxDemand, Transport transport, Timeouts timeouts) {
         this.script = script;
         this.request = request;
+        this.maxDemand = maxDemand;
         this.transport = transport;
         this.timeouts = timeouts;
         this.listener = RecordingListener.demanding(0, timeouts);
@@ -92,7 +94,7 @@ final class ClientSide {
                 return;
             }
         }
-        listener.request(Long.MAX_VALUE);
+        listener.request(maxDemand);
         if (script.end().isEmpty()) {
             cancel();
         } else if (script.hasOpenBody()) {
@@ -104,7 +106,7 @@ final class ClientSide {
 
     private void play(Step step, Consumer<Step> server) throws InterruptedException {
         if (step instanceof ExchangeScript.Request demand) {
-            listener.request(demand.chunks());
+            listener.request(Math.min(demand.chunks(), maxDemand));
         } else if (step instanceof ExchangeScript.Send send) {
             sending.acquire();
             sendAndRelease(send.bytes());

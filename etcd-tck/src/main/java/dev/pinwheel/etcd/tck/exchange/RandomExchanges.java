@@ -11,6 +11,8 @@ import dev.pinwheel.etcd.tck.exchange.Setup.Security;
 import dev.pinwheel.etcd.tck.rule.Rule;
 import dev.pinwheel.etcd.tck.server.Host;
 import dev.pinwheel.etcd.tck.server.Http2Limits;
+import dev.pinwheel.etcd.tck.server.Pacing;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -44,8 +46,23 @@ final class RandomExchanges {
         Arbitrary<ExchangeScript> script = setup.protocol() == Protocol.GRPC
                 ? Arbitraries.oneOf(scriptsWithWholeBody(connects), scriptsWithOpenBody(connects))
                 : scriptsWithWholeBody(connects);
-        return Combinators.combine(hosts, limits(setup.protocol()), upToThree(upToThree(script)))
-                .as((host, limits, rounds) -> new Sample(setup, host, limits, rounds));
+        return Combinators.combine(hosts, limits(setup.protocol()), options(), pacings(), upToThree(upToThree(script)))
+                .as((host, limits, options, pacing, rounds) ->
+                        new Sample(setup, host, limits, options, pacing, rounds));
+    }
+
+    /** The timeouts are disabled or long, because a short one could legitimately fail an exchange. */
+    private static Arbitrary<Options> options() {
+        Arbitrary<Integer> bodyLimits = Arbitraries.of(64 << 20, 1, 1_000, 100_000, Integer.MAX_VALUE);
+        Arbitrary<Duration> timeouts = Arbitraries.of(Duration.ofMinutes(5), Duration.ZERO, Duration.ofDays(1));
+        return Combinators.combine(bodyLimits, timeouts, timeouts).as(Options::new);
+    }
+
+    private static Arbitrary<Pacing> pacings() {
+        Arbitrary<Integer> splitSeeds =
+                Arbitraries.oneOf(Arbitraries.just(0), Arbitraries.integers().between(1, 1_000));
+        return Combinators.combine(splitSeeds, Arbitraries.of(0, 100, 10_000, 100_000), Arbitraries.of(0, 5, 30))
+                .as(Pacing::new);
     }
 
     /** Replaces a host that the machine lacks, so that a seed gives the same exchanges everywhere. */

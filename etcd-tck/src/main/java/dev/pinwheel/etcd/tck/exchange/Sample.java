@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.tck.exchange;
 import dev.pinwheel.etcd.tck.exchange.Setup.Protocol;
 import dev.pinwheel.etcd.tck.server.Host;
 import dev.pinwheel.etcd.tck.server.Http2Limits;
+import dev.pinwheel.etcd.tck.server.Pacing;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -12,7 +13,8 @@ import java.util.List;
  * @param limits those of the server, if the protocol is HTTP/2
  * @param rounds run one after the other. The exchanges of a round run at the same time
  */
-public record Sample(Setup setup, Host host, Http2Limits limits, List<List<ExchangeScript>> rounds) {
+public record Sample(
+        Setup setup, Host host, Http2Limits limits, Options options, Pacing pacing, List<List<ExchangeScript>> rounds) {
 
     /** Returns how many exchanges a new transport must be able to keep open at once. */
     int capacity() {
@@ -27,7 +29,7 @@ public record Sample(Setup setup, Host host, Http2Limits limits, List<List<Excha
     /** Returns the setup, and then one line for each exchange. */
     @Override
     public String toString() {
-        List<String> lines = new ArrayList<>(List.of(setup + ", host " + host));
+        List<String> lines = new ArrayList<>(List.of(setup + ", host " + host, options.toString(), pacing.toString()));
         if (setup.protocol() != Protocol.HTTP_1) {
             lines.add(limits.toString());
         }

@@ -4,6 +4,7 @@ import dev.pinwheel.etcd.spi.TlsConfig;
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.tck.fixture.DaemonThread;
 import dev.pinwheel.etcd.tck.fixture.Fixture;
+import dev.pinwheel.etcd.tck.fixture.OptionRefusedSkip;
 import dev.pinwheel.etcd.tck.fixture.Violation;
 import dev.pinwheel.etcd.tck.rule.BrokenRuleError;
 import dev.pinwheel.etcd.tck.rule.Rule;
@@ -50,6 +51,7 @@ final class SampleRun {
         this.clientTls = clientTls;
         this.server =
                 fixture.closing(sample.setup().startServer(sample.host(), serverTls, sample.limits(), this::serve));
+        server.pace(sample.pacing());
         this.refusing = fixture.refusingUri(server.uri("/").getScheme());
     }
 
@@ -83,7 +85,12 @@ final class SampleRun {
     }
 
     private Transport newTransport() {
-        return fixture.transport(options -> sample.setup().configure(options, clientTls));
+        try {
+            return fixture.transport(
+                    options -> sample.setup().configure(sample.options().configure(options), clientTls));
+        } catch (OptionRefusedSkip rejected) { // T1.2 allows this, and the sample also works with the defaults.
+            return fixture.transport(options -> sample.setup().configure(options, clientTls));
+        }
     }
 
     private void serve(ServerConnection connection) throws IOException, InterruptedException {
@@ -116,7 +123,12 @@ final class SampleRun {
             int number = serverSides.size() + 1;
             ServerSide serverSide = new ServerSide(script, Content.ofResponse(number));
             serverSides.put("/" + number, serverSide);
-            ClientSide clientSide = new ClientSide(script, Content.ofRequest(number), transport, fixture.timeouts());
+            ClientSide clientSide = new ClientSide(
+                    script,
+                    Content.ofRequest(number),
+                    sample.options().maxDemand(script),
+                    transport,
+                    fixture.timeouts());
             URI uri = script.isRefused() ? refusing : server.uri("/" + number);
             clientSide.start(uri);
             exchanges.add(new PlayedExchange(number, uri, script, clientSide, serverSide));

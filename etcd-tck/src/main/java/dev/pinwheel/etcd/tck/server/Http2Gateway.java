@@ -6,7 +6,6 @@ import dev.pinwheel.etcd.embedded.request.Header;
 import dev.pinwheel.etcd.embedded.wire.http2.Frame;
 import dev.pinwheel.etcd.embedded.wire.http2.FrameReader;
 import dev.pinwheel.etcd.embedded.wire.http2.HpackDecoder;
-import dev.pinwheel.etcd.embedded.wire.http2.HpackEncoder;
 import dev.pinwheel.etcd.embedded.wire.http2.Preface;
 import dev.pinwheel.etcd.embedded.wire.http2.SendWindow;
 import java.io.ByteArrayOutputStream;
@@ -17,8 +16,10 @@ import java.net.Socket;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -26,7 +27,10 @@ import java.util.function.Consumer;
  * {@link StreamSocket} of its own, so a script sees what it would see on a connection. Thread-safe.
  */
 final class Http2Gateway {
-    private final Socket socket;
+    private final InputStream in;
+    private final OutputStream out;
+    private final IndexingEncoder encoder = new IndexingEncoder(); // Guarded by out.
+    private final Set<Integer> unanswered = new HashSet<>(); // Streams without response headers. Guarded by out.
     private final FlowControl flowControl; // Only for the thread that runs.
     private final Consumer<Socket> connected;
     private final Runnable endedEarly;
@@ -43,8 +47,14 @@ final class Http2Gateway {
      * @param connected serves a new connection to the script, on another thread
      * @param endedEarly called when the client ends what no script has seen: a request or a handshake
      */
-    Http2Gateway(Socket socket, FlowControl flowControl, Consumer<Socket> connected, Runnable endedEarly) {
-        this.socket = socket;
+    Http2Gateway(
+            InputStream in,
+            OutputStream out,
+            FlowControl flowControl,
+            Consumer<Socket> connected,
+            Runnable endedEarly) {
+        this.in = in;
+        this.out = out;
         this.flowControl = flowControl;
         this.connected = connected;
         this.endedEarly = endedEarly;
@@ -52,7 +62,6 @@ final class Http2Gateway {
 
     /** Passes requests on until the client closes the connection. */
     void run() throws IOException {
-        InputStream in = socket.getInputStream();
         if (!Arrays.equals(in.readNBytes(Preface.LENGTH), Preface.bytes())) {
             try {
                 in.transferTo(OutputStream.nullOutputStream()); // Perhaps a TLS handshake, which gets no answer.
@@ -130,6 +139,12 @@ final class Http2Gateway {
     }
 
     private void received(Frame frame) throws IOException {
+        synchronized (out) {
+            encoder.received(frame);
+            if (frame.type() == Frame.HEADERS) {
+                unanswered.add(frame.stream());
+            }
+        }
         if (frame.type() == Frame.SETTINGS && !frame.hasFlag(Frame.ACK)) {
             send(new Frame(Frame.SETTINGS, Frame.ACK, Frame.CONNECTION, new byte[0]));
         } else if (frame.type() == Frame.PING && !frame.hasFlag(Frame.ACK)) {
@@ -145,7 +160,21 @@ final class Http2Gateway {
             }
         }
         if (reset != null) {
-            reset.endByClient();
+            try {
+                sendLateHeaders(frame.stream());
+            } finally {
+                reset.endByClient();
+            }
+        }
+    }
+
+    /** Responds to a cancelled request as if the headers had crossed the reset. They add an entry to HPACK's table. */
+    private void sendLateHeaders(int stream) throws IOException {
+        List<Header> fields = List.of(new Header(":status", "200"), new Header("x-late", String.valueOf(stream)));
+        synchronized (out) {
+            if (unanswered.remove(stream)) {
+                send(new Frame(Frame.HEADERS, Frame.END_HEADERS, stream, encoder.encode(fields)));
+            }
         }
     }
 
@@ -201,7 +230,12 @@ final class Http2Gateway {
 
     void headers(int stream, boolean isLast, List<Header> fields) throws IOException {
         int flags = Frame.END_HEADERS | (isLast ? Frame.END_STREAM : 0);
-        sendIfOpen(new Frame(Frame.HEADERS, flags, stream, HpackEncoder.encode(fields)));
+        synchronized (out) {
+            unanswered.remove(stream);
+            if (isOpen(stream)) {
+                send(new Frame(Frame.HEADERS, flags, stream, encoder.encode(fields)));
+            }
+        }
     }
 
     /** Sends a part of a body as fast as the client's windows allow. */
@@ -243,7 +277,7 @@ final class Http2Gateway {
 
     /** Returns false if the client has reset the stream. HTTP/2 then forbids the frame. */
     private boolean sendIfOpen(Frame frame) throws IOException {
-        synchronized (socket) { // Otherwise the frame could follow the answer to a later PING or SETTINGS.
+        synchronized (out) { // Otherwise the frame could follow the answer to a later PING or SETTINGS.
             boolean isOpen = isOpen(frame.stream());
             if (isOpen) {
                 send(frame);
@@ -280,8 +314,8 @@ final class Http2Gateway {
 
     private void send(Frame frame) throws IOException {
         byte[] bytes = frame.encoded();
-        synchronized (socket) {
-            socket.getOutputStream().write(bytes);
+        synchronized (out) {
+            out.write(bytes);
         }
     }
 }

@@ -41,6 +41,7 @@ public final class RawServer implements AutoCloseable {
     private final List<ReceivedRequest> requests = new CopyOnWriteArrayList<>();
     private final Semaphore accepted = new Semaphore(0);
     private final Semaphore ended = new Semaphore(0);
+    private volatile Pacing pacing = Pacing.EVEN;
 
     private RawServer(
             ServerSocket listening,
@@ -116,6 +117,11 @@ public final class RawServer implements AutoCloseable {
         }
     }
 
+    /** Sets the pacing of connections that are accepted from now on. */
+    public void pace(Pacing newPacing) {
+        pacing = newPacing;
+    }
+
     public URI uri(String pathAndQuery) {
         return URI.create(scheme + "://" + authority() + pathAndQuery);
     }
@@ -183,7 +189,13 @@ public final class RawServer implements AutoCloseable {
         }
         try (socket) {
             socket.setTcpNoDelay(true);
-            new Http2Gateway(socket, flowControl.get(), stream -> daemon(() -> serve(stream)), ended::release).run();
+            new Http2Gateway(
+                            pacing.applyTo(socket.getInputStream()),
+                            pacing.applyTo(socket.getOutputStream()),
+                            flowControl.get(),
+                            stream -> daemon(() -> serve(stream)),
+                            ended::release)
+                    .run();
         } catch (IOException gone) {
             // The scripts have noticed.
         } finally {
@@ -195,7 +207,7 @@ public final class RawServer implements AutoCloseable {
         scripts.add(Thread.currentThread());
         try (socket) {
             socket.setTcpNoDelay(true);
-            script.serve(new ServerConnection(socket, requests::add));
+            script.serve(new ServerConnection(socket, isGateway ? Pacing.EVEN : pacing, requests::add));
             if (socket instanceof SSLSocket tls && tls.getSoLinger() != 0) {
                 closeGracefully(tls);
             }

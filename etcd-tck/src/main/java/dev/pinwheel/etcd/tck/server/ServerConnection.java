@@ -6,6 +6,7 @@ import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.Socket;
 import java.util.function.Consumer;
 import javax.net.ssl.ExtendedSSLSession;
@@ -20,11 +21,13 @@ import javax.net.ssl.SSLSocket;
 public final class ServerConnection {
     private final Socket socket;
     private final InputStream in;
+    private final OutputStream out;
     private final Consumer<ReceivedRequest> log;
 
-    ServerConnection(Socket socket, Consumer<ReceivedRequest> log) throws IOException {
+    ServerConnection(Socket socket, Pacing pacing, Consumer<ReceivedRequest> log) throws IOException {
         this.socket = socket;
-        this.in = new BufferedInputStream(socket.getInputStream(), 65_536);
+        this.in = new BufferedInputStream(pacing.applyTo(socket.getInputStream()), 65_536);
+        this.out = pacing.applyTo(socket.getOutputStream());
         this.log = log;
     }
 
@@ -70,7 +73,7 @@ public final class ServerConnection {
         return line.toString().stripTrailing();
     }
 
-    InputStream input() {
+    public InputStream input() {
         return in;
     }
 
@@ -95,8 +98,8 @@ public final class ServerConnection {
     }
 
     public void write(byte[] bytes) throws IOException {
-        socket.getOutputStream().write(bytes);
-        socket.getOutputStream().flush();
+        out.write(bytes);
+        out.flush();
     }
 
     /** Waits until the client closes the connection, and then throws. */
@@ -114,6 +117,18 @@ public final class ServerConnection {
     /** Lets the connection end with RST when the script returns. */
     public void reset() throws IOException {
         socket.setSoLinger(true, 0);
+    }
+
+    /** Ends the connection with RST now. Any thread may call this. */
+    public void abort() throws IOException {
+        try (socket) {
+            reset();
+        }
+    }
+
+    /** Returns a TLS connection on top of this one, which must not have been read from. */
+    public ServerConnection startTls(TlsOptions tls) throws IOException {
+        return new ServerConnection(tls.wrap(socket), Pacing.EVEN, log);
     }
 
     /** Returns the name that the client has indicated (SNI), or an empty text. */

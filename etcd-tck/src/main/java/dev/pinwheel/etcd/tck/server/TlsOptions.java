@@ -2,12 +2,14 @@ package dev.pinwheel.etcd.tck.server;
 
 import java.io.IOException;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLServerSocket;
+import javax.net.ssl.SSLSocket;
 
 /**
  * The TLS options of a server.
@@ -48,7 +50,17 @@ public record TlsOptions(
     ServerSocket listen(Host host) throws IOException {
         SSLServerSocket socket =
                 (SSLServerSocket) context.getServerSocketFactory().createServerSocket(0, BACKLOG, host.address());
-        SSLParameters parameters = socket.getSSLParameters();
+        socket.setSSLParameters(configure(socket.getSSLParameters()));
+        return socket;
+    }
+
+    Socket wrap(Socket accepted) throws IOException {
+        SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket(accepted, null, true);
+        socket.setSSLParameters(configure(socket.getSSLParameters()));
+        return socket;
+    }
+
+    private SSLParameters configure(SSLParameters parameters) {
         parameters.setNeedClientAuth(needsClientCertificate);
         if (!versions.isEmpty()) {
             parameters.setProtocols(versions.toArray(String[]::new));
@@ -59,7 +71,6 @@ public record TlsOptions(
         Arrays.sort(ciphers, Comparator.comparing(cipher -> !cipher.contains("CHACHA20")));
         parameters.setCipherSuites(ciphers);
         parameters.setUseCipherSuitesOrder(true);
-        socket.setSSLParameters(parameters);
-        return socket;
+        return parameters;
     }
 }

@@ -29,7 +29,8 @@ class PlayedExchangeTest {
     @CsvSource({"OTHER, T7_1", "TLS, T5_2"})
     void failureBeforeTheCancellation_namesItsOwnRule(Kind kind, Rule rule) throws InterruptedException {
         URI uri = URI.create("http://127.0.0.1/");
-        ClientSide client = new ClientSide(CANCELS, Content.ofRequest(1), new Failing(kind), Timeouts.DEFAULT);
+        ClientSide client =
+                new ClientSide(CANCELS, Content.ofRequest(1), Long.MAX_VALUE, new Failing(kind), Timeouts.DEFAULT);
         ServerSide server = new ServerSide(CANCELS, Content.ofResponse(1));
         client.start(uri);
         client.play(server::add);
@@ -46,7 +47,8 @@ class PlayedExchangeTest {
     void closeThatSignalsCancelled_namesTheRuleOfClose() throws InterruptedException {
         URI uri = URI.create("http://127.0.0.1/");
         ExchangeScript script = ExchangeScript.ordinary(0);
-        ClientSide client = new ClientSide(script, Content.ofRequest(1), new Failing(Kind.CANCELLED), Timeouts.DEFAULT);
+        ClientSide client = new ClientSide(
+                script, Content.ofRequest(1), Long.MAX_VALUE, new Failing(Kind.CANCELLED), Timeouts.DEFAULT);
         client.start(uri);
 
         PlayedExchange played =

@@ -3,16 +3,20 @@ package dev.pinwheel.etcd.tck.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.InputStream;
-import java.net.Socket;
+import java.io.OutputStream;
 import org.junit.jupiter.api.Test;
 
 class StreamSocketTest {
     /** Byte by byte, a large request would take as long as the delay that T6.7 looks for. */
     @Test
     void request_isReadInBlocks() throws Exception {
-        try (Socket unconnected = new Socket()) {
-            StreamSocket socket =
-                    new StreamSocket(new Http2Gateway(unconnected, FlowControl.UNLIMITED, script -> {}, () -> {}));
+        Http2Gateway gateway = new Http2Gateway(
+                InputStream.nullInputStream(),
+                OutputStream.nullOutputStream(),
+                FlowControl.UNLIMITED,
+                script -> {},
+                () -> {});
+        try (StreamSocket socket = new StreamSocket(gateway)) {
             byte[] request = new byte[70_000];
             request[0] = (byte) 0xff;
             socket.begin(1, request);
