@@ -235,6 +235,7 @@ public abstract class GrpcExchangeChapter {
             listener.exchange().send(bytes("part"), false);
             listener.awaitBody("early");
             listener.exchange().send(bytes("late"), true);
+            fixture.timeouts().pauseForPool();
         }
         assertEquals(1, server.accepted().availablePermits(), "connections");
     }
