@@ -18,6 +18,14 @@ enum Flaw {
     /** Only the isolation test finds it, and no test of a rule. */
     ENDS_THE_CONNECTION_FOR_A_LATE_FRAME(),
 
+    // These show in only one connection state. FlawedMatrixTest lists the cell and the rule for each.
+    FORGETS_A_BLOCKED_UPLOAD_ON_CONNECTION_LOSS(),
+    REPORTS_A_BACKLOGGED_CONNECTION_AS_UNSENT(),
+    CORRUPTS_UPLOADS_AFTER_GOAWAY(),
+    SKIPS_LATE_TRAILERS(),
+    DROPS_THE_RESET_OF_A_BLOCKED_UPLOAD(),
+    LEAKS_A_DRAINING_CONNECTION(),
+
     IGNORES_AN_OPTION(T1_2),
     ENDS_ITS_SIBLINGS(T1_3),
     USES_THE_SYSTEM_PROXY(T1_4),
@@ -206,6 +214,8 @@ enum Flaw {
                 || this == CANCELS_A_SHARED_CONNECT
                 || this == ENDS_ONE_WAITER_OF_A_FAILED_CONNECT
                 || this == LIMITS_RESETS
+                || EnumSet.range(FORGETS_A_BLOCKED_UPLOAD_ON_CONNECTION_LOSS, LEAKS_A_DRAINING_CONNECTION)
+                        .contains(this)
                 || this == REUSES_THE_BUFFER_OF_A_WAITING_BODY
                 || this == KEEPS_THE_PLACE_OF_A_RESET_STREAM
                 || breaks.stream().anyMatch(rule -> rule.capability().equals(Optional.of(Capability.GRPC)));

@@ -37,7 +37,8 @@ import org.junit.platform.testkit.engine.Event;
  * Runs the suite on flawed transports: each {@link Flaw} must fail the rules that it breaks, and no others.
  *
  * <p>By default only the tests of these rules run. The system property {@code etcd.tck.flaws} runs the whole suite on
- * {@code all} flawed transports, or on some that it names, separated by commas.
+ * {@code all} flawed transports, or on some that it names, separated by commas. The state matrix never runs here,
+ * because a basic flaw would time out in most cells; see {@link FlawedMatrixTest}.
  */
 @Tag("slow")
 class FlawedTransportsTest {
@@ -110,11 +111,10 @@ class FlawedTransportsTest {
     }
 
     private DiscoverySelector[] select(Flaw flaw, boolean wholeSuite) {
-        if (wholeSuite) {
-            return new DiscoverySelector[] {selectClass(FlawedTransportTck.class)};
-        }
+        Set<Rule> rules = wholeSuite ? EnumSet.allOf(Rule.class) : flaw.breaks();
         return suite.stream()
-                .filter(test -> certifiesAny(flaw.breaks(), test))
+                .filter(test -> certifiesAny(rules, test))
+                .filter(test -> !test.getUniqueId().toString().contains(":Matrix"))
                 .map(test -> selectUniqueId(test.getUniqueId()))
                 .toArray(DiscoverySelector[]::new);
     }

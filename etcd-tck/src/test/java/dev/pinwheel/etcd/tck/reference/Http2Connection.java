@@ -25,11 +25,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/** The client's side of an HTTP/2 connection. A thread of its own connects and reads; the loop does the rest. */
+/**
+ * The client's side of an HTTP/2 connection. One thread connects and reads, another writes, and the loop does the rest.
+ */
 final class Http2Connection {
     private static final byte[] PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(US_ASCII);
     private static final int WINDOW = 1 << 20;
@@ -43,6 +47,7 @@ final class Http2Connection {
     private final Loop loop;
     private final Flaws flaws;
     private final Socket socket = new Socket();
+    private final ExecutorService writer; // Keeps a full socket from blocking the loop.
     private final HpackDecoder headers = new HpackDecoder();
     private final SendWindow window = new SendWindow();
     private final Map<Integer, Http2Stream> streams = new TreeMap<>();
@@ -58,6 +63,7 @@ final class Http2Connection {
     private final long started = System.nanoTime();
     private boolean hasSettings;
     private boolean isLeaving;
+    private boolean hasGoAway;
     private boolean isAbandoned;
 
     Http2Connection(Origin origin, TransportConfig config, Loop loop, Flaws flaws) {
@@ -65,6 +71,7 @@ final class Http2Connection {
         this.config = config;
         this.loop = loop;
         this.flaws = flaws;
+        this.writer = Executors.newSingleThreadExecutor(config.threads());
         config.threads().newThread(this::connectAndRead).start();
     }
 
@@ -240,6 +247,7 @@ final class Http2Connection {
             return;
         }
         isLeaving = true;
+        hasGoAway = true;
         int last = flaws.has(Flaw.ENDS_ALL_STREAMS_AT_GOAWAY) ? 0 : lastStream;
         if (!flaws.has(Flaw.IGNORES_GOAWAY)) {
             streams.values().stream()
@@ -253,6 +261,11 @@ final class Http2Connection {
         boolean isData = frame.type() == Frame.DATA;
         if (isData && !flaws.widensOnDelivery()) {
             widen(Frame.CONNECTION, frame.payload().length);
+        }
+        if (flaws.has(Flaw.SKIPS_LATE_TRAILERS)
+                && frame.hasFlag(Frame.END_STREAM)
+                && !streams.containsKey(frame.stream())) {
+            return;
         }
         // Also for streams that have ended, because later header blocks depend on this one.
         List<Header> fields = frame.type() == Frame.HEADERS ? decoded(frame) : List.of();
@@ -300,7 +313,7 @@ final class Http2Connection {
         Frame reset = Frame.ofNumbers(Frame.RST_STREAM, stream, Http2Peer.CANCEL);
         if (flaws.has(Flaw.RESETS_CANCELLED_STREAMS_LATE)) {
             loop.schedule(() -> send(reset), Duration.ofMillis(20));
-        } else {
+        } else if (!isBlocked(stream) || !flaws.has(Flaw.DROPS_THE_RESET_OF_A_BLOCKED_UPLOAD)) {
             send(reset);
         }
         if (flaws.has(Flaw.ENDS_THE_CONNECTION_FOR_A_LATE_FRAME)) {
@@ -325,7 +338,18 @@ final class Http2Connection {
     private void end(IOException why) {
         close();
         Kind kind = isConnected() ? Kind.CONNECTION_LOST : kindBeforeConnected(why);
+        if (flaws.has(Flaw.FORGETS_A_BLOCKED_UPLOAD_ON_CONNECTION_LOSS)) {
+            streams.keySet().removeIf(this::isBlocked);
+        }
+        if (flaws.has(Flaw.REPORTS_A_BACKLOGGED_CONNECTION_AS_UNSENT)
+                && streams.keySet().stream().anyMatch(this::isBlocked)) {
+            out = null;
+        }
         List.copyOf(streams.values()).forEach(stream -> stream.fail(kind, why));
+    }
+
+    private boolean isBlocked(int stream) {
+        return window.available(stream) <= 0;
     }
 
     private static Kind kindBeforeConnected(IOException why) {
@@ -337,7 +361,10 @@ final class Http2Connection {
 
     void close() {
         isLeaving = true;
-        Connector.closeQuietly(socket);
+        if (!hasGoAway || !flaws.has(Flaw.LEAKS_A_DRAINING_CONNECTION)) {
+            Connector.closeQuietly(socket);
+        }
+        writer.shutdownNow();
     }
 
     SendWindow window() {
@@ -352,6 +379,9 @@ final class Http2Connection {
 
     void send(Frame frame) {
         byte[] bytes = frame.encoded();
+        if (hasGoAway && frame.payload().length == Frame.MAX_PAYLOAD && flaws.has(Flaw.CORRUPTS_UPLOADS_AFTER_GOAWAY)) {
+            bytes[bytes.length - 1]++;
+        }
         if (flaws.has(Flaw.DELAYS_PAYLOADS) && frame.type() == Frame.DATA) {
             int head = bytes.length - frame.payload().length; // Nagle's algorithm holds back what follows it.
             write(Arrays.copyOf(bytes, head));
@@ -362,12 +392,16 @@ final class Http2Connection {
     }
 
     private void write(byte[] bytes) {
-        try {
-            if (out != null) {
-                out.write(bytes);
-            }
-        } catch (IOException broken) {
-            close(); // The thread that reads reports it.
+        OutputStream to = out;
+        if (to == null || writer.isShutdown()) {
+            return;
         }
+        writer.execute(() -> {
+            try {
+                to.write(bytes);
+            } catch (IOException broken) {
+                loop.execute(this::close); // The thread that reads reports it.
+            }
+        });
     }
 }

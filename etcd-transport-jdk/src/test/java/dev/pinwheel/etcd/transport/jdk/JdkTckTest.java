@@ -21,10 +21,10 @@ class JdkTckTest extends TransportTck {
         return new JdkTransportFactory();
     }
 
-    /** Leaves the repetitions of the chapters, and three chapters about addresses, out of the default run. */
+    /** In the default run, skips repeated chapters, three chapters about addresses, and most of the matrix. */
     static final class SampleOfChapters implements ExecutionCondition {
         private static final List<String> LEFT_OUT =
-                List.of("ExecuteOnCaller", "OverHttp2", "Routes", "HostName", "ServerName");
+                List.of("ExecuteOnCaller", "OverHttp2", "Routes", "HostName", "ServerName", "MatrixRest");
 
         @Override
         public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {

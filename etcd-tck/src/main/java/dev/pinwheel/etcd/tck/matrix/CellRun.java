@@ -1,0 +1,76 @@
+package dev.pinwheel.etcd.tck.matrix;
+
+import dev.pinwheel.etcd.spi.Http2;
+import dev.pinwheel.etcd.spi.TlsConfig;
+import dev.pinwheel.etcd.spi.Transport;
+import dev.pinwheel.etcd.spi.TransportConfig;
+import dev.pinwheel.etcd.tck.fixture.Fixture;
+import dev.pinwheel.etcd.tck.fixture.OptionRefusedSkip;
+import dev.pinwheel.etcd.tck.fixture.RecordingThreadFactory;
+import dev.pinwheel.etcd.tck.rule.Rule;
+import dev.pinwheel.etcd.tck.server.TlsOptions;
+import java.util.Optional;
+import org.junit.jupiter.api.Assumptions;
+
+/** Runs cells, each with a new transport and server. They share certificates, which are expensive to create. */
+public final class CellRun {
+    private final TlsConfig clientTls;
+    private final TlsOptions serverTls;
+    private final boolean speaksHttp1;
+
+    public CellRun(Fixture fixture) {
+        this.clientTls = fixture.certificates().client();
+        this.serverTls = fixture.certificates().server();
+        this.speaksHttp1 = Fixture.speaksHttp1(fixture.factory());
+    }
+
+    /** Throws a {@code BrokenRuleError} if the transport fails the cell. Skips the test if it lacks the protocol. */
+    public void run(Cell cell, Fixture fixture) throws InterruptedException {
+        RecordingThreadFactory threads = new RecordingThreadFactory();
+        Transport transport = transport(cell, fixture, threads);
+        Scene scene = new Scene(cell, fixture, fixture.closing(new MatrixServer(cell, serverTls)), transport);
+        scene.sendBystander();
+        Call subject = cell.state().enter(scene);
+        scene.settle();
+        cell.event().apply(scene, subject);
+        finishCalls(scene);
+        checkNothingLeaks(scene, threads);
+        scene.checkInvariants(); // No late signal or request can arrive after this point.
+    }
+
+    private static void finishCalls(Scene scene) throws InterruptedException {
+        scene.server().resumeConnections();
+        scene.calls().forEach(Call::resume);
+        for (Call call : scene.calls()) {
+            scene.awaitEnd(call, Rule.T2_4);
+        }
+    }
+
+    private static void checkNothingLeaks(Scene scene, RecordingThreadFactory threads) throws InterruptedException {
+        if (scene.cell().event() != Event.CLOSE) {
+            scene.complete("last", Rule.T7_1);
+            for (Call call : scene.calls()) {
+                scene.await(() -> !call.served().isOpen(), Rule.T4_3, "the server sees the end of " + call);
+            }
+            scene.closeTransport();
+        }
+        scene.awaitConnectionsClosed();
+        scene.await(() -> threads.alive().isEmpty(), Rule.T4_6, "close ends all threads");
+    }
+
+    private Transport transport(Cell cell, Fixture fixture, RecordingThreadFactory threads) {
+        Optional<Http2> http2 = cell.protocol().option(fixture.factory().capabilities(), speaksHttp1);
+        Assumptions.assumeTrue(http2.isPresent(), "the transport does not speak " + cell.protocol());
+        try {
+            return fixture.transport(
+                    options -> configure(cell, options).http2(http2.get()).threads(threads));
+        } catch (OptionRefusedSkip rejected) { // Accepting a thread factory is optional (T7.5).
+            return fixture.transport(options -> configure(cell, options).http2(http2.get()));
+        }
+    }
+
+    private TransportConfig.Builder configure(Cell cell, TransportConfig.Builder options) {
+        TransportConfig.Builder limited = cell.state() == State.QUEUED ? options.maxConnectionsPerEndpoint(1) : options;
+        return cell.protocol().hasTls() ? limited.tls(clientTls) : limited;
+    }
+}

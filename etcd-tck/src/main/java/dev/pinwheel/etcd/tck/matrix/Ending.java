@@ -1,0 +1,11 @@
+package dev.pinwheel.etcd.tck.matrix;
+
+/** How a call must end. */
+enum Ending {
+    COMPLETED,
+    /** With a failure of any kind. */
+    FAILED,
+    CANCELLED,
+    CLOSED,
+    ANY
+}

@@ -1,0 +1,176 @@
+package dev.pinwheel.etcd.tck.matrix;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.pinwheel.etcd.spi.Transport;
+import dev.pinwheel.etcd.tck.fixture.DaemonThread;
+import dev.pinwheel.etcd.tck.fixture.Fixture;
+import dev.pinwheel.etcd.tck.fixture.Violation;
+import dev.pinwheel.etcd.tck.matrix.Plan.Hold;
+import dev.pinwheel.etcd.tck.rule.BrokenRuleError;
+import dev.pinwheel.etcd.tck.rule.Rule;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A cell's transport, server and calls, with the steps that states and events are made of. Each wait names the rule
+ * that is broken if it times out. Used only by the test's thread.
+ */
+final class Scene {
+    private static final Duration TIME_TO_SETTLE = Duration.ofMillis(20);
+
+    private final Cell cell;
+    private final Fixture fixture;
+    private final MatrixServer server;
+    private final Transport transport;
+    private final List<Call> calls = new ArrayList<>();
+    private @Nullable Call bystander;
+    private boolean mayHaveStaleConnection;
+
+    Scene(Cell cell, Fixture fixture, MatrixServer server, Transport transport) {
+        this.cell = cell;
+        this.fixture = fixture;
+        this.server = server;
+        this.transport = transport;
+    }
+
+    Cell cell() {
+        return cell;
+    }
+
+    MatrixServer server() {
+        return server;
+    }
+
+    List<Call> calls() {
+        return List.copyOf(calls);
+    }
+
+    /** Returns the call that the server acts on. It cannot see a queued subject, so it acts on the call ahead of it. */
+    Call target(Call subject) {
+        return cell.state() == State.QUEUED ? requireNonNull(bystander) : subject;
+    }
+
+    /** The contract's only exception to T4.2: OkHttp cannot abort a blocked write on a shared connection. */
+    boolean mayDelayCancel() {
+        return cell.blocksSharedSocket() && fixture.factory().name().equals("okhttp");
+    }
+
+    Call start(String name, Plan plan) throws InterruptedException {
+        ServedCall served = new ServedCall("/" + (calls.size() + 1) + "-" + name, plan);
+        Call call = Call.start(served, server.expect(served), transport, fixture);
+        calls.add(call);
+        return call;
+    }
+
+    void sendBystander() throws InterruptedException {
+        if (cell.state().limitsStreams()) {
+            complete("warm-up", Rule.T7_1); // The stack learns the limit.
+            settle();
+        }
+        Call call = start("bystander", Plan.holding(Hold.RESPONSE_HEADERS));
+        await(call.served()::isFullyReceived, Rule.T6_7, "the server receives all of " + call);
+        bystander = call;
+    }
+
+    /** Sends the subject on a reused connection, where stacks tend to resend, and waits until its headers arrive. */
+    Call sendSubject(Plan plan) throws InterruptedException {
+        complete("warm-up", Rule.T7_1);
+        Call call = start("subject", plan);
+        await(call.served()::hasArrived, Rule.T7_1, "the server sees " + call);
+        return call;
+    }
+
+    /**
+     * Allows new calls to fail for a while, because no required rule says when a stack must stop using a connection.
+     */
+    void tolerateStaleConnection() {
+        mayHaveStaleConnection = true;
+    }
+
+    /** Runs a call that the server responds to immediately. */
+    Call complete(String name, Rule rule) throws InterruptedException {
+        long deadline = System.nanoTime() + fixture.timeouts().longTimeout().toNanos();
+        while (true) {
+            Call call = start(name, Plan.holding(Hold.NONE));
+            awaitEnd(call, rule);
+            if (call.listener().failure().isEmpty() || !mayHaveStaleConnection || System.nanoTime() - deadline > 0) {
+                return call;
+            }
+            call.tolerateFailure();
+            fixture.timeouts().pauseForPool();
+        }
+    }
+
+    void closeTransport() throws InterruptedException {
+        invoke(transport::close, Rule.T4_6, "close");
+    }
+
+    /** Calls a transport method on another thread, because it may hang. */
+    void invoke(Runnable method, Rule rule, String name) throws InterruptedException {
+        FutureTask<Boolean> task = new FutureTask<>(method, true);
+        DaemonThread.start("tck-caller", task);
+        try {
+            task.get(fixture.timeouts().longTimeout().toNanos(), TimeUnit.NANOSECONDS);
+        } catch (ExecutionException failed) {
+            throw broken(rule, name + " threw " + failed.getCause(), failed);
+        } catch (TimeoutException hung) {
+            throw broken(rule, name + " does not return", hung);
+        }
+    }
+
+    void awaitEnd(Call call, Rule rule) throws InterruptedException {
+        await(call.listener()::isEnded, rule, call + " gets a terminal signal");
+    }
+
+    void awaitConnectionsClosed() throws InterruptedException {
+        await(() -> server.openConnections() == 0, Rule.T4_6, "close ends all connections");
+    }
+
+    void await(BooleanSupplier condition, Rule rule, String expectation) throws InterruptedException {
+        try {
+            fixture.timeouts().await(condition, expectation);
+        } catch (AssertionError timedOut) {
+            checkInvariants(); // A broken invariant is the likely cause, and says more than the timeout.
+            throw broken(rule, String.valueOf(timedOut.getMessage()), timedOut);
+        }
+    }
+
+    /**
+     * Gives the stack time for work that the test cannot observe, such as queueing a request. If the time is too short,
+     * the cell tests a slightly earlier state, where the same invariants hold.
+     */
+    void settle() throws InterruptedException {
+        pause(TIME_TO_SETTLE);
+    }
+
+    void pause(Duration time) throws InterruptedException {
+        fixture.timeouts().pause(fixture.timeouts().scaled(time));
+    }
+
+    void checkInvariants() throws InterruptedException {
+        for (Call call : calls) {
+            Optional<Violation> found = Invariants.check(call, cell.isolationRule());
+            if (found.isPresent()) {
+                String seen = call + ": " + found.get().what();
+                throw broken(
+                        found.get().rule(),
+                        seen,
+                        new AssertionError(seen, call.listener().failure().orElse(null)));
+            }
+        }
+    }
+
+    private BrokenRuleError broken(Rule rule, String seen, Throwable cause) {
+        return new BrokenRuleError(Set.of(rule), "in cell [" + cell + "], " + seen, cause);
+    }
+}

@@ -1,0 +1,25 @@
+package dev.pinwheel.etcd.tck.matrix;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class CellTest {
+    @Test
+    void numberOfCells_matchesTheGuide() throws IOException {
+        assertThat(Files.readString(Path.of("../docs/transports/tck.md")))
+                .contains(Cell.all().size() + " cells");
+    }
+
+    @Test
+    void sample_coversEveryProtocolStateAndEvent() {
+        List<Cell> sample = Cell.all().stream().filter(Cell::isInSample).toList();
+        assertThat(sample).extracting(Cell::protocol).contains(Protocol.values());
+        assertThat(sample).extracting(Cell::state).contains(State.values());
+        assertThat(sample).extracting(Cell::event).contains(Event.values());
+    }
+}
