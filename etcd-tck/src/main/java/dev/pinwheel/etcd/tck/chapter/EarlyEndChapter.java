@@ -14,6 +14,7 @@ import dev.pinwheel.etcd.tck.server.RawServer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -95,6 +96,13 @@ public abstract class EarlyEndChapter {
         }
         assertAllEnded(closed, fixture);
         assertAllClosed(server, fixture);
+    }
+
+    /** The same check without a time limit, for runs that exclude the real-time tests. */
+    @Test
+    @Certifies(Rule.T4_6)
+    void closeRightAfterExecute_eventuallyClosesEverySocket(Fixture fixture) throws Exception {
+        closeRightAfterExecute_leavesNoSocketOpen(false, fixture);
     }
 
     private static void assertAllEnded(List<RecordingListener> listeners, Fixture fixture) throws InterruptedException {

@@ -21,14 +21,26 @@ public record FailoverCheck(TransportFactory factory, Timeouts timeouts, boolean
 
     /** Runs steps of {@link RandomSteps.V2}. Some checks have upper limits in real time. */
     public void runV2(List<Step> steps, long seed) throws InterruptedException {
+        runV2(steps, seed, true);
+    }
+
+    private void runV2(List<Step> steps, long seed, boolean checksTiming) throws InterruptedException {
         OpenResources resources = new OpenResources(factory);
         List<List<Call>> calls = calls(steps);
         try (EmbeddedEtcd cluster = EmbeddedEtcd.start(RandomSteps.MEMBERS)) {
-            try (Workload workload = new V2Workload(cluster, resources, timeouts, flat(calls), seed)) {
+            try (Workload workload = new V2Workload(cluster, resources, timeouts, flat(calls), seed, checksTiming)) {
                 run(steps, calls, cluster, workload);
             }
-            awaitRelease(resources, cluster.endpoints(), timeouts.scaled(RELEASE_TIMEOUT));
+            awaitRelease(
+                    resources,
+                    cluster.endpoints(),
+                    checksTiming ? timeouts.scaled(RELEASE_TIMEOUT) : timeouts.longTimeout());
         }
+    }
+
+    /** Runs steps of {@link RandomSteps.V2} without the checks that a busy machine could fail. */
+    public void runV2Untimed(List<Step> steps, long seed) throws InterruptedException {
+        runV2(steps, seed, false);
     }
 
     /** Runs steps of {@link RandomSteps.V3}, with a watch that is open from the start. */

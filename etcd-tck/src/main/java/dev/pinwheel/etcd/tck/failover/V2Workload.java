@@ -32,6 +32,7 @@ final class V2Workload implements Workload {
     private final EmbeddedEtcd cluster;
     private final Duration callTimeout;
     private final boolean hasProbes;
+    private final boolean checksTiming;
     private final EtcdV2Client client;
     private boolean anyTimeout;
 
@@ -39,7 +40,14 @@ final class V2Workload implements Workload {
      * Creates the keys that the calls need. The seed decides the order of the client's endpoints, and whether the
      * client sends probes. Without them, the pin is checked as well; probes could move it at any time.
      */
-    V2Workload(EmbeddedEtcd cluster, TransportFactory factory, Timeouts timeouts, List<Call> calls, long seed) {
+    V2Workload(
+            EmbeddedEtcd cluster,
+            TransportFactory factory,
+            Timeouts timeouts,
+            List<Call> calls,
+            long seed,
+            boolean checksTiming) {
+        this.checksTiming = checksTiming;
         this.cluster = cluster;
         this.callTimeout = timeouts.scaled(TOLERANCE).plus(DEADLINE);
         this.hasProbes = seed % 2 != 0;
@@ -73,6 +81,9 @@ final class V2Workload implements Workload {
 
     @Override
     public void checkEnded(List<CallResult> results) {
+        if (!checksTiming) {
+            return; // The pin also depends on timing, because a slow response moves it.
+        }
         for (CallResult result : results) {
             anyTimeout |= result.duration().compareTo(RESPONSE_TIMEOUT) >= 0;
             check(result.duration().compareTo(callTimeout) <= 0, "F12: a call ends after its deadline", result);

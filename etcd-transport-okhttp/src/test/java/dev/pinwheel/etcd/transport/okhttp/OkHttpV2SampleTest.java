@@ -1,0 +1,19 @@
+package dev.pinwheel.etcd.transport.okhttp;
+
+import dev.pinwheel.etcd.tck.failover.FailoverCheck;
+import dev.pinwheel.etcd.tck.failover.RandomSteps;
+import dev.pinwheel.etcd.tck.failover.Step;
+import dev.pinwheel.etcd.tck.fixture.Timeouts;
+import java.util.List;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+
+/** A fixed sample of the TCK's v2 failover property for the default run, without its real-time assertions. */
+class OkHttpV2SampleTest {
+
+    @Property(tries = 3)
+    void randomFaults_outcomesAreTrue(@ForAll(supplier = RandomSteps.V2.class) List<Step> steps, @ForAll long seed)
+            throws InterruptedException {
+        new FailoverCheck(new OkHttpTransportFactory(), Timeouts.DEFAULT, true).runV2Untimed(steps, seed);
+    }
+}

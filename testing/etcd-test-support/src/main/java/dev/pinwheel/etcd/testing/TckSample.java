@@ -1,0 +1,50 @@
+package dev.pinwheel.etcd.testing;
+
+import java.lang.reflect.Method;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.platform.commons.annotation.Testable;
+import org.junit.platform.commons.support.AnnotationSupport;
+import org.junit.platform.commons.support.HierarchyTraversalMode;
+import org.junit.platform.engine.FilterResult;
+import org.junit.platform.engine.TestDescriptor;
+import org.junit.platform.engine.TestTag;
+import org.junit.platform.engine.support.descriptor.MethodSource;
+import org.junit.platform.launcher.PostDiscoveryFilter;
+
+/**
+ * Reduces a TCK subclass that has {@link #TAG} to a fixed sample of every chapter in the default run. JUnit finds this
+ * filter as a service.
+ */
+public final class TckSample implements PostDiscoveryFilter {
+    /** The JUnit tag that opts in. The class also needs {@link Sampled#TAG}, so that CI runs all of it. */
+    public static final String TAG = "tck-sample";
+
+    private static final int STEP = 8;
+
+    @Override
+    public FilterResult apply(TestDescriptor test) {
+        if (Sampled.IS_SAMPLE
+                && test.getTags().contains(TestTag.create(TAG))
+                && test.getSource().orElse(null) instanceof MethodSource method) {
+            return FilterResult.includedIf(isInSample(method.getJavaClass(), method.getMethodName()));
+        }
+        return FilterResult.included("not sampled");
+    }
+
+    private static boolean isInSample(Class<?> chapter, String method) {
+        List<String> candidates =
+                AnnotationSupport.findAnnotatedMethods(chapter, Testable.class, HierarchyTraversalMode.TOP_DOWN)
+                        .stream()
+                        .filter(candidate -> !isRealTime(candidate))
+                        .map(Method::getName)
+                        .sorted()
+                        .toList();
+        return !chapter.getSimpleName().equals("MatrixRest") && candidates.indexOf(method) % STEP == 0;
+    }
+
+    private static boolean isRealTime(Method test) {
+        return AnnotationSupport.findRepeatableAnnotations(test, Tag.class).stream()
+                .anyMatch(tag -> tag.value().equals("real-time"));
+    }
+}
