@@ -36,6 +36,7 @@ public record Cell(Protocol protocol, State state, Event event) {
     }
 
     /** Whether this cell is in a fixed sample, which has at most one event for each protocol and state. */
+    @SuppressWarnings("EnumOrdinal") // Any order of the constants gives a valid sample.
     public boolean isInSample() {
         return (protocol.ordinal() + state.ordinal()) % Event.values().length == event.ordinal();
     }
