@@ -20,16 +20,23 @@ public final class TckSample implements PostDiscoveryFilter {
     /** The JUnit tag that opts in. The class also needs {@link Sampled#TAG}, so that CI runs all of it. */
     public static final String TAG = "tck-sample";
 
-    private static final int STEP = 8;
+    private static final int STEP = 8; // One or two methods per chapter.
 
     @Override
     public FilterResult apply(TestDescriptor test) {
         if (Sampled.IS_SAMPLE
                 && test.getTags().contains(TestTag.create(TAG))
                 && test.getSource().orElse(null) instanceof MethodSource method) {
-            return FilterResult.includedIf(isInSample(method.getJavaClass(), method.getMethodName()));
+            return FilterResult.includedIf(
+                    !isOmitted(test) && isInSample(method.getJavaClass(), method.getMethodName()));
         }
         return FilterResult.included("not sampled");
+    }
+
+    /** The matrix has its own sample, and all chapters under ExecuteOnCaller except Caller are repeats. */
+    private static boolean isOmitted(TestDescriptor test) {
+        String id = test.getUniqueId().toString();
+        return id.contains(":MatrixRest]") || (id.contains(":ExecuteOnCaller]") && !id.contains(":Caller]"));
     }
 
     private static boolean isInSample(Class<?> chapter, String method) {
@@ -40,7 +47,7 @@ public final class TckSample implements PostDiscoveryFilter {
                         .map(Method::getName)
                         .sorted()
                         .toList();
-        return !chapter.getSimpleName().equals("MatrixRest") && candidates.indexOf(method) % STEP == 0;
+        return candidates.indexOf(method) % STEP == 0;
     }
 
     private static boolean isRealTime(Method test) {
