@@ -52,7 +52,7 @@ public enum State {
         @Override
         Call enter(Scene scene) throws InterruptedException {
             Call subject = scene.sendSubject(Plan.holding(Hold.SOCKET).withRequest(BEYOND_SOCKET_BUFFERS));
-            scene.pause(TIME_TO_FILL_SOCKET);
+            scene.pause(scene.cell().protocol().hasTls() ? TIME_TO_FILL_TLS_SOCKET : TIME_TO_FILL_SOCKET);
             return subject;
         }
     },
@@ -99,6 +99,7 @@ public enum State {
     private static final int BEYOND_SOCKET_BUFFERS = 5_000_000; // By default, Linux grows a send buffer to 4 MiB.
     private static final int BEYOND_CLIENT_BUFFERS = 1_300_000; // The minimum window (T8.9) plus read-ahead (T3.8).
     private static final Duration TIME_TO_FILL_SOCKET = Duration.ofMillis(150);
+    private static final Duration TIME_TO_FILL_TLS_SOCKET = Duration.ofMillis(500); // Encryption is much slower.
 
     /** Starts the subject, brings it into this state, and returns it. The bystander is already waiting. */
     abstract Call enter(Scene scene) throws InterruptedException;
