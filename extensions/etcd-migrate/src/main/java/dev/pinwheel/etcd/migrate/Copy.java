@@ -13,6 +13,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 
 /**
  * The loop of a copy: reads a snapshot, writes what differs, and follows the changes. After a gap or any other doubt it
@@ -76,7 +77,6 @@ final class Copy {
                     follow(copySnapshot(watches), watches);
                     target.flush();
                 } catch (Target.StaleException stale) {
-                    watches.clear();
                     progress.updateAndGet(now -> now.behind(false, 1));
                     leases.renew();
                     target = new Target(ownership.store(), ownership.reload(), progress);
@@ -103,10 +103,10 @@ final class Copy {
         if (!watches.isEmpty() && rules.isEmptied(snapshot)) {
             applyPendingDeletions(rules, watches);
         }
-        watches.clear();
         leaseWarning.beforeCopying(
                 snapshot.keys().stream().filter(rules::getsLease).count());
         rules.apply(snapshot, remaining -> progress.updateAndGet(now -> now.behind(false, remaining)));
+        watches.clear(); // Not earlier: if the target was stale, the next snapshot may need their deletions.
         long leftOut =
                 snapshot.keys().stream().filter(key -> !rules.isCopied(key)).count();
         long behind = source.index() - snapshot.lastIndex();
@@ -126,6 +126,9 @@ final class Copy {
      */
     private void applyPendingDeletions(Rules rules, Watches watches) {
         long deadline = System.nanoTime() + MAX_DELETION_WAIT.toNanos();
+        target.findForeignKeys(Stream.empty());
+        watches.uncommitted().forEach(rules::applyIfDeletion);
+        target.flush();
         try {
             while (target.hasPermanentKeys() && System.nanoTime() - deadline < 0) {
                 watches.next(EVENT_WAIT).ifPresent(rules::applyIfDeletion);
@@ -145,17 +148,13 @@ final class Copy {
         return snapshot;
     }
 
-    /** Applies changes until a new snapshot is needed. Clears the watches if a change was lost or not applied. */
+    /** Applies changes until a new snapshot is needed. */
     private void follow(Rules rules, Watches watches) {
         while (true) {
             long goal = source.index();
             long end = System.nanoTime() + CHECK_INTERVAL.toNanos();
             while (System.nanoTime() - end < 0) {
-                if (!requests.isEmpty()) {
-                    return;
-                }
-                if (!applyBatch(rules, watches)) {
-                    watches.clear();
+                if (!requests.isEmpty() || !applyBatch(rules, watches)) {
                     return;
                 }
             }
@@ -183,9 +182,11 @@ final class Copy {
                 }
             }
         } catch (WatchGapException gap) {
+            watches.clear();
             return false; // The snapshot finds out whether this is another cluster, or a restored one.
         }
         target.flush();
+        watches.markCommitted();
         return true;
     }
 }

@@ -13,6 +13,7 @@ import java.util.Set;
 final class Watches implements AutoCloseable {
     private final List<Watcher> watchers = new ArrayList<>();
     private final Set<Watcher> busy = new HashSet<>();
+    private final List<WatchEvent.Change> uncommitted = new ArrayList<>();
     private int last;
 
     void add(Watcher watcher) {
@@ -43,6 +44,15 @@ final class Watches implements AutoCloseable {
         return index - reached;
     }
 
+    /** Returns the changes that {@link #next} has delivered, but that may not have reached v3. */
+    List<WatchEvent.Change> uncommitted() {
+        return List.copyOf(uncommitted);
+    }
+
+    void markCommitted() {
+        uncommitted.clear();
+    }
+
     boolean isEmpty() {
         return watchers.isEmpty();
     }
@@ -52,6 +62,7 @@ final class Watches implements AutoCloseable {
         watchers.forEach(Watcher::close);
         watchers.clear();
         busy.clear();
+        uncommitted.clear();
         last = 0;
     }
 
@@ -65,6 +76,7 @@ final class Watches implements AutoCloseable {
         if (watcher.next(atMost).orElse(null) instanceof WatchEvent.Change change) {
             last = number;
             busy.add(watcher);
+            uncommitted.add(change);
             return Optional.of(change);
         }
         return Optional.empty();

@@ -5,13 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pinwheel.etcd.v2.keys.DeleteOptions;
 import dev.pinwheel.etcd.v2.keys.GetOptions;
 import dev.pinwheel.etcd.v2.keys.KeysApi;
+import dev.pinwheel.etcd.v2.keys.PrevExist;
 import dev.pinwheel.etcd.v2.keys.SetOptions;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The directory becomes empty just before awaitCaughtUp reads it, so the copy has not seen the deletions yet. */
+/** The copy reads an empty snapshot before it has applied the deletions that emptied the directory. */
 @Tag("slow")
 class EmptiedSourceTest extends WithCluster {
     private final AtomicReference<Runnable> beforeSnapshot = new AtomicReference<>(() -> {});
@@ -37,6 +39,79 @@ class EmptiedSourceTest extends WithCluster {
         assertThat(inV3()).isEmpty();
         set("a=2");
         awaitInV3("a=2");
+    }
+
+    /** A verification makes the copy's next transaction fail, which here is the deletion. */
+    @Test
+    void drainedAfterAVerification_isEmptiedInV3_exceptForUnrelatedKeys() {
+        set("d/a=1");
+        kv.put("/app/d/unrelated", "1");
+        V2Migration copy = follow(plan.overwrite());
+        copy.verify();
+
+        keys.delete("/app/d", DeleteOptions.recursive());
+
+        eventually(() -> {
+            copy.followFor(Duration.ZERO);
+            assertThat(inV3()).containsExactly("d/unrelated=1");
+        });
+        copy.awaitCaughtUp(LIMIT);
+    }
+
+    @Test
+    void drainedAfterAVerification_justBeforeTheSnapshot_isEmptiedInV3() {
+        set("a=1");
+        V2Migration copy = follow(intercepted);
+        copy.verify();
+        beforeSnapshot.set(() -> keys.delete("/app/a"));
+
+        copy.awaitCaughtUp(LIMIT);
+
+        assertThat(inV3()).isEmpty();
+    }
+
+    @Test
+    void drainedAfterAVerification_betweenTwoSnapshots_isEmptiedInV3() {
+        set("a=1", "b=1");
+        V2Migration copy = follow(intercepted);
+        copy.verify();
+        beforeSnapshot.set(() -> {
+            keys.delete("/app/a");
+            beforeSnapshot.set(() -> keys.delete("/app/b"));
+        });
+
+        copy.awaitCaughtUp(LIMIT);
+
+        assertThat(inV3()).isEmpty();
+    }
+
+    @Test
+    void drainedAfterAChangeThatNeedsASnapshot_isEmptiedInV3() {
+        set("d/a=1");
+        V2Migration copy = follow(intercepted);
+        beforeSnapshot.set(() -> keys.delete("/app/d/a"));
+
+        keys.set("/app/d", "", SetOptions.dir().withPrevExist(PrevExist.YES).withTtl(HOUR));
+
+        eventually(() -> {
+            copy.followFor(Duration.ZERO);
+            assertThat(inV3()).isEmpty();
+        });
+    }
+
+    @Test
+    void directoryDeletedAndRecreated_afterAVerification_leavesV3() {
+        set("a=1", "b=1");
+        V2Migration copy = follow(intercepted);
+        copy.verify();
+        beforeSnapshot.set(() -> {
+            keys.delete("/app/b");
+            keys.delete("/app", DeleteOptions.recursive());
+            keys.makeDir("/app");
+        });
+
+        assertRefused(() -> copy.awaitCaughtUp(LIMIT), "deleted or emptied");
+        assertThat(inV3()).contains("a=1");
     }
 
     @Test
