@@ -56,10 +56,16 @@ public final class Comparison {
                 }
             } else if (!key.valueBytes().equals(Bytes.utf8(node.value()))
                     || !expiresAlike(v2.ttls().of(node), key.leaseId(), leaseTimes)) {
-                addDifference(different, node, v2.ttls());
+                different.add(node.key());
+                if (key.leaseId() != 0) { // A permanent key stays in v3 even if it expires in v2.
+                    noteIfExpiring(node, v2.ttls());
+                }
             }
         }
-        expected.values().forEach(node -> addDifference(missing, node, v2.ttls()));
+        for (Node node : expected.values()) {
+            missing.add(node.key());
+            noteIfExpiring(node, v2.ttls());
+        }
         hiddenNotFound = scope.hidden().stream()
                 .filter(path -> !v2.nodes().containsKey(path))
                 .toList();
@@ -121,7 +127,7 @@ public final class Comparison {
         return hiddenNotFound;
     }
 
-    /** Returns the missing and different keys that have a TTL in v2. */
+    /** Returns the missing and different keys that have a TTL in v2 and are not permanent in v3. */
     Set<String> expiringInV2() {
         return expiringInV2;
     }
@@ -145,8 +151,7 @@ public final class Comparison {
         return new String(key.keyBytes().toByteArray(), UTF_8);
     }
 
-    private void addDifference(List<String> paths, Node node, Ttls ttls) {
-        paths.add(node.key());
+    private void noteIfExpiring(Node node, Ttls ttls) {
         if (ttls.of(node).isPresent()) {
             expiringInV2.add(node.key());
         }

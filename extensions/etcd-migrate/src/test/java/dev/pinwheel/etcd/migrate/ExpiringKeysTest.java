@@ -14,6 +14,7 @@ import dev.pinwheel.etcd.v3.kv.Kv;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.kv.Txn;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ExpiringKeysTest extends WithCluster {
     private static final int SESSIONS = 6;
     private static final Duration SECOND = Duration.ofSeconds(1);
+    private static final SetOptions DIRECTORY = SetOptions.dir().withPrevExist(PrevExist.YES);
 
     private final MigrationPlan withTtl = plan.keysWithTtl(KeysWithTtl.LEASE);
     private int expired;
@@ -132,60 +134,95 @@ class ExpiringKeysTest extends WithCluster {
         assertRefused(plan::deleteSource, "run --verify first");
     }
 
-    static IntStream seeds() {
-        return IntStream.range(0, Integer.getInteger("pinwheel.migrate.seeds", 20));
+    @Test
+    void keyExpiresInV2_butIsPermanentInV3_isADifference() {
+        follow(withTtl).close();
+        keys.set("/app/a", "2", SetOptions.ttl(HOUR));
+
+        Comparison found = verify(once(Point.AFTER_V2_READ, () -> expire("/app/a")));
+
+        assertThat(found.different()).containsExactly("/app/a");
     }
 
-    /** The copy runs only when the seed says so, which makes each history repeatable. */
+    static IntStream seeds() {
+        return IntStream.range(0, Integer.getInteger("pinwheel.migrate.seeds", 10));
+    }
+
+    /** The copy runs only when the test says so, which makes each history repeatable. */
     @ParameterizedTest
     @MethodSource("seeds")
     void strayWriter_losesNoKeyThatIsMissingOrDifferentInV3(int seed) {
         SplittableRandom random = new SplittableRandom(seed);
+        set("untouched=1", "changed=1", "ttlBefore/k=1", "ttlAfter/k=1");
+        keys.set("/app/ttlBefore", "", DIRECTORY.withTtl(HOUR));
+        assertEachUncopiedWriteBlocksTheDeletion(random);
+
         follow(withTtl).close();
-        int copyRuns = seed % 4; // The copy then stays down, or it would repair every difference before the deletion.
-        Runnable disturb = () -> {
-            if (random.nextInt(3) == 0) {
-                writeStray(random);
-            }
-            if (random.nextBoolean() && expired < copyRuns) {
-                expire();
-                follow(withTtl).close();
-            }
-        };
-        disturb.run();
-        writeStray(random);
-        tolerating("during each comparison", () -> verify(point -> disturb.run()));
-        disturb.run();
+        assertThat(verifyWhileDisturbed(random).isEqual()).isTrue();
+        if (seed % 2 == 0) { // A copy that writes after the comparison makes the deletion check v3 again.
+            keys.set("/app/ttlAfter", "", DIRECTORY.withTtl(HOUR));
+            expire();
+            follow(withTtl).close();
+            keys.set("/app/ttlAfter", "", DIRECTORY);
+        }
+        keys.set("/app/ttlBefore", "", DIRECTORY);
+        set("changed=last");
         writeStray(random);
         Map<String, String> deleted = inV2();
 
-        tolerating("run --verify first", plan::deleteSource);
+        plan.deleteSource();
 
         deleted.keySet().removeAll(inV2().keySet());
+        assertThat(deleted).containsKey("/app/untouched");
         deleted.forEach((path, value) -> assertThat(kv.get(path)).as(path).hasValueSatisfying(copied -> {
             assertThat(copied.value()).isEqualTo(value);
             assertThat(copied.leaseId()).isZero();
         }));
     }
 
+    /** Makes one write at a time, because any reported difference would hide an overlooked one. */
+    private void assertEachUncopiedWriteBlocksTheDeletion(SplittableRandom random) {
+        List<Runnable> writes = new ArrayList<>(List.of(
+                () -> set("added=1"),
+                () -> set("changed=2"),
+                () -> set("s4=1"), // Only removes the TTL.
+                () -> keys.set("/app/s5", "2", SetOptions.ttl(HOUR)),
+                () -> set("ttlBefore/added=1")));
+        while (!writes.isEmpty()) {
+            follow(withTtl).close();
+            writes.remove(random.nextInt(writes.size())).run();
+
+            verifyWhileDisturbed(random);
+
+            assertRefused(plan::deleteSource, "run --verify first");
+        }
+    }
+
+    /** Verifies while the stray writer is active and a key that v3 lacks expires. */
+    private Comparison verifyWhileDisturbed(SplittableRandom random) {
+        keys.set("/app/brief", "1", SetOptions.ttl(HOUR));
+        Point expiry = random.nextBoolean() ? Point.AFTER_V2_READ : Point.BEFORE_V3_SCAN;
+        return verify(once(expiry, () -> expire("/app/brief")).andThen(point -> writeStray(random)));
+    }
+
     private void writeStray(SplittableRandom random) {
         String path = List.of("/app/a", "/app/d/b", "/app/d/c", "/app/new").get(random.nextInt(4));
         String value = String.valueOf(random.nextInt(1, 3));
-        SetOptions directory = SetOptions.dir().withPrevExist(PrevExist.YES);
         switch (random.nextInt(5)) {
-            case 0 -> keys.set("/app/d", "", directory.withTtl(HOUR));
-            case 1 -> keys.set("/app/d", "", directory);
+            case 0 -> keys.set("/app/d", "", DIRECTORY.withTtl(HOUR));
+            case 1 -> keys.set("/app/d", "", DIRECTORY);
             case 2 -> keys.set(path, value, SetOptions.ttl(HOUR));
             default -> keys.set(path, value);
         }
     }
 
-    private static void tolerating(String reason, Runnable step) {
-        try {
-            step.run();
-        } catch (MigrationException rejected) {
-            assertThat(rejected).hasMessageContaining(reason);
-        }
+    private static Consumer<Point> once(Point when, Runnable action) {
+        AtomicBoolean hasRun = new AtomicBoolean();
+        return point -> {
+            if (point == when && !hasRun.getAndSet(true)) {
+                action.run();
+            }
+        };
     }
 
     private Map<String, String> inV2() {
@@ -203,7 +240,11 @@ class ExpiringKeysTest extends WithCluster {
 
     /** Lets the next session expire. Watches do not see the refresh, only the expiry. */
     private void expire() {
-        keys.refresh("/app/s" + expired++, SECOND);
+        expire("/app/s" + expired++);
+    }
+
+    private void expire(String path) {
+        keys.refresh(path, SECOND);
         skip(SECOND);
     }
 
