@@ -47,8 +47,8 @@ class ExitingJobsTest extends WithCluster {
     static final class Application {
         private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-        /** Counts the five jobs, and the installation of the hook. */
-        private final CountDownLatch ready = new CountDownLatch(6);
+        /** Counts the six jobs, and the installation of the hook. */
+        private final CountDownLatch ready = new CountDownLatch(7);
 
         private final EtcdClient etcd;
 
@@ -77,6 +77,8 @@ class ExitingJobsTest extends WithCluster {
                     threadFor(() -> etcd.locks().whileHeld("jobs/lock", lock -> exit())),
                     new Thread(() -> etcd.elections().lead("jobs/leader", "me", leadership -> exit())));
             callers.forEach(Thread::start);
+            Thread stoppedByClose = new Thread(() -> etcd.elections().lead("jobs/other", "me", leadership -> exit()));
+            stoppedByClose.start();
             Runtime.getRuntime().addShutdownHook(threadFor(() -> {
                 worker.close();
                 for (Thread caller : callers) {
@@ -84,6 +86,7 @@ class ExitingJobsTest extends WithCluster {
                     caller.join();
                 }
                 etcd.close();
+                stoppedByClose.join();
                 return true;
             }));
             ready.countDown();
