@@ -1,7 +1,7 @@
 import dev.pinwheel.etcd.spi.TransportFactory;
 import dev.pinwheel.etcd.transport.jdk.JdkTransportFactory;
 
-/** Sends Pinwheel's requests over the JDK's own sockets, with HTTP/2. For the v3 API. */
+/** A Pinwheel transport for the v3 API that implements HTTP/2 on JDK sockets. */
 module dev.pinwheel.etcd.transport.jdk {
     requires transitive dev.pinwheel.etcd.api;
     requires static transitive org.jspecify;

@@ -5,13 +5,16 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides when to tell each stream's listener what has arrived. Only for the thread that reads.
+ * Decides when to notify each stream's listener of received frames. Used only by the reading thread.
  *
- * <p>Over TLS, etcd sends the head, the body and the trailers of a response one by one. To wake a caller for each costs
- * more than the rest of its call. So a caller that sleeps until its whole response is there hears of the parts later.
+ * <p>Over TLS, etcd sends a response's headers, body and trailers separately. Waking the caller for each part costs
+ * more than the rest of the call, so notifications are briefly delayed if the caller is waiting for the whole response.
  */
 final class CallerWakeups {
-    /** How long a part waits for the rest. The caller needs it only to tell a slow response from none. */
+    /**
+     * How long to delay reporting a partial response. The caller only needs partial responses to distinguish a slow
+     * server from an unresponsive one.
+     */
     static final long HOLD_MILLIS = 10;
 
     private final List<Stream> streams = new ArrayList<>();
@@ -30,7 +33,7 @@ final class CallerWakeups {
         return isHolding;
     }
 
-    /** Tells the listeners what they need now. Returns whether any stream had something to report. */
+    /** Sends the notifications that are due. Returns whether any stream had something to report. */
     boolean report() {
         return report(!isHolding || System.nanoTime() - heldSince < TimeUnit.MILLISECONDS.toNanos(HOLD_MILLIS));
     }

@@ -21,14 +21,14 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An HTTP/2 connection. One thread at a time reads it: a caller that waits for its response, or else the connection's
- * own thread. So a caller that is alone needs no other thread.
+ * An HTTP/2 connection. Only one thread reads it at a time: either a caller that is waiting for its response, or the
+ * connection's own thread. A single caller therefore avoids any handoff between threads.
  */
 final class Connection {
-    /** How long the own thread leaves a silent connection to the next caller before it reads again. */
+    /** How long the connection's thread pauses, so that the next caller can take over reading. */
     private static final long PAUSE_NANOS = 1_000_000;
 
-    /** The pause doubles up to this while callers keep reading: each look takes CPU time from them. */
+    /** The pause doubles up to this limit while callers keep reading, because each check competes with them for CPU. */
     private static final long MAX_PAUSE_NANOS = 8 * PAUSE_NANOS;
 
     private final URI server;
@@ -60,14 +60,14 @@ final class Connection {
         readPermit = new ReadPermit(streams);
     }
 
-    /** Starts to connect. Throws an exception or an {@link OutOfMemoryError} if there is no thread for it. */
+    /** Starts connecting. Throws an exception or an {@link OutOfMemoryError} if the thread cannot be started. */
     void start() {
         Thread thread = config.threads().newThread(this::run);
         readPermit.start(thread);
         thread.start();
     }
 
-    /** Adds a request, which {@link #flush} sends. Returns false if the connection takes no more, now or for ever. */
+    /** Queues a request for {@link #flush}. Returns false if the connection is full or is not accepting requests. */
     boolean open(Stream stream) {
         boolean isOpen = output.open(stream, this);
         if (isOpen) {
@@ -92,12 +92,12 @@ final class Connection {
 
     // How streams end.
 
-    /** The response has arrived. */
+    /** Removes a stream whose response is complete. */
     void complete(Stream stream) {
         remove(stream, End.RESPONSE);
     }
 
-    /** The listener wants no response. */
+    /** Removes and resets a stream whose exchange was cancelled. */
     void cancel(Stream stream) {
         if (remove(stream, End.CANCELLATION)) {
             if (output.isUnread()) {
@@ -105,7 +105,7 @@ final class Connection {
             }
             writer.flush();
             if (streams.isEmpty()) {
-                wakeUp(); // The own thread may wait for a response, without a timeout.
+                wakeUp(); // The connection's thread may be waiting for this response without a timeout.
             }
         }
     }
@@ -116,14 +116,15 @@ final class Connection {
         }
     }
 
-    /** The server has announced that it processes no stream above an id. */
+    /** Handles GOAWAY: stops accepting requests, and fails the streams with IDs above {@code lastStream}. */
     void goAway(int lastStream, IOException reason) {
         goAway = reason;
         leave();
         Failure failure = new Failure(Kind.CONNECTION_LOST, reason, true);
         streams.forEach((id, stream) -> {
             if (id > lastStream && remove(stream, End.FAILURE)) {
-                stream.fail(failure, stream.hasHead()); // A response shows that the id is wrong.
+                // Response headers prove that the server received the request, whatever the GOAWAY claims.
+                stream.fail(failure, stream.hasHead());
             }
         });
     }
@@ -137,28 +138,31 @@ final class Connection {
         return true;
     }
 
-    // The own thread.
+    // The connection's own thread.
 
     private void run() {
         try (Selector opened = socket.openSelector()) {
             try {
                 connect(opened);
-            } catch (OutOfMemoryError noBuffer) { // CONNECTION_LOST would blame the server.
+            } catch (OutOfMemoryError noBuffer) {
+                // Report CONNECT_FAILED for this local problem, because CONNECTION_LOST would blame the server.
                 ended.compareAndSet(null, new Failure(Kind.CONNECT_FAILED, noBuffer));
                 throw noBuffer;
             }
             pool.connected(this);
             serve();
-        } catch (Throwable failure) { // Also errors, such as one of a trust manager: callers wait for an end.
+        } catch (Throwable failure) {
+            // Catch errors too, for example from a trust manager, or callers would keep waiting.
             fail(failure);
         } finally {
-            socket.closeSocket(); // The connection may have ended just before it was made.
+            socket.closeSocket(); // An earlier fail() misses the socket if it ran just before the connect finished.
         }
     }
 
     /**
-     * Connects, and waits until the server's settings allow a stream. Only they show that it speaks HTTP/2, and the
-     * pool would replace a connection without streams at once, again and again.
+     * Connects, then waits for a SETTINGS frame that allows at least one stream. Only that frame proves that the server
+     * speaks HTTP/2. If a connection that allows no streams were reported as ready, the pool would open replacements in
+     * a tight loop.
      */
     private void connect(Selector opened) throws IOException {
         long started = System.nanoTime();
@@ -190,7 +194,7 @@ final class Connection {
         long usedAt = System.nanoTime();
         long idleTimeout = Timeouts.millis(config.connectionIdleTimeout());
         while (!isEnded()) {
-            Thread.interrupted(); // A thread whose flag is set cannot wait.
+            Thread.interrupted(); // Clear the interrupt flag, or select() and park() would return immediately.
             if (output.isUsedUp() && !isLeaving) {
                 leave();
             }
@@ -218,18 +222,19 @@ final class Connection {
                 isReading = (isQuiet || readPermit.needsOwnThread()) && readPermit.tryAcquire();
                 LockSupport.parkNanos(this, isReading ? 0 : pause);
                 pause = isQuiet ? PAUSE_NANOS : Math.min(2 * pause, MAX_PAUSE_NANOS);
-                writer.flushAsReader(false); // Answers to pings, which callers leave to the next request.
+                writer.flushAsReader(false); // Flush the PING ACKs that callers left queued for the next request.
             }
         }
     }
 
-    /** Waits for frames, and reports what they say. Returns whether they had updates for a listener. */
+    /** Waits for frames and dispatches them. Returns whether they had updates for a listener. */
     boolean read(long millis) {
         boolean hasUpdates;
         try {
             socket.read(wakeups.isHolding() ? CallerWakeups.HOLD_MILLIS : millis, frames, writer);
             hasUpdates = wakeups.report();
-        } catch (Throwable broken) { // Also a lack of memory: the rest cannot be read.
+        } catch (Throwable broken) {
+            // After any failure, including OutOfMemoryError, the remaining input cannot be parsed.
             try {
                 wakeups.reportAll();
             } finally {
@@ -245,14 +250,14 @@ final class Connection {
         return hasUpdates;
     }
 
-    /** Lets the thread that reads return at once. */
+    /** Wakes the thread that is blocked in {@link #read}. */
     void wakeUp() {
         socket.wakeUp();
     }
 
-    // The end.
+    // Shutdown.
 
-    /** Takes no more requests, and ends with the last open stream. */
+    /** Stops accepting requests. The connection closes when its last stream ends. */
     private void leave() {
         isLeaving = true;
         output.close();
@@ -275,7 +280,10 @@ final class Connection {
                 : new Failure(kind, cause);
     }
 
-    /** Ends the connection. Only the first cause counts: the thread that reads then finds a closed socket. */
+    /**
+     * Closes the connection and fails its streams. Keeps only the first cause, because later ones just report the
+     * closed socket.
+     */
     private void fail(Throwable cause) {
         isLeaving = true;
         ended.compareAndSet(null, failureOf(writer.causeOfEnd(cause)));
@@ -283,7 +291,7 @@ final class Connection {
         output.close();
         socket.closeSocket();
         wakeUp();
-        readPermit.wakeOwnThread(); // It closes the selector, and only then the system closes the socket.
+        readPermit.wakeOwnThread(); // The socket is not released until the connection's thread closes the selector.
         streams.values().forEach(stream -> fail(stream, failure));
         pool.ended(this, failure);
     }

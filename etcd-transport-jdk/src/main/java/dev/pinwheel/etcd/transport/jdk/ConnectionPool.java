@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connections of one {@link Destination}. Usually there is one, which carries all exchanges. Others follow if it
- * takes no more. Thread-safe.
+ * The connections to one {@link Destination}. Usually a single connection carries all exchanges, and the pool opens
+ * another only when that one cannot accept more streams. Thread-safe.
  */
 final class ConnectionPool {
     private final URI server;
@@ -26,7 +26,7 @@ final class ConnectionPool {
 
     // Guarded by the lock.
     private final List<Connection> connected = new ArrayList<>();
-    private final Map<Stream, Long> waiting = new LinkedHashMap<>(); // With the time since when.
+    private final Map<Stream, Long> waiting = new LinkedHashMap<>(); // Values are the nanoTime of queueing.
     private @Nullable Connection connecting;
     private long connectingSince;
     private boolean isClosed;
@@ -65,7 +65,7 @@ final class ConnectionPool {
         return isTaken[0];
     }
 
-    /** Lets each connection close as soon as it is idle, because there is a newer generation. */
+    /** Closes each connection once it is idle. Called when a newer {@link Route} generation replaces this pool. */
     void retire() {
         List<Connection> open;
         lock.lock();
@@ -82,7 +82,7 @@ final class ConnectionPool {
         return isRetired;
     }
 
-    /** Sends a part of an open request, or keeps it until the request is sent. */
+    /** Sends a chunk of a streaming request body, or buffers it until the request has a connection. */
     void send(Stream stream, byte[] data, boolean isLast) {
         if (stream.connection() == null) {
             lock.lock();
@@ -101,7 +101,9 @@ final class ConnectionPool {
         }
     }
 
-    /** Takes back a request. Returns false if a connection has it already. */
+    /**
+     * Removes a request from the queue. Returns false if it is no longer queued, usually because it has a connection.
+     */
     boolean withdraw(Stream stream) {
         if (stream.connection() != null) {
             return false;
@@ -111,7 +113,7 @@ final class ConnectionPool {
         return wasWaiting[0];
     }
 
-    /** A stream has ended, so that another may find a place. */
+    /** Tries to dispatch queued requests. Called when a connection may have room for another stream. */
     void released() {
         if (hasWaiting) {
             change(() -> {});
@@ -127,12 +129,15 @@ final class ConnectionPool {
         });
     }
 
-    /** A connection takes no more requests. */
+    /** Removes a connection that no longer accepts requests. */
     void left(Connection connection) {
         change(() -> connected.remove(connection));
     }
 
-    /** A connection has ended. If it was never made, fails the exchanges that have waited for it from its start. */
+    /**
+     * Removes a closed connection. If it failed to connect, also fails the exchanges that were already queued when the
+     * attempt started.
+     */
     void ended(Connection connection, Failure failure) {
         List<Stream> failed = new ArrayList<>();
         change(() -> {
@@ -140,7 +145,7 @@ final class ConnectionPool {
             if (connecting == connection) {
                 connecting = null;
                 waiting.forEach((stream, since) -> {
-                    // If another connection works, the others can wait for it.
+                    // If there is a working connection, fail only one exchange. The rest can wait for that connection.
                     if (since - connectingSince <= 0 && (connected.isEmpty() || failed.isEmpty())) {
                         failed.add(stream);
                     }
@@ -168,10 +173,11 @@ final class ConnectionPool {
     }
 
     /**
-     * Changes the state, hands waiting exchanges to connections, and starts or abandons a connection as needed.
+     * Applies a state change, assigns queued exchanges to connections, and starts or abandons a connection attempt as
+     * needed.
      *
-     * <p>A connection attempt continues if its exchanges have moved to another connection. That one is near its stream
-     * limit, so the next request would only start a new attempt.
+     * <p>An attempt continues even if an existing connection has taken all queued exchanges. The existing connection is
+     * near its stream limit, so the next request would just start a new attempt.
      */
     private void change(Runnable change, boolean isCancellation) {
         List<Connection> changed = new ArrayList<>();
@@ -181,7 +187,8 @@ final class ConnectionPool {
         lock.lock();
         try {
             change.run();
-            hasWaiting = !waiting.isEmpty(); // Before the attempts, so that a stream that ends meanwhile is noticed.
+            // Set this before opening streams, so that a concurrent released() sees it.
+            hasWaiting = !waiting.isEmpty();
             for (Connection connection : connected) {
                 if (openWaiting(connection)) {
                     changed.add(connection);

@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The pools of a transport, one for each destination that has connections or waiting requests. So old generations and
- * addresses leave nothing behind. Thread-safe.
+ * A transport's connection pools, one per destination. A pool is removed once it has no connections or queued requests,
+ * so routes that are no longer used do not leak memory. Thread-safe.
  */
 final class ConnectionPools {
     private final TransportConfig config;
@@ -18,7 +18,7 @@ final class ConnectionPools {
         this.config = config;
     }
 
-    /** Returns the pool for a request. The pool may be discarded at any time; then ask again. */
+    /** Returns the pool for a request. The pool may be discarded at any time, in which case call this method again. */
     ConnectionPool poolFor(HttpRequest request) {
         Destination destination = Destination.of(request);
         ConnectionPool known = pools.get(destination);
@@ -29,14 +29,14 @@ final class ConnectionPools {
                 destination,
                 unknown -> new ConnectionPool(
                         request.uri(), request.route(), config, empty -> pools.remove(destination, empty)));
-        pools.forEach((other, pool) -> { // Of two pools that are added at once, at least one sees the other.
+        pools.forEach((other, pool) -> { // If two pools are added concurrently, at least one sees the other.
             if (destination.replaces(other)) {
                 pool.retire();
             } else if (other.replaces(destination)) {
                 added.retire();
             }
         });
-        if (isClosed) { // Then close() may have missed it.
+        if (isClosed) { // A concurrent close() may have missed the new pool.
             added.close();
         }
         return added;

@@ -11,11 +11,11 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Creates the threads of a transport's connections, and waits for their end. Servlet containers report a thread as a
- * leak if it is still alive when its application has stopped. Thread-safe.
+ * Creates a transport's connection threads, and waits for them to exit. Servlet containers report a leak if a thread
+ * outlives its application. Thread-safe.
  */
 final class ConnectionThreads implements ThreadFactory {
-    /** A client has two transports, and its {@code close()} waits for at most 200 ms. */
+    /** Half of the 200 ms that a client's {@code close()} may wait, because a client has two transports. */
     private static final Duration MAX_WAIT = Duration.ofMillis(100);
 
     private final ThreadFactory factory;
@@ -41,7 +41,7 @@ final class ConnectionThreads implements ThreadFactory {
             return;
         }
         long deadline = System.nanoTime() + MAX_WAIT.toNanos();
-        boolean wasInterrupted = Thread.interrupted(); // Otherwise there would be no wait.
+        boolean wasInterrupted = Thread.interrupted(); // Clear the flag, or the join would throw immediately.
         try {
             for (Thread thread : all) {
                 TimeUnit.NANOSECONDS.timedJoin(thread, deadline - System.nanoTime());

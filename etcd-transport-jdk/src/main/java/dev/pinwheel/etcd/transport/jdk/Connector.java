@@ -29,17 +29,18 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 
 /**
- * Connects to a server: looks up its name unless the address is given, tries its addresses one after the other, and
- * runs the TLS handshake. All of it happens on one thread, which a wake-up of the selector interrupts.
+ * Connects to a server: resolves its hostname unless an address is given, tries each address in turn, and runs the TLS
+ * handshake. Everything runs on the calling thread. Waking the selector makes that thread check whether the attempt was
+ * abandoned.
  */
 final class Connector {
     private static final String HTTP2 = "h2";
 
-    /** Waits until the socket can go on. */
+    /** Waits until the socket is ready. */
     @FunctionalInterface
     interface Waiting {
 
-        /** Waits for an operation of {@link SelectionKey}. */
+        /** Waits until the socket is ready for an operation such as {@link SelectionKey#OP_READ}. */
         void await(int operation) throws IOException;
     }
 
@@ -53,7 +54,7 @@ final class Connector {
     /**
      * Creates a connector.
      *
-     * @param isGivenUp asked before and after each wait
+     * @param isGivenUp whether the attempt was abandoned; checked before and after each wait
      */
     Connector(
             URI server,
@@ -94,7 +95,7 @@ final class Connector {
         return "https".equalsIgnoreCase(server.getScheme());
     }
 
-    /** Returns what the failure of a connection means for its exchanges. */
+    /** Classifies a connection failure. */
     static Kind kindOf(Throwable failure, boolean isConnected) {
         if (failure instanceof SocketTimeoutException) {
             return Kind.CONNECT_TIMEOUT;
@@ -110,7 +111,7 @@ final class Connector {
         return host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
     }
 
-    /** Gives each address its share of the time that is left. */
+    /** Tries each address in turn, dividing the remaining connect timeout equally among the untried addresses. */
     private SocketChannel connect(InetAddress[] addresses, int port) throws IOException {
         IOException last = null;
         for (int i = 0; i < addresses.length; i++) {
@@ -131,7 +132,7 @@ final class Connector {
                     failed.addSuppressed(last);
                 }
                 last = failed;
-            } catch (RuntimeException failed) { // Such as one for an address that is not supported.
+            } catch (RuntimeException failed) { // For example, UnsupportedAddressTypeException.
                 channel.close();
                 throw new IOException(failed);
             }

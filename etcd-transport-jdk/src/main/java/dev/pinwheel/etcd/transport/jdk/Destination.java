@@ -19,7 +19,8 @@ record Destination(boolean isTls, String authority, Route route) {
                 && route.address().equals(other.route.address());
     }
 
-    // The generated methods do the same, but linking them slows the first call of a new process.
+    // Written out because a record's generated equals() and hashCode() use invokedynamic, which slows down the first
+    // call in a new JVM.
 
     @Override
     public boolean equals(@Nullable Object other) {

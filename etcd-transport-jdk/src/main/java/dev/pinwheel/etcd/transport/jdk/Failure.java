@@ -6,9 +6,9 @@ import dev.pinwheel.etcd.spi.support.TransportFailures;
 import java.net.URI;
 
 /**
- * Why a stream or a connection has ended early.
+ * Why a stream or connection failed.
  *
- * @param followsGoAway whether the server has announced the end of the connection
+ * @param followsGoAway whether the server sent GOAWAY before the failure
  */
 record Failure(Kind kind, Throwable cause, boolean followsGoAway) {
 
@@ -17,7 +17,7 @@ record Failure(Kind kind, Throwable cause, boolean followsGoAway) {
     }
 
     /**
-     * Returns what this means for one request.
+     * Converts this failure to the exception for one request.
      *
      * @param maybeSent whether the server may have accepted the request
      */

@@ -5,9 +5,9 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** Frames that wait to be sent. Grows as needed. Not thread-safe. */
+/** A growable buffer of outgoing frames. Not thread-safe. */
 final class FrameBuffer {
-    /** The length of the answer to a ping. */
+    /** The length of a PING ACK frame. */
     static final int PING_ACK_LENGTH = Frames.HEAD + Long.BYTES;
 
     private static final int SMALL = 8 * 1024;
@@ -26,7 +26,7 @@ final class FrameBuffer {
         return ByteBuffer.wrap(bytes, 0, count);
     }
 
-    /** Forgets the frames. Also gives back the memory if there were many. */
+    /** Empties the buffer, and shrinks it if it has grown large. */
     void clear() {
         count = 0;
         if (bytes.length > LARGE) {
@@ -53,7 +53,7 @@ final class FrameBuffer {
         bytes[start + 2] = (byte) length;
     }
 
-    /** Ends a HEADERS frame. A block that is too long for it continues in further frames. */
+    /** Ends a HEADERS frame. If the header block is too long, moves the excess into CONTINUATION frames. */
     void endBlock(int start, int stream) {
         int rest = start + Frames.HEAD + Frames.MAX_PAYLOAD;
         if (count <= rest) {
@@ -78,7 +78,7 @@ final class FrameBuffer {
         end(frame);
     }
 
-    /** Adds a frame whose payload is a number of 32 bits. */
+    /** Adds a frame whose payload is a 32-bit integer. */
     void frame(int type, int stream, int number) {
         int frame = begin(type, 0, stream);
         reserve(Integer.BYTES);
@@ -86,7 +86,7 @@ final class FrameBuffer {
         end(frame);
     }
 
-    /** Adds the answer to a ping. */
+    /** Adds a PING ACK frame. */
     void pingAck(long payload) {
         int frame = begin(Frames.PING, Frames.ACK, 0);
         reserve(Long.BYTES);
@@ -110,9 +110,9 @@ final class FrameBuffer {
     }
 
     /**
-     * Adds a number of HPACK, which starts in the last bits of a byte (RFC 7541, section 5.1).
+     * Adds an HPACK integer with a prefix of {@code bits} bits (RFC 7541, section 5.1).
      *
-     * @param firstBits the other bits of that byte
+     * @param firstBits the high bits of the first byte, which precede the prefix
      */
     void number(int firstBits, int bits, int number) {
         reserve(MAX_NUMBER_LENGTH);
@@ -129,7 +129,7 @@ final class FrameBuffer {
         put(rest);
     }
 
-    /** Adds a text of HPACK, not compressed. */
+    /** Adds an HPACK string literal, without Huffman coding. */
     void text(String text) {
         byte[] encoded = text.getBytes(ISO_8859_1);
         number(0, 7, encoded.length);

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Takes the frames of a connection, and passes them on to its streams. Only for the thread that reads. */
+/** Dispatches a connection's incoming frames to its streams. Used only by the reading thread. */
 final class FrameDispatcher implements FrameReader.Handler {
     private static final int WIDEN_AFTER = ResponseWindows.CONNECTION / 2;
 
@@ -18,8 +18,8 @@ final class FrameDispatcher implements FrameReader.Handler {
     private final Output output;
     private final CallerWakeups wakeups;
     private final HeaderDecoder decoder = new HeaderDecoder();
-    private final List<Output.Setting> settings = new ArrayList<>(); // Of the current frame.
-    private int received; // Since the window of the connection was last widened.
+    private final List<Output.Setting> settings = new ArrayList<>(); // From the current SETTINGS frame.
+    private int received; // Bytes received since the last connection-level WINDOW_UPDATE.
     private boolean hasSettings;
 
     FrameDispatcher(Map<Integer, Stream> streams, Connection connection, Output output, CallerWakeups wakeups) {
@@ -29,14 +29,15 @@ final class FrameDispatcher implements FrameReader.Handler {
         this.wakeups = wakeups;
     }
 
-    /** Returns whether the server has answered in HTTP/2. */
+    /** Returns whether the server's first SETTINGS frame has arrived. */
     boolean hasSettings() {
         return hasSettings;
     }
 
     @Override
     public void headers(int id, ByteBuffer block, boolean isLast) throws Http2Exception {
-        HeaderDecoder.Block decoded = decoder.decode(block); // Also for streams that have ended: it changes the table.
+        // Decode the block even if its stream is closed, because it may update the HPACK dynamic table.
+        HeaderDecoder.Block decoded = decoder.decode(block);
         Stream stream = streams.get(id);
         if (stream != null) {
             stream.headers(decoded, isLast);

@@ -5,8 +5,8 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers the last header blocks that consist of indexes alone. Most responses of a server have the same two, so they
- * need not be decoded again. Not thread-safe.
+ * Caches decoded header blocks that contain only indexed fields. Most responses repeat the same headers and trailers,
+ * so this avoids decoding them again. Not thread-safe.
  */
 final class HeaderBlockCache {
     private static final int MAX_BLOCKS = 8;
@@ -15,7 +15,7 @@ final class HeaderBlockCache {
     private final @Nullable Block[] blocks = new @Nullable Block[MAX_BLOCKS];
     private int count;
 
-    /** Returns the bytes of a block as a number, or 0 if it is too long or has more than indexes. */
+    /** Packs a block into a cache key. Returns 0 if it is too long, or contains anything but one-byte indexes. */
     static long key(ByteBuffer in) {
         if (in.remaining() > Long.BYTES) {
             return 0;
@@ -48,7 +48,7 @@ final class HeaderBlockCache {
         }
     }
 
-    /** Forgets all, because the indexes stand for other fields now. */
+    /** Empties the cache. Must be called whenever the dynamic table changes. */
     void clear() {
         count = 0;
     }

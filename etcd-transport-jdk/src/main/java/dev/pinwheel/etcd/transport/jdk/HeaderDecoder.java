@@ -15,22 +15,22 @@ import java.util.List;
  * use it after an exception.
  */
 final class HeaderDecoder {
-    /** The most that the fields of one block may take, each with 32 bytes besides its text. */
+    /** The maximum header list size in bytes, counting each field's name and value plus 32 bytes of overhead. */
     static final int MAX_LIST = 256 * 1024;
 
     private static final int MAX_NUMBER_SHIFT = 21;
 
     /**
-     * The fields of one block.
+     * A decoded header block.
      *
-     * @param status of a response, or 0 for trailers
+     * @param status the response status, or 0 for trailers
      */
     record Block(int status, Headers headers) {}
 
     private final HeaderTable table = new HeaderTable();
     private final HeaderBlockCache repeated = new HeaderBlockCache();
 
-    /** Decodes a block, which is all that the buffer has. */
+    /** Decodes the buffer's remaining bytes as one header block. */
     Block decode(ByteBuffer in) throws Http2Exception {
         long key = HeaderBlockCache.key(in);
         Block known = repeated.get(key);
@@ -112,7 +112,7 @@ final class HeaderDecoder {
         return new String(bytes, ISO_8859_1);
     }
 
-    /** Reads a number that starts in the last bits of a byte (section 5.1). */
+    /** Reads an HPACK integer with a prefix of {@code bits} bits (RFC 7541, section 5.1). */
     private static int number(int first, int bits, ByteBuffer in) throws Http2Exception {
         int maxPrefix = (1 << bits) - 1;
         int value = first & maxPrefix;

@@ -9,13 +9,13 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Encodes the headers of requests (RFC 7541). Adds fields to the server's table until it is full, and never replaces
- * one. So most fields take one byte from the second request on. Not thread-safe.
+ * Encodes request headers with HPACK (RFC 7541). Adds fields to the dynamic table until it is full, and never evicts
+ * them. After the first request, most fields take one byte. Not thread-safe.
  */
 final class HeaderEncoder {
     private static final Set<String> SECRET = Set.of("authorization", "proxy-authorization", "cookie", "token");
 
-    /** Fields with a new value in most requests, which would only fill the table. */
+    /** Headers whose value differs in most requests. Indexing every value would just fill the dynamic table. */
     private static final Set<String> CHANGING = Set.of("grpc-timeout");
 
     private static final int INDEXED = 0x80;
@@ -29,13 +29,13 @@ final class HeaderEncoder {
     private static final int HTTP = 6;
     private static final int HTTPS = 7;
 
-    /** By field, or by the value of a pseudo-header: how many fields the table had before it was added. */
+    /** Maps each field or pseudo-header value in the dynamic table to its insertion order, starting at 0. */
     private final Map<Object, Integer> known = new HashMap<>();
 
-    /** The same by the name of a field. */
+    /** Like {@link #known}, but keyed by field name. */
     private final Map<String, Integer> names = new HashMap<>();
 
-    /** Fields that HTTP/2 does not have, or replaces. */
+    /** Headers that HTTP/2 forbids, or replaces with a pseudo-header. */
     private static final Set<String> NOT_IN_HTTP2 =
             Set.of("host", "connection", "keep-alive", "proxy-connection", "transfer-encoding", "upgrade");
 
@@ -74,7 +74,7 @@ final class HeaderEncoder {
         }
     }
 
-    /** Applies the server's limit for its table. */
+    /** Applies the server's SETTINGS_HEADER_TABLE_SIZE. */
     void limit(long bytes) {
         int newLimit = (int) Math.min(bytes, Frames.HEADER_TABLE);
         if (newLimit != limit) {
@@ -146,7 +146,7 @@ final class HeaderEncoder {
     }
 
     private boolean add(Object key, int length) {
-        int bytes = length + 32; // The overhead that section 4.1 defines.
+        int bytes = length + 32; // The per-entry overhead (RFC 7541, section 4.1).
         if (size + bytes > limit) {
             return false;
         }

@@ -8,15 +8,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The header fields that a server can refer to by their index: first those of RFC 7541, appendix A, then the newest
- * that it has sent. Not thread-safe.
+ * The HPACK table for decoding responses: the static table (RFC 7541, appendix A), followed by the dynamic table. Not
+ * thread-safe.
  */
 final class HeaderTable {
     /** A field. Pseudo-headers, such as ":status", are fields, too. */
     record Entry(String name, String value) {
         private static final int OVERHEAD = 32;
 
-        /** The size as section 4.1 defines it. */
+        /** Returns the entry's size as defined in RFC 7541, section 4.1. */
         int size() {
             return name.length() + value.length() + OVERHEAD;
         }
@@ -85,14 +85,14 @@ final class HeaderTable {
             "via",
             "www-authenticate");
 
-    /** How many fields each table has at its start. */
+    /** The number of entries in the static table. */
     static final int FIXED_FIELDS = FIXED.size();
 
-    private final Deque<Entry> recent = new ArrayDeque<>(); // The newest is the first.
+    private final Deque<Entry> recent = new ArrayDeque<>(); // The dynamic table, newest first.
     private int size;
     private int limit = Frames.HEADER_TABLE;
 
-    /** Returns the field with an index, which starts at 1. */
+    /** Returns the entry at a 1-based index. */
     Entry get(int index) throws Http2Exception {
         Entry entry = index > FIXED_FIELDS ? recent(index - FIXED_FIELDS) : index > 0 ? FIXED.get(index - 1) : null;
         if (entry == null) {

@@ -4,21 +4,21 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.nio.ByteBuffer;
 
-/** Decodes the compressed texts of header fields (RFC 7541, section 5.2). */
+/** Decodes HPACK's Huffman-coded strings (RFC 7541, section 5.2). */
 final class Huffman {
     private static final int MIN_CODE_LENGTH = 5;
     private static final int MAX_CODE_LENGTH = 30;
 
     /**
-     * The length of each character's code: A for 5 bits, B for 6, and so on. The codes follow from the lengths: sorted
-     * by length and then by character, each is the next number.
+     * The code length for each byte value: A for 5 bits, B for 6, and so on. HPACK uses a canonical Huffman code, so
+     * the codes can be derived from their lengths.
      */
     private static final String LENGTHS = "ISXXXXXXXTZXXZXXXXXXXXZXXXXXXXXXBFFHIBDGFFDGDBBBAAABBBBBBBCDKBHF"
             + "IBCCCCCCCCCCCCCCCCCCCCCCDCDIOIJBKABABABBBACCBBBABCBAABCCCCCKGJIX"
             + "PRPPRRRSRSSSSSTSTTRSTSSSSQRSRSSTRQPRRSSQSRRTQRSSQQRQSRSSPRRRSRRS"
             + "VVPORSRUVVVWWVTUOQVWWVWTQQVVXWWWPTPQRQQSRRUUTTVSVWVVWWWWWXWWWWWV";
 
-    private static final String[] CHARACTERS = new String[MAX_CODE_LENGTH + 1]; // By the length of their codes.
+    private static final String[] CHARACTERS = new String[MAX_CODE_LENGTH + 1]; // Indexed by code length.
     private static final int[] FIRST_CODES = new int[MAX_CODE_LENGTH + 1];
 
     static {

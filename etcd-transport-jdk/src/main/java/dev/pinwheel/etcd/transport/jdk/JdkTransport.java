@@ -24,7 +24,7 @@ final class JdkTransport implements Transport {
     private final ConnectionPools pools;
     private volatile @Nullable Checked last;
 
-    /** The parts of a request that can be sent, and its pool. */
+    /** The validated URI, headers and route of a request, cached along with its pool. */
     private record Checked(URI uri, Headers headers, Route route, ConnectionPool pool) {
 
         boolean matches(HttpRequest request) {
@@ -77,7 +77,7 @@ final class JdkTransport implements Transport {
         }
     }
 
-    /** Checks a request and finds its pool, unless it differs from the last one only in its body. */
+    /** Validates a request and finds its pool. Reuses the last result if the URI, headers and route are unchanged. */
     private ConnectionPool poolFor(HttpRequest request) {
         Checked checked = last;
         return checked != null && checked.matches(request) ? checked.pool() : lookUp(request);
@@ -91,7 +91,7 @@ final class JdkTransport implements Transport {
         return pool;
     }
 
-    /** Returns how many destinations the transport keeps anything for. */
+    /** Returns the number of destinations that currently have a pool. */
     int destinations() {
         return pools.size();
     }

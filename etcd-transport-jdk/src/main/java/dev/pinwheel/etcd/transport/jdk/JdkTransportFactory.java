@@ -8,10 +8,10 @@ import dev.pinwheel.etcd.spi.TransportFactory;
 import dev.pinwheel.etcd.spi.UnsupportedOptionException;
 import java.util.Set;
 
-/** Creates transports that speak HTTP/2 over the JDK's own sockets. They carry the v3 API, and need no HTTP library. */
+/** Creates transports that speak HTTP/2 over JDK sockets, without an HTTP library. They support only the v3 API. */
 public final class JdkTransportFactory implements TransportFactory {
 
-    /** Creates a factory. The client finds it by itself. */
+    /** Creates a factory. You rarely need this, because the client discovers it through {@code ServiceLoader}. */
     public JdkTransportFactory() {
         // Nothing to prepare.
     }

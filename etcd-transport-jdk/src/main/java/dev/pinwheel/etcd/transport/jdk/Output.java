@@ -8,16 +8,17 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What a connection sends. Any thread adds frames, and a {@link SocketWriter} takes them. Thread-safe. */
+/** A connection's outgoing frames. Any thread may queue frames, and a {@link SocketWriter} drains them. Thread-safe. */
 final class Output {
     private static final byte[] PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(US_ASCII);
 
-    /** More answers to pings and settings than this may not wait, because the server does not read them. */
+    /** The limit on queued PING and SETTINGS ACKs. Exceeding it means that the server has stopped reading. */
     private static final int MAX_ANSWERS = 1_000;
 
     /**
-     * If more bytes than this wait when a request is cancelled, the server has stopped reading. Only headers and resets
-     * can pile up like that: {@link RequestBodies} holds the bodies back.
+     * If more than this many bytes are queued when a request is cancelled, the server is assumed to have stopped
+     * reading. Only HEADERS and RST_STREAM frames can pile up this far, because {@link RequestBodies} limits queued
+     * DATA.
      */
     private static final int MAX_UNREAD = 8 * 1024 * 1024;
 
@@ -65,9 +66,9 @@ final class Output {
     }
 
     /**
-     * Adds a request.
+     * Opens a stream and queues its request.
      *
-     * @return false if this connection takes no more requests, now or for ever
+     * @return false if the connection is full or is not accepting requests
      */
     synchronized boolean open(Stream stream, Connection connection) {
         if (!isReady || isClosed || streams.size() >= maxStreams || nextStream < 0) {
@@ -95,12 +96,12 @@ final class Output {
         return true;
     }
 
-    /** Returns whether the connection has had as many requests as HTTP/2 allows: a billion, half a day of load. */
+    /** Returns whether the stream IDs are exhausted. That takes a billion requests, or half a day under heavy load. */
     synchronized boolean isUsedUp() {
         return nextStream < 0;
     }
 
-    /** Adds a part of an open request. */
+    /** Queues a chunk of a streaming request body. */
     synchronized void send(Stream stream, byte[] data, boolean isLast) {
         boolean isWaiting = stream.body.hasUnsent();
         stream.body.add(data, isLast);
@@ -117,10 +118,10 @@ final class Output {
     }
 
     /**
-     * Ends a stream, drops what is left of its request, and resets it if the server still counts it as open. That is
-     * one step, so that no request takes the stream's place before the reset.
+     * Removes a stream, discards its unsent body, and queues RST_STREAM if the server still considers it open. This is
+     * atomic, so that a new request cannot overtake the reset and exceed the server's stream limit.
      *
-     * @return false if the stream had ended already
+     * @return false if the stream had already been removed
      */
     synchronized boolean remove(Stream stream, End end) {
         if (!streams.remove(stream.body.stream, stream)) {
@@ -133,12 +134,12 @@ final class Output {
         return true;
     }
 
-    /** Returns whether so much waits that the server must have stopped reading. */
+    /** Returns whether so much output is queued that the server must have stopped reading. */
     synchronized boolean isUnread() {
         return pending.size() > MAX_UNREAD;
     }
 
-    /** Lets the server send more bytes, on a stream or, with 0, on the whole connection. */
+    /** Queues a WINDOW_UPDATE frame. Stream 0 means the connection window. */
     synchronized void widen(int stream, int bytes) {
         if (stream == 0 || streams.containsKey(stream)) { // Another thread may have reset it meanwhile.
             pending.frame(Frames.WINDOW_UPDATE, stream, bytes);
@@ -150,7 +151,7 @@ final class Output {
         pingAcks.answer(payload, System.nanoTime(), pending);
     }
 
-    /** Returns whether the answer to a ping is held back, until a later call of {@link #beginWriting}. */
+    /** Returns whether a PING ACK is being delayed. A later call to {@link #beginWriting} queues it. */
     synchronized boolean holdsPingAck() {
         return pingAcks.isHolding();
     }
@@ -161,7 +162,7 @@ final class Output {
         }
     }
 
-    // What the server allows.
+    // The server's settings and flow control.
 
     record Setting(int name, long value) {}
 
@@ -171,14 +172,14 @@ final class Output {
             case Frames.MAX_CONCURRENT_STREAMS -> maxStreams = value;
             case Frames.INITIAL_WINDOW_SIZE -> bodies.resize(value, streams.values());
             default -> {
-                // The client sends neither large frames nor long headers.
+                // Ignore the other settings, because this client does not send large frames or long headers.
             }
         }
     }
 
     /**
-     * Applies and confirms settings. That is one step, because a server may insist on the old ones until it has read
-     * the confirmation. Requests are allowed from then on.
+     * Applies the server's settings, queues the ACK, and starts accepting requests. This is atomic, because the server
+     * may enforce its old settings on any frame that precedes the ACK.
      */
     synchronized void answerSettings(List<Setting> settings) throws Http2Exception {
         countAnswer();
@@ -190,7 +191,7 @@ final class Output {
         bodies.sendBlocked(pending);
     }
 
-    /** The server accepts more bytes, on a stream or, with null, on the whole connection. */
+    /** Applies a WINDOW_UPDATE from the server. A null stream means the connection window. */
     synchronized void widened(@Nullable Stream stream, int bytes) throws Http2Exception {
         if (stream == null) {
             bodies.widen(bytes);
@@ -202,12 +203,12 @@ final class Output {
 
     // Sending.
 
-    /** Takes no more requests. */
+    /** Stops accepting requests. */
     synchronized void close() {
         isClosed = true;
     }
 
-    /** Takes no more requests if no stream is open. Returns whether that is so. */
+    /** Stops accepting requests if no stream is open. Returns whether the connection was idle. */
     synchronized boolean closeIfIdle() {
         isClosed |= streams.isEmpty();
         return streams.isEmpty();
@@ -218,7 +219,10 @@ final class Output {
         return streams.size() > 1;
     }
 
-    /** Makes the caller the writer, unless there is one or nothing to write. It must call {@link #take} then. */
+    /**
+     * Tries to make the calling thread the writer, which must then call {@link #take}. Returns false if there already
+     * is a writer, or if there is nothing to write.
+     */
     synchronized boolean beginWriting(boolean pingAcksMayWait, Wire to) {
         if (pingAcks.isHolding()) {
             pingAcks.releaseIfDue(System.nanoTime(), bodies.isBlocked(), pending);
@@ -231,7 +235,10 @@ final class Output {
         return true;
     }
 
-    /** Gives the writer the next frames, after it has written the last. With null, it is no longer the writer. */
+    /**
+     * Returns the next batch of frames. The previous batch must have been fully written. Returns null if nothing is
+     * left, which ends the calling thread's turn as the writer.
+     */
     synchronized @Nullable ByteBuffer take(Wire to) {
         leaving.clear();
         isWriting = pending.size() > 0 || to.needsWrite();

@@ -3,17 +3,18 @@ package dev.pinwheel.etcd.transport.jdk;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Answers the pings of a server, in their order. Not thread-safe.
+ * Acknowledges the server's pings, in order. Not thread-safe.
  *
- * <p>Go's gRPC server measures the line with a ping after each request, unless its last one is still unanswered. That
- * costs it a write, and wakes the client for nothing. So this one answer is held back for a moment. The server sizes
- * its windows by the result, so the answer leaves at once if a request waits for a window.
+ * <p>Go's gRPC server estimates bandwidth by sending a ping after each request, unless the previous ping is still
+ * unacknowledged. Each ping costs the server a write and wakes the client needlessly, so this class briefly delays
+ * those ACKs. The server sizes its flow-control windows from the estimate, so the ACK is sent immediately if a request
+ * body is blocked.
  */
 final class PingAcks {
-    /** How long the answer to a measuring ping is held back. */
+    /** How long to delay the ACK for a bandwidth-probing ping. */
     static final long HOLD_MILLIS = 10;
 
-    /** The payload that marks a measuring ping. Those that check the connection or announce its end have others. */
+    /** The payload of grpc-go's bandwidth-probing pings. Its keepalive and shutdown pings use other payloads. */
     static final long MEASURING = 0x02_04_10_10_09_0e_07_07L;
 
     private boolean isHolding;
@@ -34,7 +35,7 @@ final class PingAcks {
         return isHolding;
     }
 
-    /** Adds the answer that is held back, if its time is up or the windows should grow. */
+    /** Queues the delayed ACK if the delay has elapsed, or if a request needs a larger flow-control window. */
     void releaseIfDue(long now, boolean needsWindow, FrameBuffer out) {
         if (needsWindow || now - heldSince >= TimeUnit.MILLISECONDS.toNanos(HOLD_MILLIS)) {
             release(out);
@@ -53,12 +54,12 @@ final class PingAcks {
         out.pingAck(payload);
     }
 
-    /** Returns the size of the answers that were added since {@link #taken}. */
+    /** Returns the total size of the ACKs queued since the last call to {@link #taken}. */
     int waitingBytes() {
         return waiting * FrameBuffer.PING_ACK_LENGTH;
     }
 
-    /** The writer has taken the frames. */
+    /** Called when the writer has taken the queued frames. */
     void taken() {
         waiting = 0;
     }

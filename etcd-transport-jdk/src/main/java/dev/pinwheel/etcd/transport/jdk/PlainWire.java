@@ -6,7 +6,7 @@ import java.nio.channels.SocketChannel;
 
 /** A connection without TLS. */
 record PlainWire(SocketChannel channel) implements Wire {
-    /** The JDK copies each write into a buffer that the thread keeps for ever, so it must be small. */
+    /** Keeps writes small, because the JDK copies each one into a direct buffer that lives as long as the thread. */
     private static final int MAX_WRITE = 64 * 1024;
 
     @Override

@@ -7,17 +7,21 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The permit to read a connection. Callers that wait for their responses pass it on. The connection's own thread reads
- * if there are other streams, or none. Thread-safe.
+ * The exclusive permit to read a connection. Callers that are waiting for responses pass it among themselves. The
+ * connection's own thread takes it if the connection is idle, or if any stream has no caller that can read.
+ * Thread-safe.
  */
 final class ReadPermit {
     private final Map<Integer, Stream> streams;
-    private final AtomicBoolean isTaken = new AtomicBoolean(true); // By the own thread, which makes the connection.
+    private final AtomicBoolean isTaken = new AtomicBoolean(true); // Initially held by the connection's thread.
     private final AtomicInteger unattended = new AtomicInteger(); // Streams without a caller that can read.
 
     private volatile @Nullable Thread ownThread;
 
-    /** Its response comes last, so that its caller can read longest. */
+    /**
+     * The newest stream with a caller that can read. That caller is preferred as the next reader, because its response
+     * will probably arrive last.
+     */
     private volatile @Nullable Stream newest;
 
     ReadPermit(Map<Integer, Stream> streams) {
@@ -71,10 +75,13 @@ final class ReadPermit {
         wakeNext();
     }
 
-    /** Wakes a thread that should read, if none does. Each caller calls this when it leaves: it may have been woken. */
+    /**
+     * Wakes the next reader if the permit is free. Every caller must call this when its exchange ends, because it may
+     * itself have been chosen as the next reader.
+     */
     void wakeNext() {
         if (isTaken.get() || streams.isEmpty()) {
-            return; // The own thread looks after an idle connection.
+            return; // The connection's thread takes over an idle connection on its own.
         }
         LockSupport.unpark(next());
     }

@@ -5,25 +5,26 @@ import java.util.Collection;
 import java.util.Deque;
 
 /**
- * Sends the bodies of all requests of a connection as far as the server's windows allow, and as fast as the socket
- * takes them. So a server that stops reading costs no copies of bodies, whatever its windows are. Not thread-safe.
+ * Turns a connection's request bodies into DATA frames, limited by flow control and by how fast the socket drains. If a
+ * server advertises large windows but stops reading, the remaining bodies are not copied into the output buffer. Not
+ * thread-safe.
  */
 final class RequestBodies {
-    /** Bodies wait while this many bytes wait for the socket. */
+    /** No more body data is queued once the output buffer holds this many bytes. */
     private static final int MAX_WAITING = 128 * 1024;
 
-    private final Deque<RequestBody> blocked = new ArrayDeque<>(); // By the windows, or by the socket.
+    private final Deque<RequestBody> blocked = new ArrayDeque<>(); // Waiting for flow control or buffer space.
     private boolean waitsForSocket;
     private long window = Frames.DEFAULT_WINDOW;
     private long streamWindow = Frames.DEFAULT_WINDOW;
 
-    /** Begins the body of a new stream. */
+    /** Assigns a new body its stream ID and initial flow-control window. */
     void begin(RequestBody body, int stream) {
         body.stream = stream;
         body.window = streamWindow;
     }
 
-    /** Adds as many frames as it may. The others follow with {@link #sendBlocked} and {@link #refill}. */
+    /** Queues as much of the body as possible. {@link #sendBlocked} and {@link #refill} queue the rest later. */
     void send(RequestBody body, FrameBuffer out) {
         window -= body.send(Math.min(window, MAX_WAITING - out.size()), out);
         if (body.hasUnsent()) {
@@ -44,7 +45,7 @@ final class RequestBodies {
         body.drop();
     }
 
-    /** Goes on with an empty buffer, if the last one was full. */
+    /** Resumes blocked bodies if the previous output buffer was full. {@code out} is the new, empty buffer. */
     void refill(FrameBuffer out) {
         if (waitsForSocket) {
             waitsForSocket = false;
@@ -58,7 +59,7 @@ final class RequestBodies {
         }
     }
 
-    /** The server has changed the size of the windows of all streams. */
+    /** Applies a new SETTINGS_INITIAL_WINDOW_SIZE, including to open streams. */
     void resize(long size, Collection<Stream> open) throws Http2Exception {
         requireWindow(size);
         long wider = size - streamWindow;
@@ -66,13 +67,13 @@ final class RequestBodies {
         open.forEach(stream -> stream.body.window += wider);
     }
 
-    /** The server accepts more bytes on all streams together. */
+    /** Applies a connection-level WINDOW_UPDATE. */
     void widen(int bytes) throws Http2Exception {
         window += bytes;
         requireWindow(window);
     }
 
-    /** The server accepts more bytes on one stream. */
+    /** Applies a stream-level WINDOW_UPDATE. */
     void widen(RequestBody body, int bytes) throws Http2Exception {
         body.window += bytes;
         requireWindow(body.window);

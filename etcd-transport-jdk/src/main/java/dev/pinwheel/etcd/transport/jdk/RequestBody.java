@@ -3,7 +3,7 @@ package dev.pinwheel.etcd.transport.jdk;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/** What is left to send of a request. Not thread-safe. */
+/** The unsent part of a request body. Not thread-safe. */
 final class RequestBody {
     private static final class Part {
         final byte[] bytes;
@@ -20,15 +20,15 @@ final class RequestBody {
     private boolean isSent;
     private boolean isDropped;
 
-    /** The stream of the request. */
+    /** The request's stream ID. */
     int stream;
 
-    /** How many bytes the server accepts on this stream. It can be negative. */
+    /** The stream's send window in bytes, which can be negative. */
     long window;
 
     /**
-     * Adds a part, which leaves with {@link #send}. Only the last may be empty: servers take other empty frames for a
-     * flood.
+     * Queues a chunk for {@link #send}. Drops an empty chunk unless it ends the body, because servers treat empty DATA
+     * frames as a flood attack.
      */
     void add(byte[] bytes, boolean isLast) {
         if (!isSent && !isDropped && (bytes.length > 0 || isLast)) {
@@ -36,17 +36,17 @@ final class RequestBody {
         }
     }
 
-    /** Returns whether the last part has left. */
+    /** Returns whether the request's END_STREAM frame has been queued for writing. */
     boolean isSent() {
         return isSent;
     }
 
-    /** Notes that the headers were the whole request. */
+    /** Marks a request without a body as sent, because its HEADERS frame ended the stream. */
     void sentWithHeaders() {
         isSent = true;
     }
 
-    /** Forgets what has not been sent, and all later parts. */
+    /** Discards the unsent chunks, and any that are added later. */
     void drop() {
         isDropped = true;
         unsent.clear();
@@ -57,10 +57,10 @@ final class RequestBody {
     }
 
     /**
-     * Adds as many frames as the window of the stream and a limit allow.
+     * Queues as many DATA frames as the stream's window and {@code limit} allow.
      *
-     * @param limit how many bytes the connection takes now. It can be negative
-     * @return how many bytes of the windows these frames take
+     * @param limit how many bytes the connection can currently accept; may be negative
+     * @return the number of body bytes queued
      */
     long send(long limit, FrameBuffer out) {
         long total = 0;

@@ -3,22 +3,23 @@ package dev.pinwheel.etcd.transport.jdk;
 import java.util.Collection;
 
 /**
- * Decides how much the server may send on each stream of a connection. Not thread-safe.
+ * Chooses the receive window for each stream on a connection. Not thread-safe.
  *
- * <p>A listener that takes its whole response gets a window for all of it from the start. A later WINDOW_UPDATE could
- * wait behind a large request. HAProxy does not read on while it cannot forward that request, and cannot forward it
- * while the response waits for the window.
+ * <p>A listener with unlimited demand starts with a window that fits the whole response, because a later WINDOW_UPDATE
+ * could get stuck behind a large request. That deadlocks with HAProxy, which stops reading until it can forward the
+ * request, and cannot forward it while the response is blocked by flow control.
  *
- * <p>Memory stays bounded: a stream never holds more than its window, and a large window does not grow before the
- * listener has taken more than the body limit. So a call holds at most the body limit and {@link #SMALL}, in stream and
- * listener together. Listeners that may pause, such as watches, get the small window.
+ * <p>Memory stays bounded: a stream never buffers more than its window, and a large window is not replenished until the
+ * listener has consumed more than the body limit. A call's stream and listener together therefore hold at most the body
+ * limit plus {@link #SMALL}. Listeners that may pause, such as watches, get the small window.
  *
- * <p>Windows are large by default, so that calls need no frame for that. The first small window changes the default.
+ * <p>The initial window starts out large, which saves each call a WINDOW_UPDATE. The first stream that needs a small
+ * window lowers the initial window for the whole connection.
  */
 final class ResponseWindows {
     static final int SMALL = 1024 * 1024;
 
-    /** The window of all streams together. It grows as data arrives, so that only the windows of the streams count. */
+    /** The connection window. It is replenished as data arrives, so only the stream windows apply backpressure. */
     static final int CONNECTION = 1 << 30;
 
     private final int large;
@@ -29,7 +30,7 @@ final class ResponseWindows {
         initial = large;
     }
 
-    /** Returns the window of a stream for which the client says nothing else. */
+    /** Returns the client's current SETTINGS_INITIAL_WINDOW_SIZE. */
     int initial() {
         return initial;
     }
@@ -44,12 +45,13 @@ final class ResponseWindows {
             int settings = out.begin(Frames.SETTINGS, 0, 0);
             out.setting(Frames.INITIAL_WINDOW_SIZE, SMALL);
             out.end(settings);
-            open.forEach(other -> afterHeaders(other, out)); // The setting shrinks their windows, too.
+            // The new setting also shrinks the windows of open streams, so restore them.
+            open.forEach(other -> afterHeaders(other, out));
         }
         return SMALL;
     }
 
-    /** Adds the frame that must follow the headers of a stream, if any. */
+    /** Queues a WINDOW_UPDATE if the stream needs more than the initial window. Must follow its HEADERS frame. */
     void afterHeaders(Stream stream, FrameBuffer out) {
         if (stream.takesWholeResponse && initial != large) {
             out.frame(Frames.WINDOW_UPDATE, stream.body.stream, large - initial);

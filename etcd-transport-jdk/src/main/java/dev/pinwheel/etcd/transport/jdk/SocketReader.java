@@ -10,7 +10,10 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import org.jspecify.annotations.Nullable;
 
-/** Waits for the socket of a connection, and reads it. One thread at a time reads; any may call the other methods. */
+/**
+ * Reads a connection's socket through a selector. Only one thread may read at a time, but any thread may wake the
+ * reader or close the socket.
+ */
 final class SocketReader implements SocketWriter.Reader {
     private static final int INPUT = 64 * 1024;
 
@@ -45,9 +48,9 @@ final class SocketReader implements SocketWriter.Reader {
     }
 
     /**
-     * Waits for bytes, and hands them on. Resumes the writer meanwhile if it waits for the socket.
+     * Waits for input and passes it to {@code frames}. Also resumes a blocked writer if the socket becomes writable.
      *
-     * @param millis the longest wait, or 0 for no limit
+     * @param millis the timeout, or 0 for no timeout
      */
     void read(long millis, FrameReader frames, SocketWriter writer) throws IOException {
         Wire from = requireNonNull(wire, "read before the connection is made");
@@ -80,12 +83,12 @@ final class SocketReader implements SocketWriter.Reader {
                 key.interestOps(SelectionKey.OP_READ | SelectionKey.OP_WRITE);
             }
         } catch (CancelledKeyException closed) {
-            // The thread that reads finds out, and ends the streams.
+            // The reading thread will notice the closed socket and fail the streams.
         }
         wakeUp();
     }
 
-    /** Lets the thread that reads return at once. */
+    /** Wakes the thread that is blocked in {@link #read}. */
     @Override
     public void wakeUp() {
         Selector waiting = selector;

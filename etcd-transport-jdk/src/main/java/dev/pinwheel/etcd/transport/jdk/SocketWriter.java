@@ -7,24 +7,25 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the frames of an {@link Output}. One thread at a time does that, also for frames that others add meanwhile.
- * Nothing blocks: what the socket does not take at once, the thread that reads the connection sends later. Thread-safe.
+ * Writes an {@link Output}'s frames to the socket. One thread writes at a time, and also sends any frames that other
+ * threads queue in the meantime. Writes never block: if the socket's buffer is full, the reading thread sends the rest
+ * later. Thread-safe.
  */
 final class SocketWriter {
 
     /** The thread that reads the connection. */
     interface Reader {
 
-        /** Calls {@link #resume} as soon as the socket takes more bytes. */
+        /** Arranges for {@link #resume} to be called when the socket becomes writable. */
         void awaitWritable();
 
-        /** Calls {@link #flushAsReader} soon. */
+        /** Wakes the reading thread, which then calls {@link #flushAsReader}. */
         void wakeUp();
     }
 
     private final Output output;
     private final Reader reader;
-    private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>(); // Of the first failed write.
+    private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>(); // The first write failure.
     private volatile @Nullable Wire wire;
     private ByteBuffer content = ByteBuffer.allocate(0); // Only for the thread that writes.
 
@@ -41,8 +42,8 @@ final class SocketWriter {
     }
 
     /**
-     * Has the frames that wait sent. A virtual thread leaves that to the reader if there are other streams: as the
-     * writer, it would stop them all while it waits for a carrier thread.
+     * Sends the queued frames. If other streams are open, a virtual thread delegates this to the reading thread,
+     * because it would stall them all if it had to wait for a carrier thread in the middle of writing.
      */
     void flush() {
         if (output.isShared() && VirtualThreads.isCurrent()) {
@@ -53,9 +54,9 @@ final class SocketWriter {
     }
 
     /**
-     * Sends the frames that wait, unless another thread does it.
+     * Sends the queued frames, unless another thread is already writing.
      *
-     * @param pingAcksMayWait whether to send nothing if the frames are only answers to pings
+     * @param pingAcksMayWait whether to skip the write if only PING ACKs are queued
      */
     void flushAsReader(boolean pingAcksMayWait) {
         Wire to = wire;
@@ -64,7 +65,7 @@ final class SocketWriter {
         }
     }
 
-    /** Goes on after {@link Reader#awaitWritable}. */
+    /** Resumes writing after {@link Reader#awaitWritable}. */
     void resume() {
         Wire to = wire;
         if (to != null && write(to)) {
@@ -73,10 +74,11 @@ final class SocketWriter {
     }
 
     /**
-     * Returns why the connection has ended. If a write has closed the socket, the reader only finds it closed. If a
-     * write has found it broken, the reader usually knows more.
+     * Picks the most useful cause for a connection failure. An unchecked write failure wins, because the writer then
+     * closed the socket and the reader saw only that. Otherwise the reader's exception wins, because it usually has
+     * more detail.
      *
-     * @param found what the thread that reads has found
+     * @param found the reading thread's exception
      */
     Throwable causeOfEnd(Throwable found) {
         Throwable thrown = failure.get();
@@ -96,15 +98,16 @@ final class SocketWriter {
         }
     }
 
-    /** Returns false if the socket takes no more. */
+    /** Writes {@code content}. Returns false if the socket's buffer is full or the write fails. */
     private boolean write(Wire to) {
         boolean isWritten = false;
         try {
             isWritten = to.write(content);
         } catch (IOException broken) {
-            // The thread that reads finds the end of the connection, after what the server has sent.
+            // Leave the socket open, so that the reading thread can drain the server's data before it sees the failure.
             failure.compareAndSet(null, broken);
-        } catch (RuntimeException | Error broken) { // Such as a lack of memory. Some bytes may have left.
+        } catch (RuntimeException | Error broken) {
+            // For example, OutOfMemoryError. Close the socket, because a partial frame may have been sent.
             failure.compareAndSet(null, broken);
             to.close();
         }

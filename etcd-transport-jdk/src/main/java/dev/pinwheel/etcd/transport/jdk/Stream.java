@@ -13,7 +13,7 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One exchange on its connection. The thread that reads the connection adds what has arrived, and has it reported after
+ * The HTTP/2 stream for one exchange. The reading thread buffers the response here, and notifies the listener after
  * each batch of frames.
  */
 final class Stream implements SerialExchange.Stack {
@@ -24,10 +24,10 @@ final class Stream implements SerialExchange.Stack {
 
     final HttpRequest request;
 
-    /** The thread that waits for this exchange, if it can read the connection meanwhile. */
+    /** The caller's thread, if it may read the connection while it waits for this exchange. Otherwise null. */
     final @Nullable Thread reader;
 
-    /** Whether the listener had asked for everything when the exchange started. */
+    /** Whether the listener had unlimited demand when the exchange started. */
     final boolean takesWholeResponse;
 
     private final SerialExchange exchange;
@@ -38,7 +38,7 @@ final class Stream implements SerialExchange.Stack {
     /** Guarded by the connection's {@link Output}. */
     final RequestBody body = new RequestBody();
 
-    /** Whether the stream waits in {@link CallerWakeups}. Only for the thread that reads. */
+    /** Whether the stream is queued in {@link CallerWakeups}. Used only by the reading thread. */
     boolean needsReport;
 
     // Guarded by this.
@@ -50,7 +50,7 @@ final class Stream implements SerialExchange.Stack {
     private boolean isWanted;
     private int window; // How many more bytes the server may send.
     private int widenAfter;
-    private int consumed; // Since the window was last widened.
+    private int consumed; // Bytes consumed since the last WINDOW_UPDATE.
 
     Stream(
             HttpRequest request,
@@ -77,7 +77,7 @@ final class Stream implements SerialExchange.Stack {
         return connection;
     }
 
-    /** Call this before another thread can find the stream on its connection. */
+    /** Binds the stream to a connection. Must be called before the stream is added to the connection's stream map. */
     void startOn(Connection opened, int responseWindow) {
         window = responseWindow;
         widenAfter = responseWindow - ResponseWindows.SMALL / 2;
@@ -86,7 +86,7 @@ final class Stream implements SerialExchange.Stack {
 
     // What the server sends.
 
-    /** Adds a header block: the head of the response, or its trailers. */
+    /** Handles the response headers or trailers. */
     synchronized void headers(HeaderDecoder.Block block, boolean isLast) throws Http2Exception {
         if (hasHead) {
             if (block.status() != 0 || !isLast) {
@@ -111,13 +111,13 @@ final class Stream implements SerialExchange.Stack {
             throw new Http2Exception("more data than the window of a stream allows");
         }
         window -= windowBytes;
-        consumed += windowBytes - content.remaining(); // The listener does not get the padding.
+        consumed += windowBytes - content.remaining(); // Padding is never delivered, so count it as consumed now.
         if (content.hasRemaining()) {
             add(content);
         }
     }
 
-    /** Joins small chunks while the listener takes none: a server could send each byte in a frame of its own. */
+    /** Buffers body data. Merges small undelivered chunks, because a server could send one byte per frame. */
     private void add(ByteBuffer content) {
         int length = content.remaining();
         ByteBuffer last = chunks.peekLast();
@@ -138,7 +138,7 @@ final class Stream implements SerialExchange.Stack {
         return hasHead;
     }
 
-    /** Returns whether another thread waits for the whole response, which is not there yet. */
+    /** Returns whether the response is incomplete, and its caller is waiting on another thread for all of it. */
     synchronized boolean sleepsUntilRest() {
         return !isComplete && takesWholeResponse && reader != null && reader != Thread.currentThread();
     }
@@ -178,7 +178,8 @@ final class Stream implements SerialExchange.Stack {
             }
             chunk = chunks.poll();
             isEnd = chunk == null && isComplete;
-            isWanted = chunk == null && !isEnd; // Also then the window may have to grow: padding takes from it.
+            // Check the window even if there is no chunk, because padding alone can use it up.
+            isWanted = chunk == null && !isEnd;
             consumed += chunk == null ? 0 : chunk.remaining();
             if (consumed >= widenAfter && !isComplete) {
                 widening = consumed;

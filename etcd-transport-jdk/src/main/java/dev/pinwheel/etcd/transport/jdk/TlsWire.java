@@ -14,7 +14,7 @@ import javax.net.ssl.SSLEngineResult.Status;
 final class TlsWire implements Wire {
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
-    /** More requests for new keys than this may not wait for their answers, because the server does not read them. */
+    /** The limit on TLS key updates that await our reply. Exceeding it means that the server has stopped reading. */
     private static final int MAX_UNANSWERED = 1_000;
 
     private final SocketChannel channel;
@@ -25,8 +25,8 @@ final class TlsWire implements Wire {
     private final ByteBuffer leaving;
 
     /**
-     * The socket fills this one. It must be direct by the time callers read, because for a heap buffer the JDK would
-     * keep direct memory for each caller's thread.
+     * The buffer for socket reads. It must be direct before callers start reading, because with a heap buffer the JDK
+     * would cache a temporary direct buffer for each caller's thread.
      */
     private ByteBuffer incoming = ByteBuffer.allocate(MAX_HEAP_READ);
 
@@ -63,7 +63,7 @@ final class TlsWire implements Wire {
                     while (!flush()) {
                         waiting.await(SelectionKey.OP_WRITE);
                     }
-                    hasUnread = arrived.hasRemaining(); // Frames can follow the handshake at once.
+                    hasUnread = arrived.hasRemaining(); // HTTP/2 frames may have arrived with the handshake.
                     return;
                 }
             }
@@ -83,7 +83,8 @@ final class TlsWire implements Wire {
             throw new EOFException("the server has ended the handshake");
         }
         if (result.getStatus() == Status.BUFFER_UNDERFLOW) {
-            waiting.await(SelectionKey.OP_READ); // Also if bytes have arrived: it checks the deadline.
+            // Call this even if input is available, because it checks the deadline.
+            waiting.await(SelectionKey.OP_READ);
             if (fill() < 0) {
                 throw new EOFException("the server has closed the connection");
             }
@@ -107,12 +108,13 @@ final class TlsWire implements Wire {
                     return count;
                 }
                 case CLOSED -> {
-                    hasUnread = true; // The end itself, which the next call reports.
+                    hasUnread = true; // Make sure that the next read reports EOF without waiting for the selector.
                     return count > 0 ? count : -1;
                 }
                 case BUFFER_UNDERFLOW -> {
                     if (count > 0 || hasRead) {
-                        return count; // The selector reports the rest. A server could send empty records without end.
+                        // Return to the selector, or an endless series of empty records would keep us in this loop.
+                        return count;
                     }
                     int more = fill();
                     if (more <= 0) {

@@ -7,7 +7,10 @@ import org.jspecify.annotations.Nullable;
 
 /** A caller that waits for its response, and reads the connection meanwhile if no other thread does. */
 final class WaitingCaller implements ExchangeThread.Waiting {
-    /** The caller's thread, if it can read: while a virtual thread waits for a socket, an interrupt closes it. */
+    /**
+     * The caller's thread, or null if it is virtual. Virtual threads never read the connection, because they would
+     * stall all other calls while waiting for a carrier thread.
+     */
     final @Nullable Thread reader = VirtualThreads.isCurrent() ? null : Thread.currentThread();
 
     private @Nullable Stream stream;
@@ -22,21 +25,22 @@ final class WaitingCaller implements ExchangeThread.Waiting {
     public void await() {
         Connection connection = stream == null ? null : stream.connection();
         if (connection == null || reader == null || !mayRead(connection)) {
-            if (!isWoken) { // A thread that saw this one reading has woken the selector instead.
+            // Check the flag first: wake() may have woken the selector instead of unparking this thread.
+            if (!isWoken) {
                 LockSupport.park(this);
             }
             isWoken = false;
             return;
         }
         reading = connection;
-        if (!isWoken) { // Looks after the line above, so that no wake-up is lost.
+        if (!isWoken) { // Check isWoken only after setting reading, so that no wakeup is lost.
             connection.read(0);
         }
         isWoken = false;
     }
 
     private boolean mayRead(Connection connection) {
-        if (connection.isEnded()) { // The response is complete, and waits for demand.
+        if (connection.isEnded()) { // Nothing is left to read. The buffered response only awaits demand.
             stopReading();
             return false;
         }

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 
-/** The bytes of a connection, with or without TLS. One thread at a time reads, and one writes. Neither blocks. */
+/** Non-blocking I/O on a connection, with or without TLS. Supports one reader and one writer at a time. */
 interface Wire {
     /** The largest read into a heap buffer. The JDK reads through a direct buffer that lives as long as the thread. */
     int MAX_HEAP_READ = 2 * 1024;
@@ -20,28 +20,28 @@ interface Wire {
      */
     int read(ByteBuffer into) throws IOException;
 
-    /** Returns whether bytes have arrived that the socket no longer has, so that no selector reports them. */
+    /** Returns whether this wire has buffered input, which a selector would not report. */
     boolean hasUnread();
 
     /**
-     * Writes bytes.
+     * Writes as many bytes as the socket accepts.
      *
-     * @return whether all have left. If not, call this method again with the same buffer when the socket takes more
+     * @return whether everything was written. If not, call this again with the same buffer when the socket is writable
      */
     boolean write(ByteBuffer from) throws IOException;
 
-    /** Returns whether TLS itself has to send something, with the next call of {@link #write}. */
+    /** Returns whether the TLS engine has its own data to send, which requires a call to {@link #write}. */
     boolean needsWrite();
 
     /** Switches the wire's own read buffer, if it has one, to direct memory. */
     default void useDirectMemory() {}
 
-    /** Closes the socket, whatever is left to write. */
+    /** Closes the socket, discarding any unwritten data. */
     default void close() {
         try {
             channel().close();
         } catch (IOException alreadyBroken) {
-            // It is closed now.
+            // The socket is closed even if close() throws.
         }
     }
 }
