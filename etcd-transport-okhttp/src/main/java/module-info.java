@@ -2,9 +2,10 @@ import dev.pinwheel.etcd.spi.TransportFactory;
 import dev.pinwheel.etcd.transport.okhttp.OkHttpTransportFactory;
 
 /**
- * Sends Pinwheel's requests with OkHttp, over HTTP/1.1, or HTTP/2 if the user enables it and the server supports it.
+ * A Pinwheel transport that uses OkHttp. The v3 API always uses HTTP/2. The v2 API uses HTTP/1.1 unless you enable
+ * HTTP/2.
  *
- * <p>OkHttp's module also requires Kotlin's library and Okio.
+ * <p>OkHttp's module also requires Okio and the Kotlin standard library.
  */
 module dev.pinwheel.etcd.transport.okhttp {
     requires transitive dev.pinwheel.etcd.api;

@@ -22,15 +22,17 @@ import okhttp3.Protocol;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resolves host names on another thread, so that a call can be cancelled while the resolver hangs. OkHttp connects to
- * the addresses of a host one after the other, and within one connect timeout. So the next call begins with the address
- * after the one that failed last.
+ * Resolves hostnames on another thread, so that a call can be cancelled while the resolver hangs.
+ *
+ * <p>Also rotates the results to start after the address that failed last. OkHttp tries addresses in order, so an
+ * unresponsive first address could otherwise use up every call's connect timeout.
  */
 final class CancellableDns extends EventListener implements Dns {
     private final Dns resolver;
     private final Executor threads;
-    private final Map<Thread, okhttp3.Call> calling = new ConcurrentHashMap<>(); // OkHttp does not pass the call.
-    private final Map<String, InetSocketAddress> failed = new ConcurrentHashMap<>(); // By host.
+    // The call that each thread is resolving for, because OkHttp does not pass it to lookup().
+    private final Map<Thread, okhttp3.Call> calling = new ConcurrentHashMap<>();
+    private final Map<String, InetSocketAddress> failed = new ConcurrentHashMap<>(); // Each host's last failed address.
 
     CancellableDns(Dns resolver, Executor threads) {
         this.resolver = resolver;

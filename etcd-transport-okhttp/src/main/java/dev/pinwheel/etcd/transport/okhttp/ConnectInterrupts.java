@@ -10,8 +10,8 @@ import okhttp3.Connection;
 import okhttp3.EventListener;
 
 /**
- * Cancels a call if its caller is interrupted while it connects. The sockets for HTTP/2 ignore interrupts, and so do
- * those of a SOCKS proxy. For one call. Thread-safe.
+ * Cancels a call if its caller is interrupted while connecting. Polls the interrupt flag, because the plain sockets
+ * used for HTTP/2 and SOCKS ignore interrupts. Each call has its own instance. Thread-safe.
  */
 final class ConnectInterrupts extends EventListener {
     private static final int CHECK_MILLIS = 20;
@@ -55,7 +55,7 @@ final class ConnectInterrupts extends EventListener {
         isConnecting = false;
     }
 
-    /** Also comes if the call has thrown another exception. */
+    /** OkHttp also fires this event, rather than {@code callFailed}, if the call throws an unchecked exception. */
     @Override
     public void callEnd(Call call) {
         isConnecting = false;

@@ -10,15 +10,18 @@ import okhttp3.HttpUrl;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets exchanges wait for a connection that another one is making, so that they share it. OkHttp would make a
- * connection for each of them. Only for HTTP/2, and for one origin and route. Thread-safe.
+ * Makes exchanges wait while another exchange is connecting, so that they can share its HTTP/2 connection. OkHttp would
+ * otherwise open a connection for each of them. There is one instance per origin and route. Thread-safe.
  */
 final class ConnectQueue extends EventListener {
     private record Connecting(Call call, CompletableFuture<Boolean> end) {}
 
     private final AtomicReference<@Nullable Connecting> connecting = new AtomicReference<>();
 
-    /** The last event before OkHttp looks for a pooled connection again. The first time it has found none. */
+    /**
+     * Blocks while another call is connecting. OkHttp fires this event after its first pool lookup misses, and checks
+     * the pool again afterwards.
+     */
     @Override
     public void proxySelectStart(Call call, HttpUrl url) {
         Connecting other = connecting.compareAndExchange(null, new Connecting(call, new CompletableFuture<>()));
@@ -41,7 +44,7 @@ final class ConnectQueue extends EventListener {
         end(call);
     }
 
-    /** Also comes if the call has thrown another exception. */
+    /** OkHttp also fires this event, rather than {@code callFailed}, if the call throws an unchecked exception. */
     @Override
     public void callEnd(Call call) {
         end(call);

@@ -33,7 +33,7 @@ final class ConnectionPermits {
             }
         }
 
-        /** Stops waiting, or lets the next exchange begin. Does nothing the second time. */
+        /** Leaves the queue, or passes a held permit to the next exchange. Idempotent. */
         void release() {
             Permit next = released(this);
             if (next != null) {

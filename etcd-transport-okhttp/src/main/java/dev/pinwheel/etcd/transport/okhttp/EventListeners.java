@@ -17,7 +17,7 @@ import okhttp3.Request;
 import okhttp3.Response;
 import org.jspecify.annotations.Nullable;
 
-/** Passes each event on to several listeners, in their order. OkHttp has such a class only since version 5.3. */
+/** Forwards each event to several listeners, in order. Before 5.3, OkHttp supports only one listener. */
 final class EventListeners extends EventListener {
     private final List<EventListener> listeners = new ArrayList<>(7);
 

@@ -4,7 +4,7 @@ import java.util.regex.Pattern;
 
 /** Finds the end of an HTTP/1.1 response, by the same rules as OkHttp. Not safe for use by many threads. */
 final class Http1Framing {
-    private static final int MAX_LINE_LENGTH = 100; // A longer one says nothing about the length of the response.
+    private static final int MAX_LINE_LENGTH = 100; // Longer lines are truncated, because they don't affect framing.
     private static final int STATUS_AT = "HTTP/1.1 ".length();
     private static final int STATUS_END = STATUS_AT + 3;
     private static final long UNKNOWN = -1;
@@ -27,10 +27,10 @@ final class Http1Framing {
     private String method = "";
     private String status = "";
     private boolean chunked;
-    private long left = UNKNOWN; // Bytes of the body or chunk.
+    private long left = UNKNOWN; // Bytes remaining in the body or chunk.
     private boolean announcesClose;
 
-    /** Takes the next byte for the first one of the response to a request with this method. */
+    /** Starts parsing a new response at the next byte. {@code requested} is the request's HTTP method. */
     void expectResponse(String requested) {
         method = requested;
         part = Part.STATUS_LINE;
@@ -46,7 +46,7 @@ final class Http1Framing {
         return part == Part.NO_RESPONSE;
     }
 
-    /** Whether a response has said that the server will close the connection. */
+    /** Whether a response included {@code Connection: close}. */
     boolean announcesClose() {
         return announcesClose;
     }
@@ -106,12 +106,12 @@ final class Http1Framing {
         } else if (isHeader("content-length:") && HeadInterceptor.isLength(value())) {
             left = Long.parseLong(value());
         } else if (isHeader("connection:")) {
-            announcesClose |= CLOSE.matcher(value()).find(); // OkHttp only sees "close" if it stands alone.
+            announcesClose |= CLOSE.matcher(value()).find(); // OkHttp misses "close" in a list of values.
         }
         return Part.HEADERS;
     }
 
-    /** Compares without making a string of each line. */
+    /** Whether the current line starts with {@code name}, ignoring case. Avoids allocating a string per line. */
     private boolean isHeader(String name) {
         int same = 0;
         while (same < name.length()
@@ -127,7 +127,8 @@ final class Http1Framing {
     }
 
     private Part afterHead() {
-        boolean isTunnel = method.equals("CONNECT"); // Then OkHttp only reads a body that has a length.
+        // After CONNECT, OkHttp reads a body only if it has a Content-Length.
+        boolean isTunnel = method.equals("CONNECT");
         if (status.startsWith("1")) {
             return Part.STATUS_LINE; // The response was an interim one.
         }
@@ -139,7 +140,7 @@ final class Http1Framing {
         }
         if (left == UNKNOWN) {
             boolean isEmpty = isTunnel || status.equals("204") || status.equals("304");
-            left = isEmpty ? 0 : Long.MAX_VALUE; // Until the connection ends.
+            left = isEmpty ? 0 : Long.MAX_VALUE; // Without a length, the body runs until EOF.
         }
         return left == 0 ? Part.NO_RESPONSE : Part.BODY;
     }

@@ -5,13 +5,13 @@ import java.io.IOException;
 import java.io.InputStream;
 
 /**
- * Reads an HTTP/1.1 connection, and follows where each response ends.
+ * Reads an HTTP/1.1 connection, and tracks where each response ends.
  *
- * <p>OkHttp reads ahead into a buffer that it does not show. If a server sends more than one response to a request, the
- * rest stays there, and OkHttp takes it for the response to the next request. So a connection must not be reused unless
- * the received bytes end exactly where the response ends.
+ * <p>OkHttp reads ahead into a private buffer. If a server sends extra bytes after a response, they stay in that
+ * buffer, and OkHttp mistakes them for the next response. A connection is therefore reusable only if the received bytes
+ * end exactly where the response ends.
  *
- * <p>Not safe for use by many threads.
+ * <p>Not thread-safe.
  */
 final class Http1Input extends FilterInputStream {
     private final Http1Framing framing = new Http1Framing();
@@ -43,10 +43,10 @@ final class Http1Input extends FilterInputStream {
         return ended;
     }
 
-    /** Reads in the only way that OkHttp uses. */
+    /** The only {@code read} overload that OkHttp calls. */
     @Override
     public int read(byte[] bytes, int offset, int length) throws IOException {
-        ended = true; // Unless a byte arrives.
+        ended = true; // Stays true if the read throws or reaches EOF.
         int count = framing.isAtStatusLine()
                 ? InterimResponses.skip(in, bytes, offset, length)
                 : in.read(bytes, offset, length);

@@ -5,26 +5,27 @@ import java.io.IOException;
 import java.io.InputStream;
 
 /**
- * Reads an HTTP/2 connection, and corrects what OkHttp would misread: the limit of concurrent streams, refused streams,
- * and the end of the connection. It also lets {@link MeasuringPings} delay pings.
+ * Filters an HTTP/2 connection's input to work around OkHttp's handling of the stream limit, refused streams and EOF.
+ * Also lets {@link MeasuringPings} delay pings.
  *
- * <p>The limit is an unsigned number of 32 bits, and etcd sends the largest one. OkHttp reads that as -1, and then
- * opens a new connection for nearly every request. This class clears the highest bit of the limit in SETTINGS frames.
+ * <p>MAX_CONCURRENT_STREAMS is an unsigned 32-bit integer, and etcd sends the maximum value. OkHttp reads that as -1,
+ * and opens a new connection for nearly every request, so this class clears the value's highest bit.
  *
- * <p>OkHttp reports REFUSED_STREAM both for that code and for a stream above the last id of a GOAWAY, but only the
- * latter proves anything. So this class replaces the code of the reset with SETTINGS_TIMEOUT, which is not for streams.
+ * <p>OkHttp reports REFUSED_STREAM both for a reset with that code and for a stream above a GOAWAY's last stream ID,
+ * but only the latter proves that the request was not processed. To tell them apart, this class changes the reset's
+ * code to SETTINGS_TIMEOUT, which never applies to streams.
  *
- * <p>If a connection ends within a HEADERS frame, OkHttp takes the headers so far for all of them, and the response may
- * seem complete. If it ends between two frames, OkHttp reports that the server has cancelled each stream. So this class
- * throws an exception, which OkHttp reports instead.
+ * <p>On EOF inside a HEADERS frame, OkHttp accepts the partial headers, so the response may look complete. On EOF
+ * between frames, it reports that the server cancelled every stream. This class therefore throws at EOF, and OkHttp
+ * reports that exception instead.
  *
- * <p>A proxy's responses to CONNECT come before the first frame. This class changes no byte until it has passed them,
- * and has seen the header of the SETTINGS frame with which each server begins.
+ * <p>A proxy's CONNECT responses may precede the first frame, so nothing is modified until the header of the server's
+ * initial SETTINGS frame has been read.
  *
  * <p>Only one thread may read.
  */
 final class Http2Input extends FilterInputStream {
-    /** OkHttp's message for a stream that the server has reset with REFUSED_STREAM. */
+    /** OkHttp's message for a REFUSED_STREAM reset, after this class has replaced the error code. */
     static final String REFUSED = "stream was reset: SETTINGS_TIMEOUT";
 
     static final int DEFAULT_WINDOW = 65_535;
@@ -50,13 +51,13 @@ final class Http2Input extends FilterInputStream {
 
     private final Http2Start start = new Http2Start();
     private final MeasuringPings pings;
-    private int position; // In the current frame, whose header counts.
+    private int position; // The offset in the current frame, including its header.
     private int payloadLength;
     private int type;
     private boolean isWithinHeaders;
     private int setting;
     private int maxStreams = Integer.MAX_VALUE;
-    private int window = DEFAULT_WINDOW; // Incomplete within a frame.
+    private int window = DEFAULT_WINDOW; // Parsed byte by byte, then copied to initialWindow at the frame's end.
     private volatile int initialWindow = DEFAULT_WINDOW;
     private final StreamLimit limit = new StreamLimit();
     private volatile boolean isGoingAway;
@@ -74,7 +75,7 @@ final class Http2Input extends FilterInputStream {
         return limit;
     }
 
-    /** Returns the window that the server gives a new stream. */
+    /** Returns the server's SETTINGS_INITIAL_WINDOW_SIZE. */
     int initialWindow() {
         return initialWindow;
     }
@@ -84,7 +85,7 @@ final class Http2Input extends FilterInputStream {
         return isGoingAway;
     }
 
-    /** Reads in the only way that OkHttp uses. */
+    /** The only {@code read} overload that OkHttp calls. */
     @Override
     public int read(byte[] bytes, int offset, int length) throws IOException {
         int shown = position == 0 && !isWithinHeaders ? pings.showIfDue(bytes, offset, length) : 0;
@@ -172,7 +173,10 @@ final class Http2Input extends FilterInputStream {
         }
     }
 
-    /** A setting consists of two bytes for its name, and four for its value. */
+    /**
+     * Parses one byte of a SETTINGS payload, and returns the byte to pass to OkHttp. Each setting has a two-byte
+     * identifier and a four-byte value.
+     */
     private int corrected(int next) {
         int place = (position - HEADER_LENGTH) % SETTING_LENGTH;
         if (place < 2) {

@@ -3,8 +3,8 @@ package dev.pinwheel.etcd.transport.okhttp;
 import java.nio.ByteBuffer;
 
 /**
- * Finds where the frames of an HTTP/2 connection begin: after any responses of a proxy, with the header of a SETTINGS
- * frame. If anything else stands there, the connection has no frames. Not safe for use by many threads.
+ * Finds the first frame on an HTTP/2 connection. Skips any proxy responses, then expects a SETTINGS frame header. If it
+ * finds anything else, {@link #hasFrames} stays false. Not thread-safe.
  */
 final class Http2Start {
     private static final int HEADER_LENGTH = 9;
@@ -31,7 +31,8 @@ final class Http2Start {
         while (at < end && header.hasRemaining()) {
             if (!proxy.isComplete()) {
                 at = proxy.follow(bytes, at, end);
-            } else if (header.position() == 0 && bytes[at] == 'H') { // The first frame would begin with a zero.
+            } else if (header.position() == 0 && bytes[at] == 'H') {
+                // 'H' starts a proxy's HTTP/1 response, whereas a SETTINGS frame would start with a zero byte.
                 proxy.expectResponse("CONNECT");
             } else {
                 header.put(bytes[at]);

@@ -9,7 +9,7 @@ import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import javax.net.ssl.SSLSocket;
 
-/** Looks at the socket of an idle HTTP/1.1 connection: a request must not be sent if the server has ended it. */
+/** Checks an idle HTTP/1.1 connection before reuse, because OkHttp may send on one that the server has closed. */
 final class IdleSocket {
     private static final int MIN_TIMEOUT_MILLIS = 1;
 
@@ -38,7 +38,7 @@ final class IdleSocket {
         if (!(socket instanceof SSLSocket)) {
             return IdleChannel.isUsable(channel, idleNanos);
         }
-        // Readable bytes may be a session ticket, which does no harm: only TLS itself can tell.
+        // Pending bytes may be a harmless session ticket, so read through the TLS socket to find out.
         return socket.getInputStream().available() == 0
                 && (IdleChannel.needsNoCheck(channel, idleNanos) || !isReadable(channel) || isSilentShortly(socket));
     }

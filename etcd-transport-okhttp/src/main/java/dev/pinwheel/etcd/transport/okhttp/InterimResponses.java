@@ -11,7 +11,7 @@ final class InterimResponses {
 
     private InterimResponses() {}
 
-    /** Reads the beginning of a response that is not an interim one; returns -1 at the end of the stream. */
+    /** Reads the start of the final response, skipping any interim responses. Returns -1 at EOF. */
     static int skip(InputStream received, byte[] bytes, int offset, int length) throws IOException {
         int count = received.read(bytes, offset, length);
         while (count > 0) {
@@ -23,7 +23,7 @@ final class InterimResponses {
                 count -= end - offset;
                 System.arraycopy(bytes, end, bytes, offset, count);
             } else if (count == length) {
-                return count; // OkHttp skips one interim response itself.
+                return count; // Too long for the buffer. Pass it on, since OkHttp can skip one interim response.
             }
             if (end == UNKNOWN || count == 0) {
                 int more = received.read(bytes, offset + count, length - count);
@@ -36,7 +36,10 @@ final class InterimResponses {
         return count;
     }
 
-    /** Returns {@code from} if no interim response begins there, and UNKNOWN if that or its end is not known yet. */
+    /**
+     * Returns the index just after the interim response at {@code from}. Returns {@code from} if the response is not
+     * interim, and {@code UNKNOWN} if more bytes are needed.
+     */
     private static int endOfInterim(byte[] bytes, int from, int to) {
         boolean hasStatus = to - from >= STATUS_END;
         if (hasStatus && (bytes[from + STATUS_AT] != '1' || isUpgrade(bytes, from + STATUS_AT))) {
@@ -55,7 +58,7 @@ final class InterimResponses {
         return UNKNOWN;
     }
 
-    /** The adapter refuses status 101 later. */
+    /** Whether a 1xx status is 101, which is passed through for {@link HeadInterceptor} to reject. */
     private static boolean isUpgrade(byte[] bytes, int statusAt) {
         return bytes[statusAt + 1] == '0' && bytes[statusAt + 2] == '1';
     }

@@ -7,13 +7,13 @@ import okhttp3.EventListener;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Closes the connections that become idle after their route was closed. OkHttp releases a connection only when the
- * writer of an open body is done, which can be after the end of the exchange. Thread-safe.
+ * Closes connections that become idle after their route was closed. OkHttp releases a connection only when the
+ * streaming request body's writer finishes, which can be after the exchange has ended. Thread-safe.
  */
 final class LateReleases extends EventListener {
     private volatile @Nullable ConnectionPool closed;
 
-    /** From now on closes the idle connections of the pool after each release. */
+    /** Starts evicting the pool's idle connections after every release. */
     void evictFrom(ConnectionPool pool) {
         closed = pool;
     }

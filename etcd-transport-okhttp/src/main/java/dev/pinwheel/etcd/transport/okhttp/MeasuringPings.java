@@ -5,16 +5,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Shows OkHttp at most one of etcd's measuring pings in 10 ms. Go's gRPC server sends one after each request, unless
- * its last one is still unanswered, and OkHttp wakes a thread for each answer.
+ * Passes etcd's bandwidth-probing pings to OkHttp at most once every 10 ms. Go's gRPC server sends one after each
+ * request, unless the previous one is still unacknowledged, and OkHttp wakes a thread for each ACK.
  *
- * <p>A hidden ping waits for later input, because the server sets it no deadline (T8.8.1). A ping that arrives in two
- * reads is not hidden. Only for the thread that reads.
+ * <p>A ping that arrives too early is hidden, then replayed on a later read. That is safe because the server has no
+ * timeout for these pings (T8.8.1). A ping that is split across two reads is not hidden. Used only by the reading
+ * thread.
  */
 final class MeasuringPings {
     private static final byte[] PING = {0, 0, 8, 6, 0, 0, 0, 0, 0, 2, 4, 16, 16, 9, 14, 7, 7};
     private static final int TYPE_AT = 3;
-    private static final byte UNKNOWN_TYPE = (byte) 0xff; // OkHttp skips such a frame.
+    private static final byte UNKNOWN_TYPE = (byte) 0xff; // OkHttp skips frames of unknown type.
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final LongSupplier nanoTime;
@@ -26,7 +27,7 @@ final class MeasuringPings {
         this.shownAt = nanoTime.getAsLong() - PAUSE_NANOS;
     }
 
-    /** Hides the frame that begins here, if it is a whole measuring ping that comes too soon. */
+    /** Hides the frame at {@code at} if it is a complete bandwidth-probing ping that arrived too early. */
     void hideIfEarly(byte[] bytes, int at, int end) {
         if (!isHiding
                 && Arrays.equals(bytes, at, Math.min(end, at + PING.length), PING, 0, PING.length)
@@ -36,7 +37,10 @@ final class MeasuringPings {
         }
     }
 
-    /** Writes the hidden ping if its time has come. Returns its length, or else 0. Only between two frames. */
+    /**
+     * Copies the hidden ping into {@code bytes} if it is due, and returns the number of bytes copied. Must be called at
+     * a frame boundary.
+     */
     int showIfDue(byte[] bytes, int at, int room) {
         if (!isHiding || room < PING.length || !tryBeginPause()) {
             return 0;

@@ -8,21 +8,21 @@ import okhttp3.Request;
 import okhttp3.RequestBody;
 import org.jspecify.annotations.Nullable;
 
-/** Converts requests to OkHttp's, and refuses those that it would change (T6.2, T6.3). */
+/** Converts requests to OkHttp requests, and rejects any that OkHttp would alter (T6.2, T6.3). */
 final class NativeRequest {
     private static final byte[] EMPTY = {};
     private static final Set<String> WITH_BODY = Set.of("POST", "PUT", "PATCH", "PROPPATCH", "QUERY", "REPORT");
     private static final Set<String> COMMON_METHODS =
-            Set.of("GET", "PUT", "POST", "DELETE"); // These need no match with TOKEN, which is slow.
+            Set.of("GET", "PUT", "POST", "DELETE"); // These skip the slow TOKEN regex.
     private static final Pattern TOKEN = Pattern.compile("[!#$%&'*+.^_`|~0-9A-Za-z-]+");
 
     private NativeRequest() {}
 
     /**
-     * Creates the native request, with {@code progress} as its tag.
+     * Creates the OkHttp request, tagged with {@code progress}.
      *
-     * @param writers write the body if it is open
-     * @throws IllegalArgumentException if OkHttp cannot send it, or would send another one
+     * @param writers runs the writes of a streaming body
+     * @throws IllegalArgumentException if OkHttp cannot send the request unchanged
      */
     static Request of(HttpRequest wanted, NativeUrls urls, ExchangeProgress progress, Executor writers) {
         if (!COMMON_METHODS.contains(wanted.method())

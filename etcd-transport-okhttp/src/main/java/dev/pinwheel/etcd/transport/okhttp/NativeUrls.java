@@ -8,23 +8,24 @@ import okhttp3.HttpUrl;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts URIs to OkHttp's, and refuses those that it would change (T6.2). Can keep the results, because gRPC has few
- * URIs, and a conversion would take a tenth of a call's CPU time. Thread-safe.
+ * Converts URIs to {@link HttpUrl}, and rejects any that OkHttp would rewrite (T6.2). Optionally caches the results,
+ * because gRPC uses few URIs and conversion would take a tenth of a call's CPU time. Thread-safe.
  */
 final class NativeUrls {
     private static final int MAX_CACHED = 1_000;
 
     private final boolean keepsResults;
-    private final Map<String, HttpUrl> kept = new ConcurrentHashMap<>(); // By text: equal URIs can differ in it.
+    // Keyed by string, because URI.equals() ignores some differences in case.
+    private final Map<String, HttpUrl> kept = new ConcurrentHashMap<>();
 
     NativeUrls(boolean keepsResults) {
         this.keepsResults = keepsResults;
     }
 
     /**
-     * Returns OkHttp's form of a URI.
+     * Converts a URI.
      *
-     * @throws IllegalArgumentException if OkHttp cannot use it, or would send another one
+     * @throws IllegalArgumentException if OkHttp cannot use the URI, or would rewrite it
      */
     HttpUrl of(URI uri) {
         if (!keepsResults) {

@@ -13,19 +13,22 @@ import okio.BufferedSink;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request body that is sent while the response arrives. Writes its parts on another thread, because a write waits
- * while the server accepts no more bytes. Needs that thread only while there are parts to write. Thread-safe.
+ * A streaming (duplex) request body. Writes its chunks on another thread, because flow control can block a write.
+ * Occupies that thread only while there are chunks to write. Thread-safe.
  */
 final class OpenRequestBody extends RequestBody {
     private static final int MAX_WRITE_BYTES =
-            8_192; // OkHttp would wait for the server with more bytes, before it flushes.
+            // Flush after this many bytes. In a large write, OkHttp can wait for a WINDOW_UPDATE without flushing
+            // first.
+            8_192;
 
     @SuppressWarnings("ArrayRecordComponent") // Parts are never compared.
     private record Part(byte[] data, boolean isLast) {}
 
     private final Executor threads;
     private final Queue<Part> unsent = new ConcurrentLinkedQueue<>();
-    private final AtomicInteger work = new AtomicInteger(1); // 1 until OkHttp has sent the headers.
+    // Counts pending drain requests. Starts at 1, so that send() does not start a writer before writeTo() is called.
+    private final AtomicInteger work = new AtomicInteger(1);
     private volatile @Nullable BufferedSink sink;
 
     OpenRequestBody(Executor threads) {
@@ -34,7 +37,7 @@ final class OpenRequestBody extends RequestBody {
 
     @Override
     public @Nullable MediaType contentType() {
-        return null; // The request has the header already.
+        return null; // Content-Type is already among the request's headers.
     }
 
     @Override
@@ -47,14 +50,14 @@ final class OpenRequestBody extends RequestBody {
         return true;
     }
 
-    /** Called once, when parts can be sent. */
+    /** Starts writing queued chunks. OkHttp calls this once, after the request headers. */
     @Override
     public void writeTo(BufferedSink opened) {
         sink = opened;
         threads.execute(this::writeAll);
     }
 
-    /** Sends a part after those before it. */
+    /** Queues a chunk. Chunks are written in order. */
     void send(byte[] data, boolean isLast) {
         unsent.add(new Part(data, isLast));
         if (work.getAndIncrement() == 0) {
@@ -62,7 +65,10 @@ final class OpenRequestBody extends RequestBody {
         }
     }
 
-    /** Writes the unsent parts on this thread. The caller of {@link #send} does so if the executor has refused. */
+    /**
+     * Writes the queued chunks on this thread. If {@link #send} throws because the executor rejected the task, its
+     * caller must call this method instead.
+     */
     void writeAll() {
         BufferedSink to = requireNonNull(sink, "written before writeTo");
         int missed = 1;

@@ -4,9 +4,9 @@ import dev.pinwheel.etcd.spi.support.RoutePools;
 import okhttp3.OkHttpClient;
 
 /**
- * The connections of one origin and route.
+ * The OkHttp client and connection limit for one origin and route.
  *
- * @param client shares no connection with that of another route
+ * @param client never shares connections with another route's client
  */
 record RouteClient(OkHttpClient client, ConnectionPermits permits, LateReleases late) implements RoutePools.Pool {
 

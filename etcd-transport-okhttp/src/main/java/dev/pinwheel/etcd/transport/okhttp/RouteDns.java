@@ -7,8 +7,8 @@ import java.util.Optional;
 import okhttp3.Dns;
 
 /**
- * Finds the addresses of one route. OkHttp shares no connections between clients with different instances, even in one
- * pool.
+ * Resolves hostnames for one route. Having one instance per route also keeps the routes' connections apart, because
+ * OkHttp never shares a connection between clients with different {@link Dns} instances, even in the same pool.
  */
 final class RouteDns implements Dns {
     private final Optional<InetAddress> address;

@@ -8,9 +8,9 @@ import okhttp3.Request;
 import okhttp3.Response;
 
 /**
- * Keeps a customizer from sending a request twice, with {@code retryOnConnectionFailure} or with an interceptor. It may
- * repeat a GET, and a request of which no byte was written. Before a write, an interceptor may also send a GET of its
- * own, which does not count as sending the write.
+ * Prevents a customizer from sending a request twice, whether through {@code retryOnConnectionFailure} or an
+ * interceptor. Retries are allowed for a GET, and for a request that was never written. An interceptor may also send
+ * its own GET before a write, which does not mark the write as sent.
  */
 final class SingleAttempt implements Interceptor {
 
@@ -38,7 +38,7 @@ final class SingleAttempt implements Interceptor {
         return request.method().equals("GET");
     }
 
-    /** Cancels the call, so that OkHttp does not even connect for a repetition. */
+    /** Records the failure and cancels the call, so that OkHttp does not even connect for a retry. */
     private static IOException giveUp(Call call, ExchangeProgress progress, IOException failure) {
         progress.failedFinally(failure);
         call.cancel();

@@ -14,18 +14,24 @@ import okhttp3.Call;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the streams of one HTTP/2 connection within the server's limit. OkHttp assumes that a new connection has no
- * limit, and forgets a cancelled stream before it has written the reset. The server would refuse the surplus streams
- * after they were sent, which leaves writes in doubt.
+ * Keeps an HTTP/2 connection within the server's MAX_CONCURRENT_STREAMS. OkHttp assumes that a new connection has no
+ * limit, and stops counting a cancelled stream before it writes RST_STREAM. The server would reject the excess streams
+ * after they were sent, leaving the outcome of writes unknown.
  *
- * <p>No stream begins before the server's settings have come. So a request stays unsent if a balancer without members
- * accepts the connection and closes it. Thread-safe.
+ * <p>No stream starts until the server's SETTINGS frame arrives. If a load balancer with no backends accepts the
+ * connection and then closes it, the request is therefore known to be unsent. Thread-safe.
  */
 final class StreamLimit {
-    /** If the server sends anything but settings, OkHttp closes the socket without another read or any event. */
+    /**
+     * How often to check for a closed socket while waiting for SETTINGS. If the server sends anything else first,
+     * OkHttp closes the socket without reading again or firing an event.
+     */
     private static final int CLOSE_CHECK_MILLIS = 100;
 
-    /** How long a cancelled stream still counts. OkHttp writes its reset on another thread, without any event. */
+    /**
+     * How long a cancelled stream still counts toward the limit. OkHttp writes RST_STREAM on another thread, and does
+     * not report when it is done.
+     */
     private static final long RESET_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final CompletableFuture<Boolean> known = new CompletableFuture<>();
@@ -41,20 +47,25 @@ final class StreamLimit {
         known.complete(true);
     }
 
-    /** Lets the exchanges fail that wait for the server's settings. */
+    /** Fails every exchange that is still waiting for the server's SETTINGS frame. */
     void end(IOException cause) {
         end = cause;
         known.complete(true);
     }
 
-    /** Takes a stream. Waits for the server's settings, and for resets. Returns false if the connection is full. */
+    /**
+     * Reserves a stream slot, waiting if necessary for the server's SETTINGS frame or for pending resets. Returns false
+     * if the connection is full.
+     */
     boolean acquire(Call call, Socket socket) throws IOException {
         try {
             if (limit == 0) {
                 awaitSettings(call, socket);
             }
             while (!tryAcquire(call)) {
-                Thread.sleep(1); // OkHttp learns the limit on another thread, and offers this connection until then.
+                // Avoid a busy loop: OkHttp keeps offering this connection until another thread has applied the
+                // server's limit.
+                Thread.sleep(1);
                 if (call.isCanceled() || isFullAfterResets()) {
                     return false;
                 }
@@ -103,7 +114,10 @@ final class StreamLimit {
         }
     }
 
-    /** Allows no more streams if there are some, and all are cancelled. Returns whether that is so. */
+    /**
+     * Stops accepting streams if there is at least one active call and all of them are cancelled. Returns whether the
+     * connection is now abandoned.
+     */
     synchronized boolean giveUpIfAbandoned() {
         isGivenUp |= !streams.isEmpty() && streams.stream().allMatch(Call::isCanceled);
         return isGivenUp;

@@ -6,9 +6,9 @@ import okhttp3.Call;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The place of a call on an HTTP/2 connection.
+ * A call's slot in an HTTP/2 connection's {@link StreamLimit}.
  *
- * @param tcp the connection's socket, below TLS; null if it is a customizer's
+ * @param tcp the underlying TCP socket, or null if a customizer supplied the socket
  */
 record TakenStream(StreamLimit limit, Call call, @Nullable Socket tcp) {
 
@@ -17,7 +17,8 @@ record TakenStream(StreamLimit limit, Call call, @Nullable Socket tcp) {
     }
 
     /**
-     * Closes the connection if all its calls are cancelled. Nothing else ends a write that the server does not read.
+     * Closes the connection if all its calls are cancelled. This is the only way to abort an OkHttp write that the
+     * server is not reading.
      *
      * @return false if another call still needs the connection
      */
@@ -31,7 +32,7 @@ record TakenStream(StreamLimit limit, Call call, @Nullable Socket tcp) {
         try {
             tcp.close();
         } catch (IOException failed) {
-            // The socket is closed all the same.
+            // The socket is closed even if close() throws.
         }
         return true;
     }

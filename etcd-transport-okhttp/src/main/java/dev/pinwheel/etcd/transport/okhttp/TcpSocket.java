@@ -11,12 +11,15 @@ import java.net.SocketException;
 import java.nio.channels.SocketChannel;
 import org.jspecify.annotations.Nullable;
 
-/** A socket with an input for the protocol that it speaks without TLS. Forwards what OkHttp uses. */
+/**
+ * Wraps a socket so that cleartext input passes through {@link Http1Input} or {@link Http2Input}. Delegates only the
+ * methods that OkHttp uses.
+ */
 @SuppressWarnings("UnsynchronizedOverridesSynchronized") // The wrapped socket is safe for use by many threads.
 final class TcpSocket extends Socket {
     private final Socket socket;
     private final boolean isHttp2;
-    private final @Nullable InetAddress address; // Replaces the one that OkHttp asks for.
+    private final @Nullable InetAddress address; // If set, overrides the address that OkHttp connects to.
     private @Nullable InputStream input;
 
     TcpSocket(Socket socket, boolean isHttp2, @Nullable InetAddress address) {
@@ -25,7 +28,7 @@ final class TcpSocket extends Socket {
         this.isHttp2 = isHttp2;
     }
 
-    /** Returns the wrapped socket, with the plain input. */
+    /** Returns the underlying socket, whose input is not filtered. */
     Socket unwrapped() {
         return socket;
     }

@@ -8,27 +8,28 @@ import okio.BufferedSink;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request body whose bytes are known from the start.
+ * A fixed-length request body.
  *
- * <p>Over HTTP/2, OkHttp waits for a larger window before it has flushed the bytes that filled the window. The server
- * may then wait for those bytes forever. So a body that might have to wait is flushed part by part.
+ * <p>Over HTTP/2, OkHttp waits for a WINDOW_UPDATE without flushing the bytes that filled the window, while the server
+ * may be waiting for those bytes. To avoid that deadlock, a body that might exceed the window is flushed in chunks.
  */
 final class WholeRequestBody extends RequestBody {
-    /** OkHttp buffers up to 16,384 bytes. A part stays below that size, so OkHttp sends it only when we flush. */
+    /** The chunk size. It is below OkHttp's 16,384-byte buffer size, so OkHttp sends a chunk only when we flush. */
     private static final int MAX_PART_BYTES = 16_000;
 
     private final byte[] bytes;
-    private volatile IntSupplier maxUnflushed = () -> Integer.MAX_VALUE; // HTTP/1.1 has no windows.
+    private volatile IntSupplier maxUnflushed = () -> Integer.MAX_VALUE; // HTTP/1.1 has no flow control.
 
     WholeRequestBody(byte[] bytes) {
         this.bytes = bytes;
     }
 
     /**
-     * Tells the body that it goes over HTTP/2. A body of one part that fits the window still takes a single write. A
-     * longer one takes several anyway, and the window may shrink between them.
+     * Enables flushing in chunks, for HTTP/2. A body that fits both one chunk and the window is still sent in a single
+     * write. Longer bodies are always flushed in chunks, because they need several writes anyway and the window may
+     * shrink in between.
      *
-     * @param window returns the window that the server gives a new stream
+     * @param window supplies the server's initial stream window size
      */
     void useWindow(IntSupplier window) {
         maxUnflushed = () -> Math.min(window.getAsInt(), MAX_PART_BYTES);
@@ -36,7 +37,7 @@ final class WholeRequestBody extends RequestBody {
 
     @Override
     public @Nullable MediaType contentType() {
-        return null; // The request has the header already.
+        return null; // Content-Type is already among the request's headers.
     }
 
     @Override
@@ -50,7 +51,8 @@ final class WholeRequestBody extends RequestBody {
             sink.write(bytes);
             return;
         }
-        // The last byte leaves with the end of the stream, so that the server cannot answer before the request ends.
+        // Leave the last byte unflushed, so that it is sent with END_STREAM and the server cannot respond before the
+        // request ends.
         int last = bytes.length - 1;
         for (int from = 0; from < last; from += MAX_PART_BYTES) {
             sink.write(bytes, from, Math.min(MAX_PART_BYTES, last - from));

@@ -1,6 +1,6 @@
 /**
- * The HTTP transport on OkHttp. Users need {@link dev.pinwheel.etcd.transport.okhttp.OkHttpTransportFactory} only to
- * change the native client.
+ * The OkHttp transport. You only need to use {@link dev.pinwheel.etcd.transport.okhttp.OkHttpTransportFactory} directly
+ * to customize the OkHttp client.
  */
 @NullMarked
 package dev.pinwheel.etcd.transport.okhttp;
