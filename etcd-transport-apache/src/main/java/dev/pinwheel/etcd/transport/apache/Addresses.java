@@ -21,7 +21,10 @@ record Addresses(Target target, DnsResolver resolver) {
                 : resolver.resolve(host.getHostName());
     }
 
-    /** Another host is a customizer's proxy. */
+    /**
+     * Whether the route specifies the address for this host. It does not for a customizer's proxy, which is a different
+     * host.
+     */
     private boolean isChosen(HttpHost host) {
         return target.route().address().isPresent() && target.host().equalsIgnoreCase(host.getHostName());
     }

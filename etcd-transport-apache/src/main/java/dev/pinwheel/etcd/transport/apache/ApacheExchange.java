@@ -27,7 +27,10 @@ import org.apache.hc.core5.http.nio.CapacityChannel;
 import org.apache.hc.core5.http.protocol.HttpContext;
 import org.jspecify.annotations.Nullable;
 
-/** One exchange on HttpClient: passes demand and cancellation on to it, and its response to {@link SerialExchange}. */
+/**
+ * One exchange on the asynchronous client. Forwards demand and cancellation to HttpClient, and the response to
+ * {@link SerialExchange}.
+ */
 final class ApacheExchange implements SerialExchange.Stack, AsyncResponseConsumer<ApacheExchange> {
     private static final String IN_CONTEXT = ApacheExchange.class.getName();
 
@@ -87,7 +90,8 @@ final class ApacheExchange implements SerialExchange.Stack, AsyncResponseConsume
         client.execute(producer, this, context, new FutureCallback<ApacheExchange>() {
             @Override
             public void completed(ApacheExchange result) {
-                // The connection is still leased, so releaseResources() reports the end (T6.4).
+                // The connection is still leased here. releaseResources() completes the exchange once the connection
+                // can be reused (T6.4).
             }
 
             @Override
@@ -107,7 +111,7 @@ final class ApacheExchange implements SerialExchange.Stack, AsyncResponseConsume
         return context.getAttribute(IN_CONTEXT) instanceof ApacheExchange exchange ? exchange : null;
     }
 
-    /** Called when HttpClient has no pooled connection for the exchange of this context. */
+    /** Records that the context's exchange is opening a new connection, because none was pooled. */
     static void connecting(HttpContext context) {
         ApacheExchange exchange = of(context);
         if (exchange != null) {
@@ -123,7 +127,9 @@ final class ApacheExchange implements SerialExchange.Stack, AsyncResponseConsume
         }
     }
 
-    /** Keeps what {@link #abort} needs, and returns a scope in which every step can be cancelled. */
+    /**
+     * Saves the exec runtime for {@link #abort}, and returns a copy of the scope that uses {@link CancellableSteps}.
+     */
     AsyncExecChain.Scope running(AsyncExecChain.Scope scope) {
         runtime = scope.execRuntime;
         return new AsyncExecChain.Scope(
@@ -137,15 +143,15 @@ final class ApacheExchange implements SerialExchange.Stack, AsyncResponseConsume
                 scope.execCount);
     }
 
-    /** Returns whether the exchange has a pooled connection, and its request was not sent on it. */
+    /** Returns whether the exchange leased a pooled connection but has not sent its request, so a retry is safe. */
     boolean hasMissedConnection() {
         AsyncExecRuntime started = runtime;
         return phase.get() == Phase.PREPARED && !hasConnected && started != null && started.isEndpointAcquired();
     }
 
     /**
-     * Called before the first byte can be sent, also on the connections of a customizer's pool. Throws if the request
-     * of this context must not be sent.
+     * Marks the context's request as possibly sent, or throws if it must not be sent. Called before the first byte can
+     * be written, even with a customizer's connection manager.
      */
     static void sending(HttpContext context) throws IOException {
         ApacheExchange exchange = of(context);
@@ -154,7 +160,10 @@ final class ApacheExchange implements SerialExchange.Stack, AsyncResponseConsume
         }
     }
 
-    /** Called before the request interceptors if {@link #sendingOverHttp2} follows them. */
+    /**
+     * Disables {@link #sending} for this exchange, because {@link #sendingOverHttp2} will run after the request
+     * interceptors instead. Must be called before those interceptors.
+     */
     static void preparingForHttp2(HttpContext context) {
         ApacheExchange exchange = of(context);
         if (exchange != null) {
@@ -163,18 +172,22 @@ final class ApacheExchange implements SerialExchange.Stack, AsyncResponseConsume
     }
 
     /**
-     * As {@link #sending}, for a request that may still wait in the queue of one of our HTTP/2 connections. Once it has
-     * left that queue, an exception would end the shared connection.
+     * Like {@link #sending}, but for our HTTP/2 connections. Called before the request is queued, because once HttpCore
+     * has dequeued it, an exception would close the shared connection.
      */
     static void sendingOverHttp2(HttpContext context, Http2Stream stream) throws IOException {
         ApacheExchange exchange = of(context);
         if (exchange != null) {
             exchange.markSent();
-            exchange.stream = stream; // Only the first stream can prove that the request was not processed.
+            // Set this after markSent(), so that a rejected retry cannot replace the original stream. Only that stream
+            // can prove that the request was not processed.
+            exchange.stream = stream;
         }
     }
 
-    /** Lets the request be sent once (T6.1), unless the exchange has ended (T5.3). */
+    /**
+     * Marks the request as possibly sent. Throws if it was already sent (T6.1), or if the exchange was aborted (T5.3).
+     */
     private void markSent() throws IOException {
         Phase before = phase.compareAndExchange(Phase.PREPARED, Phase.MAYBE_SENT);
         if (before == Phase.NEVER_SENT) {
@@ -208,7 +221,7 @@ final class ApacheExchange implements SerialExchange.Stack, AsyncResponseConsume
         exchange.fail(new TransportException(reason.kind(), !maybeSent(), String.valueOf(reason.getMessage()), null));
     }
 
-    /** HttpClient's own cancel leaves the socket open and its place in the pool taken. */
+    /** Discards the connection, because HttpClient's own cancellation can leave the socket open and still leased. */
     private void closeConnection() {
         AsyncExecRuntime started = runtime;
         if (started != null) {
@@ -258,7 +271,8 @@ final class ApacheExchange implements SerialExchange.Stack, AsyncResponseConsume
     private void responseEnded() {
         complete = true;
         if (!request.isSent()) {
-            // The server does not need the rest of the request, and HttpClient would wait until it is sent (T8.11).
+            // Abandon the rest of the request. The server no longer needs it, but HttpClient would not complete the
+            // exchange until it is sent (T8.11).
             request.stop();
             closeConnection();
             releaseResources();
@@ -280,7 +294,8 @@ final class ApacheExchange implements SerialExchange.Stack, AsyncResponseConsume
         if (http2.isBeyondGoAway()) {
             return failures.afterGoAway(failure);
         }
-        // The lock of Http2Session keeps a request from being sent after HttpCore has called it "not executed".
+        // RequestNotExecutedException can be trusted if no stream was opened, because Http2Session's lock prevents the
+        // request from being sent afterwards.
         boolean isUnopened = failure instanceof RequestNotExecutedException && http2.id() == 0;
         return Failures.isRefusal(failure)
                 ? failures.refused(failure, !isUnopened && request.mayHaveLeft())

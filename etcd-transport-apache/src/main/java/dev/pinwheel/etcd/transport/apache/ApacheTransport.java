@@ -25,7 +25,7 @@ import org.apache.hc.client5.http.impl.classic.CloseableHttpClient;
 import org.apache.hc.core5.io.CloseMode;
 import org.apache.hc.core5.util.TimeValue;
 
-/** HttpClient's two clients, asynchronous and classic, with their threads and their open exchanges. */
+/** Runs exchanges on HttpClient's asynchronous and classic clients, and owns both clients and their threads. */
 final class ApacheTransport implements Transport {
     private static final int MAX_LOOKUPS = 32;
     private static final int LOOKUP_IDLE_SECONDS = 10;
@@ -86,7 +86,7 @@ final class ApacheTransport implements Transport {
         }
     }
 
-    /** Returns an executor with several threads, because the lookup of a host name cannot be interrupted. */
+    /** Creates the executor for DNS lookups. It has several threads, because a hung lookup cannot be interrupted. */
     private static ExecutorService lookups(ThreadFactory threads) {
         ThreadPoolExecutor pool = new ThreadPoolExecutor(
                 MAX_LOOKUPS, MAX_LOOKUPS, LOOKUP_IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), threads);
@@ -97,7 +97,7 @@ final class ApacheTransport implements Transport {
     @Override
     public void close() {
         closed = true;
-        open.close(); // Before the clients, whose own close completes nothing.
+        open.close(); // Fail open exchanges first, because closing the clients would not complete them.
         timer.shutdownNow();
         lookups.shutdownNow();
         routes.close();
@@ -108,11 +108,11 @@ final class ApacheTransport implements Transport {
     }
 
     /**
-     * Waits until HttpCore's I/O threads have ended. If their selectors were closed while they open a socket, that
-     * socket would stay open for ever. Only a server that does not accept a connection makes this take the whole time.
+     * Waits briefly for HttpCore's I/O threads to exit, because closing a selector while its thread is opening a socket
+     * would leak that socket. The wait times out only if a server is not accepting a pending connection.
      */
     private void awaitShutdown() {
-        boolean isInterrupted = Thread.interrupted(); // Otherwise there would be no wait.
+        boolean isInterrupted = Thread.interrupted(); // Clear the flag, or the wait would throw immediately.
         try {
             client.awaitShutdown(SHUTDOWN_TIMEOUT);
         } catch (InterruptedException interrupted) {

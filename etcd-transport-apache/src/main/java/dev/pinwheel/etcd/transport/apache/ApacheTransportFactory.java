@@ -16,30 +16,31 @@ import org.apache.hc.client5.http.impl.async.HttpAsyncClientBuilder;
 import org.apache.hc.client5.http.impl.classic.HttpClientBuilder;
 
 /**
- * Creates transports on Apache HttpClient 5. Its asynchronous client does not need a thread for each watch. Its classic
- * client runs blocking calls on the caller's own thread.
+ * Creates transports that use Apache HttpClient 5. Each transport has two clients with separate connection pools. The
+ * asynchronous client runs watches and asynchronous calls, without needing a thread for each. The classic client runs
+ * blocking HTTP/1.1 calls on the caller's thread.
  *
- * <p>Each client has its own connection pool. If {@link TransportConfig#maxConnectionsPerEndpoint()} limits
- * connections, the asynchronous client also runs the blocking calls, because two pools cannot share a limit.
+ * <p>If {@link TransportConfig#maxConnectionsPerEndpoint()} sets a limit, the asynchronous client also runs blocking
+ * calls, because two pools cannot share a limit.
  *
- * <p>Speaks HTTP/1.1, or with {@link Http2#PRIOR_KNOWLEDGE} only HTTP/2. Then the asynchronous client runs all calls,
- * and they share connections.
+ * <p>A transport speaks either HTTP/1.1 or, with {@link Http2#PRIOR_KNOWLEDGE}, only HTTP/2. The v3 API always uses
+ * HTTP/2. In that mode, the asynchronous client runs all calls over shared connections.
  *
- * <p>Honours every option of {@link TransportConfig}, except {@link Http2#NEGOTIATE}, which it refuses. If a host has
- * several addresses, a transport tries them one after the other, within one connect timeout. The timeout does not end a
- * slow lookup of the host's name.
+ * <p>Supports every {@link TransportConfig} option except {@link Http2#NEGOTIATE}, which it rejects. If a host has
+ * several addresses, the transport tries them in turn within a single connect timeout. That timeout does not cover the
+ * DNS lookup.
  *
- * <p>Runs on HttpClient 5.5 with HttpCore 5.3.4 to 5.5, on 5.6 with HttpCore 5.4 or 5.5, and on 5.7 with HttpCore 5.5.
- * To choose the versions, manage those of {@code httpclient5}, {@code httpcore5} and {@code httpcore5-h2} in the
- * application's build.
+ * <p>Supports HttpClient 5.5 with HttpCore 5.3.4 to 5.5, HttpClient 5.6 with HttpCore 5.4 or 5.5, and HttpClient 5.7
+ * with HttpCore 5.5. To choose versions, pin {@code httpclient5}, {@code httpcore5} and {@code httpcore5-h2} in your
+ * build's dependency management.
  *
- * <p>Immutable, and safe for use by many threads.
+ * <p>This class is immutable and thread-safe.
  */
 public final class ApacheTransportFactory implements TransportFactory {
     private final Customizers customizers;
     private final DnsResolver resolver;
 
-    /** Creates a factory whose transports have only the settings that the contract of transports requires. */
+    /** Creates a factory without customizers. */
     public ApacheTransportFactory() {
         this(Customizers.NONE, SystemDefaultDnsResolver.INSTANCE);
     }
@@ -50,47 +51,50 @@ public final class ApacheTransportFactory implements TransportFactory {
     }
 
     /**
-     * Returns a factory that passes the builder of each transport's asynchronous client to {@code customizer}, for
-     * settings that {@link TransportConfig} does not have.
+     * Returns a factory that passes each transport's asynchronous client builder to {@code customizer}, for settings
+     * that {@link TransportConfig} does not cover. Blocking v2 calls normally use the classic client, so apply the same
+     * settings with {@link #customizeClassic}.
      *
-     * <p>The builder already has the settings of this library. The contract of transports does not cover what the
-     * customizer changes. The builder's settings for HTTP/1.1 messages, such as limits and the reuse strategy, have no
-     * effect. Several customizers run in the order in which they were added.
+     * <p>The builder already has Pinwheel's settings, and the transport's guarantees do not cover your changes. The
+     * builder's HTTP/1.1 settings, such as message limits and the connection reuse strategy, have no effect.
+     * Customizers run in the order they were added.
      *
-     * <p>It is safe to add interceptors that observe or add headers, and for the v2 API to set an HTTP proxy. If a
-     * request or response interceptor throws an exception, only its own request fails. An interceptor must not block,
-     * because it can run on the caller's thread or on an I/O thread. The strategies for retries and redirects have no
-     * effect. An interceptor can retry only as long as nothing was sent; after that the transport refuses the
-     * repetition, and the outcome of a write is unknown. It is not safe to replace a request's context or its response,
-     * to throw from the callback of an exec interceptor, or to send the request with another client.
+     * <p>You can safely add interceptors that observe traffic or add headers and, for the v2 API, set an HTTP proxy. If
+     * a request or response interceptor throws, only that request fails. Interceptors must not block, because they can
+     * run on the caller's thread or on an I/O thread. Retry and redirect strategies have no effect. An interceptor can
+     * retry only if nothing has been sent; otherwise the transport rejects the retry, and a write's outcome is unknown.
+     * It is not safe to replace a request's context or response, to throw from an exec interceptor's callback, or to
+     * send the request through another client.
      *
      * <p>The transport ignores the JVM's proxy settings. To use them, call
-     * {@code setProxySelector(ProxySelector.getDefault())}, because {@code useSystemProperties()} does nothing since
-     * HttpClient 5.7.
+     * {@code setProxySelector(ProxySelector.getDefault())}, because {@code useSystemProperties()} has no effect in
+     * HttpClient 5.7 and later.
      *
-     * <p>A connection manager is safe only for the v2 API over http. It ignores the client's {@code tls(…)}: unless you
-     * configure TLS in the manager itself, it trusts the CAs of the platform, and lacks your client certificate.
+     * <p>A custom connection manager is safe only for the v2 API over http. It ignores the etcd client's {@code tls(…)}
+     * option, so unless you configure TLS on the manager itself, it trusts the platform's CAs and does not present your
+     * client certificate.
      *
-     * <p>Do not set a connection manager for the v3 API. Its connections lack this transport's corrections of HTTP/2.
-     * For example, they fail over https, because HttpClient rejects etcd's default limit of concurrent streams.
+     * <p>Do not set a connection manager for the v3 API, because its connections would bypass this transport's HTTP/2
+     * workarounds. For example, they fail over https, because HttpClient rejects etcd's default concurrent stream
+     * limit.
      *
-     * <p>With a customizer's own proxy or resolver, the client can no longer choose among the addresses of a name. With
-     * a customizer's connection manager, HttpClient does not close the connections that the client has replaced.
+     * <p>With a custom proxy or connection manager, the etcd client can no longer choose among a host's addresses. A
+     * custom connection manager also does not close connections that the etcd client has decided to replace.
      *
-     * @param customizer changes the builder; called once for each transport, on the thread that calls {@link #create}
+     * @param customizer modifies the builder; called once per transport, on the thread that calls {@link #create}
      */
     public ApacheTransportFactory customize(Consumer<HttpAsyncClientBuilder> customizer) {
         return new ApacheTransportFactory(customizers.and(requireNonNull(customizer, "customizer")), resolver);
     }
 
     /**
-     * Does the same as {@link #customize} for the classic client, which runs blocking calls unless
-     * {@link TransportConfig#maxConnectionsPerEndpoint()} sets a limit.
+     * Like {@link #customize}, but for the classic client. That client runs blocking HTTP/1.1 calls, unless
+     * {@link TransportConfig#maxConnectionsPerEndpoint()} sets a limit. The v3 API never uses it.
      *
      * <p>The same settings are safe. If the customizer enables authentication and provides credentials, the classic
-     * client may also repeat a request after status 401 or 407, because the server has not processed it then.
+     * client may also resend a request after a 401 or 407, which means that the server did not process it.
      *
-     * @param customizer changes the builder; called once for each transport, on the thread that calls {@link #create}
+     * @param customizer modifies the builder; called once per transport, on the thread that calls {@link #create}
      */
     public ApacheTransportFactory customizeClassic(Consumer<HttpClientBuilder> customizer) {
         return new ApacheTransportFactory(customizers.andClassic(requireNonNull(customizer, "customizer")), resolver);
@@ -107,7 +111,10 @@ public final class ApacheTransportFactory implements TransportFactory {
         return "apache";
     }
 
-    /** Exchanges can run on the caller's thread. All others need no thread while they wait. */
+    /**
+     * Supports gRPC, routes and TLS server names. Blocking exchanges can run on the caller's thread, and other
+     * exchanges do not occupy a thread while they wait.
+     */
     @Override
     public Set<Capability> capabilities() {
         return Set.of(Capability.CALLER_RUNS, Capability.GRPC, Capability.ROUTES, Capability.SERVER_NAME);
@@ -116,9 +123,8 @@ public final class ApacheTransportFactory implements TransportFactory {
     /**
      * Creates a transport with its own connections and threads, without any network I/O.
      *
-     * @throws UnsupportedOptionException if the configuration asks to negotiate HTTP/2
-     * @throws IllegalStateException if the application brings a version of HttpClient or HttpCore that this transport
-     *     does not support
+     * @throws UnsupportedOptionException if the configuration specifies {@link Http2#NEGOTIATE}
+     * @throws IllegalStateException if the HttpClient or HttpCore version on the class path is unsupported
      */
     @Override
     public Transport create(TransportConfig config) {

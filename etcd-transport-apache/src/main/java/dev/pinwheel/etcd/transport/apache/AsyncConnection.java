@@ -29,10 +29,10 @@ import org.apache.hc.core5.reactor.ProtocolIOSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * HTTP/1.1 on one asynchronous connection, strict where HttpCore is not.
+ * An asynchronous HTTP/1.1 connection that rejects truncated responses and unsolicited bytes.
  *
- * <p>HttpCore takes the end of the connection for the end of a head or of the last chunk, so that a cut response looks
- * complete. It also keeps bytes that arrive after a response, and reads them as the start of the next one.
+ * <p>HttpCore treats EOF as the end of the headers or of the last chunk, so a truncated response looks complete. It
+ * also keeps any bytes that follow a response, and parses them as the start of the next one.
  */
 final class AsyncConnection extends ClientHttp1StreamDuplexer {
     private static final Http1Config LIMITS = NativeClient.http1();

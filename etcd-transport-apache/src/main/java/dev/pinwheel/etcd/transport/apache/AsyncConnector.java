@@ -31,8 +31,8 @@ import org.apache.hc.core5.util.Timeout;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens connections for the asynchronous client without blocking the thread that asks for them (T2.2): HttpClient's own
- * operator looks up the host's name on that thread.
+ * Opens connections for the asynchronous client without blocking the calling thread (T2.2). HttpClient's own operator
+ * would do the DNS lookup on that thread.
  */
 final class AsyncConnector implements AsyncClientConnectionOperator {
     private final AsyncClientConnectionOperator nativeOperator;
@@ -44,13 +44,12 @@ final class AsyncConnector implements AsyncClientConnectionOperator {
     private final Duration connectTimeout;
 
     /**
-     * Prepares to open connections.
+     * Creates a connector.
      *
      * @param protocol creates the handler for each new session
-     * @param onEnd takes what has to be cancelled if the exchange of a context ends before its request is sent
-     * @param lookups runs the lookups of names
-     * @param connectTimeout the most that a connection may take, with its TLS handshake and all addresses of its host;
-     *     zero for no limit
+     * @param onEnd registers a step to cancel if the context's exchange ends before its request is sent
+     * @param lookups runs DNS lookups
+     * @param connectTimeout the total timeout for all of a host's addresses, including TLS handshakes; zero for none
      */
     AsyncConnector(
             AsyncClientConnectionOperator nativeOperator,
@@ -115,7 +114,8 @@ final class AsyncConnector implements AsyncClientConnectionOperator {
             FutureCallback<ManagedAsyncClientConnection> callback) {
         ApacheExchange.connecting(context);
         BasicFuture<ManagedAsyncClientConnection> connection = new BasicFuture<>(callback);
-        // Lets HttpCore close a socket whose exchange ended before the server accepted the connection.
+        // Also give HttpCore the timeout, so that it closes a socket that is still connecting after its exchange has
+        // ended.
         Timeout limit = Timeout.ofMilliseconds(Timeouts.millis(connectTimeout));
         ConnectAttempts.Opener opener = (address, connected, ready) -> nativeOperator.connect(
                 (endpoint, remote, local, maxWait, about, opened) ->

@@ -16,10 +16,10 @@ import org.apache.hc.core5.util.Timeout;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Leases the connections of the asynchronous client from the {@link RoutePool} of each exchange.
+ * Leases the asynchronous client's connections from each exchange's {@link RoutePool}.
  *
- * <p>Leases them also to threads that are interrupted meanwhile (T2.2). HttpClient's pool waits for its lock, and takes
- * an interrupt of that wait for a cancellation of the exchange.
+ * <p>Retries the lease if the calling thread is interrupted (T2.2). HttpClient's pool treats an interrupt while it
+ * waits for its lock as a cancellation of the exchange.
  */
 final class AsyncLeases implements AsyncClientConnectionManager {
     private final Map<AsyncConnectionEndpoint, AsyncClientConnectionManager> leased = new ConcurrentHashMap<>();
@@ -49,12 +49,14 @@ final class AsyncLeases implements AsyncClientConnectionManager {
         }
     }
 
-    /** Passes everything on but the cancellation by an interrupt, which comes while the pool is asked. */
+    /**
+     * Forwards the lease's result, but suppresses a cancellation caused by an interrupt during {@code pool.lease()}.
+     */
     private final class Lease implements FutureCallback<AsyncConnectionEndpoint> {
         private final AsyncClientConnectionManager pool;
         private final FutureCallback<AsyncConnectionEndpoint> exchange;
         private volatile @Nullable Thread asking = Thread.currentThread();
-        private boolean isInterrupted; // Used only by the thread that asks.
+        private boolean isInterrupted; // Used only by the thread that requests the lease.
 
         private Lease(AsyncClientConnectionManager pool, FutureCallback<AsyncConnectionEndpoint> exchange) {
             this.pool = pool;
@@ -124,7 +126,7 @@ final class AsyncLeases implements AsyncClientConnectionManager {
     private AsyncClientConnectionManager poolOf(AsyncConnectionEndpoint endpoint) {
         AsyncClientConnectionManager pool = leased.get(endpoint);
         if (pool == null) {
-            throw new ConnectionShutdownException(); // As HttpClient's pool, after the exchange has given it back.
+            throw new ConnectionShutdownException(); // HttpClient's pool throws the same for a released endpoint.
         }
         return pool;
     }

@@ -34,7 +34,7 @@ final class CallerExchange implements SerialExchange.Stack {
 
     // Used only by the caller's thread.
     private boolean maybeSent;
-    private boolean isChallenged; // The response to the last request has asked for credentials.
+    private boolean isChallenged; // Whether the last response was a 401 or 407.
     private boolean over;
     private @Nullable ClassicHttpResponse response;
     private InputStream body = InputStream.nullInputStream();
@@ -172,7 +172,7 @@ final class CallerExchange implements SerialExchange.Stack {
                 response.close();
             }
         } catch (IOException closed) {
-            // The connection is closed all the same.
+            // The connection is closed even if close() throws.
         }
     }
 }

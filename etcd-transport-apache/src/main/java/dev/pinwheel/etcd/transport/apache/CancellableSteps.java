@@ -6,10 +6,10 @@ import org.apache.hc.core5.concurrent.Cancellable;
 import org.apache.hc.core5.concurrent.CancellableDependency;
 
 /**
- * Cancels every step that an exchange has gone through.
+ * Cancels every step that an exchange has registered.
  *
- * <p>HttpClient's own class cancels only the step that was set last. On a reused connection that is the lease of the
- * connection, which is already complete, and not the request.
+ * <p>HttpClient's own implementation cancels only the most recently registered step. On a reused connection, that is
+ * the completed connection lease rather than the request.
  */
 final class CancellableSteps implements CancellableDependency {
     private final List<Cancellable> steps = new ArrayList<>(2);

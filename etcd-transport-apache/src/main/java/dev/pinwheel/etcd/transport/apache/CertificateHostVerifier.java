@@ -6,7 +6,10 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.apache.hc.client5.http.ssl.HttpClientHostnameVerifier;
 
-/** Checks the host after the handshake, because a user's trust manager may check only the chain (T1.5). */
+/**
+ * Verifies the hostname after the handshake, because a user's trust manager may check only the certificate chain
+ * (T1.5).
+ */
 final class CertificateHostVerifier implements HttpClientHostnameVerifier {
 
     @Override

@@ -23,8 +23,8 @@ import org.apache.hc.core5.util.Timeout;
 /** Configures HttpClient's classic client, for blocking calls, in the same way as {@link NativeClient}. */
 final class ClassicClient {
     /**
-     * Replaces "disabled", with which the classic client does not wait for a connection that another thread is just
-     * returning, but fails.
+     * Used instead of {@code Timeout.DISABLED}, which makes the classic client fail immediately rather than wait for
+     * another thread to release a connection.
      */
     private static final Timeout FOREVER = Timeout.ofDays(10_000);
 
@@ -42,12 +42,14 @@ final class ClassicClient {
                 .disableAuthCaching()
                 .disableContentCompression()
                 .disableConnectionState();
-        if (HttpClientVersion.usesJvmSettingsByDefault()) { // Otherwise this would defeat useSystemProperties().
+        // Override the JVM's proxy and credentials. On older versions this is unnecessary, and would break a
+        // customizer's useSystemProperties().
+        if (HttpClientVersion.usesJvmSettingsByDefault()) {
             builder.setProxySelector(new NoProxySelector())
                     .setDefaultCredentialsProvider(new BasicCredentialsProvider());
         }
         customizer.accept(builder);
-        // It is added last, so that no interceptor of a customizer comes between it and the connection.
+        // Add this interceptor last, so that no customizer's interceptor runs between it and the connection.
         builder.addExecInterceptorBefore(ChainElement.MAIN_TRANSPORT.name(), "sending", (request, scope, chain) -> {
             CallerExchange exchange = CallerExchange.of(scope.clientContext);
             return exchange == null ? chain.proceed(request, scope) : exchange.transmit(request, scope, chain);
@@ -76,7 +78,7 @@ final class ClassicClient {
                 .setDefaultConnectionConfig(ConnectionConfig.custom()
                         .setConnectTimeout(Timeout.DISABLED) // ClassicConnector applies it.
                         .setSocketTimeout(Timeout.DISABLED) // A watch may be silent for hours (T6.5).
-                        .setValidateAfterInactivity(TimeValue.ZERO_MILLISECONDS) // Always (T4.5, T7.4).
+                        .setValidateAfterInactivity(TimeValue.ZERO_MILLISECONDS) // Before every reuse (T4.5, T7.4).
                         .build())
                 .build();
     }

@@ -23,8 +23,8 @@ import org.apache.hc.core5.io.CloseMode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A blocking connection that is strict where HttpCore is not. It accepts only complete responses, and is not reused if
- * it has unread bytes. Unlike HttpClient's own, it logs no headers and no bodies (T1.6).
+ * A blocking HTTP/1.1 connection. Unlike HttpClient's own, it rejects truncated responses, is not reused if it has
+ * unread bytes, and never logs headers or bodies (T1.6).
  */
 final class ClassicConnection extends DefaultBHttpClientConnection implements ManagedHttpClientConnection {
     private final WholeHeads heads;
@@ -56,7 +56,10 @@ final class ClassicConnection extends DefaultBHttpClientConnection implements Ma
                 || !IdleChannel.isUsable(holder.getBaseSocket().getChannel(), System.nanoTime() - releasedAt);
     }
 
-    /** Also called with the TLS socket, after the handshake. */
+    /**
+     * Binds the socket, or closes it if this connection was closed while connecting. HttpClient calls this again with
+     * the TLS socket after the handshake.
+     */
     @Override
     protected void bind(SocketHolder socket) throws IOException {
         super.bind(socket);
@@ -86,7 +89,8 @@ final class ClassicConnection extends DefaultBHttpClientConnection implements Ma
 
     @Override
     public void passivate() {
-        releasedAt = System.nanoTime(); // The timeout stays: nothing waits for an idle connection.
+        // No need to reset the socket timeout, because nothing blocks on an idle connection.
+        releasedAt = System.nanoTime();
     }
 
     @Override
@@ -119,7 +123,7 @@ final class ClassicConnection extends DefaultBHttpClientConnection implements Ma
         }
     }
 
-    /** Throws at the end of the stream, where HttpCore would take a cut head or body for a complete one. */
+    /** Throws at EOF, because HttpCore would accept truncated headers or a truncated body as complete. */
     private static final class Endless extends FilterInputStream {
         Endless(InputStream stream) {
             super(stream);

@@ -27,9 +27,9 @@ import org.apache.hc.core5.util.Timeout;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens connections for blocking calls, so that a cancellation or an interrupt ends every wait (T2.8). For that it
- * looks up names on another thread, and uses the sockets of channels, which an interrupt closes. One deadline covers
- * all addresses of a host, with their TLS handshakes (T5.2).
+ * Opens connections for blocking calls, in a way that can always be cancelled or interrupted (T2.8): DNS lookups run on
+ * another thread, and sockets come from interruptible channels. One deadline covers all of a host's addresses,
+ * including TLS handshakes (T5.2).
  */
 final class ClassicConnector implements HttpClientConnectionOperator {
     private final TlsSocketStrategy tls;

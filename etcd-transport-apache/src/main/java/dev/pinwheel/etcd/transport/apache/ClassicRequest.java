@@ -7,8 +7,11 @@ import org.apache.hc.core5.http.HttpHost;
 import org.apache.hc.core5.http.io.entity.ByteArrayEntity;
 import org.apache.hc.core5.http.message.BasicClassicHttpRequest;
 
-/** A request for the classic client, which registers with the request what can be cancelled. */
-@SuppressWarnings("serial") // HttpClient's requests are serializable for historical reasons; this one never goes out.
+/**
+ * A request for the classic client. HttpClient registers each cancellable step with the request, which forwards it to
+ * {@link CancellableSteps}.
+ */
+@SuppressWarnings("serial") // HttpClient's requests are Serializable, but this one is never serialized.
 final class ClassicRequest extends BasicClassicHttpRequest implements CancellableDependency {
     private final HttpHost target;
     private final CancellableSteps steps;

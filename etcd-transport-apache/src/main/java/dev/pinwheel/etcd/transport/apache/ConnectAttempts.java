@@ -29,10 +29,10 @@ final class ConnectAttempts {
     interface Opener {
 
         /**
-         * Starts opening.
+         * Starts connecting.
          *
-         * @param connected takes the TCP connection, before the TLS handshake
-         * @param ready takes the connection when it can carry requests
+         * @param connected receives the TCP connection, before the TLS handshake
+         * @param ready receives the connection once it can carry requests
          */
         void open(
                 InetAddress address, Consumer<IOSession> connected, FutureCallback<ManagedAsyncClientConnection> ready);
@@ -50,8 +50,8 @@ final class ConnectAttempts {
     /**
      * Prepares to connect.
      *
-     * @param exchange takes what has to be cancelled if the exchange ends before its request is sent
-     * @param limit zero for no deadline
+     * @param exchange registers a step to cancel if the exchange ends before its request is sent
+     * @param limit the connect timeout, or zero for none
      */
     ConnectAttempts(
             InetAddress[] addresses,
@@ -69,7 +69,7 @@ final class ConnectAttempts {
         this.deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Timeouts.millis(limit));
     }
 
-    /** Tries the next address; called again only when the last one has failed. */
+    /** Tries the next address. Must not be called again until that attempt has failed. */
     void next() {
         int left = addresses.length - tried;
         Attempt attempt = new Attempt();
@@ -141,10 +141,10 @@ final class ConnectAttempts {
         }
 
         /**
-         * Closes the connection, now or as soon as there is one.
+         * Closes the connection, now or as soon as it is established.
          *
-         * <p>Does not cancel HttpCore's own connection request. If that happened while HttpCore opens the socket, the
-         * socket would stay open, and no callback would ever get it.
+         * <p>Does not cancel HttpCore's connection request, because cancelling while HttpCore is opening the socket
+         * would leak it: the socket would stay open without being passed to any callback.
          */
         private void close() {
             unwanted = true;

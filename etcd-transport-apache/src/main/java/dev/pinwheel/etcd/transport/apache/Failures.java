@@ -18,9 +18,9 @@ import org.apache.hc.core5.http2.H2Error;
 import org.apache.hc.core5.http2.H2StreamResetException;
 
 /**
- * Translates HttpClient's exceptions, by their type and by whether the request may have been sent (T5).
+ * Translates HttpClient's exceptions, based on their type and whether the request may have been sent (T5).
  *
- * @param asked where the request was to go
+ * @param asked the request URI
  */
 record Failures(URI asked) {
 
@@ -35,7 +35,10 @@ record Failures(URI asked) {
                 "a customizer tried to repeat the request, which the server may have processed; remove its retries");
     }
 
-    /** Wraps a version conflict. An Error would kill HttpCore's I/O thread, and no exchange would learn the cause. */
+    /**
+     * Wraps a {@link LinkageError} caused by mismatched library versions. Left unwrapped, it would kill HttpCore's I/O
+     * thread without telling any exchange why.
+     */
     static IOException asException(LinkageError error) {
         return new IOException(error);
     }
@@ -46,10 +49,11 @@ record Failures(URI asked) {
     }
 
     /**
-     * Describes why an exchange failed that HttpClient had accepted.
+     * Classifies a failure that occurred after HttpClient accepted the request.
      *
-     * <p>HttpCore queues a request, and calls it "not executed" if it then finds the connection closed. Over HTTP/1.1,
-     * its I/O thread may have sent the request in between, so only {@code maybeSent} counts (T5.3).
+     * <p>Only {@code maybeSent} determines whether the request was sent (T5.3). HttpCore reports
+     * {@link RequestNotExecutedException} if it finds the connection closed after queueing a request, but over HTTP/1.1
+     * its I/O thread may have sent the request in between.
      */
     TransportException classify(Throwable failure, boolean maybeSent) {
         if (!maybeSent && failure instanceof RequestNotExecutedException) {
@@ -79,7 +83,8 @@ record Failures(URI asked) {
 
     private static Kind afterSending(Throwable failure) {
         if (failure instanceof SSLHandshakeException) {
-            return Kind.TLS; // A client certificate refused late, in TLS 1.3 (T5.6).
+            // In TLS 1.3, the server rejects a client certificate after the client's handshake has finished (T5.6).
+            return Kind.TLS;
         }
         if (isMalformed(failure)) {
             return Kind.PROTOCOL;

@@ -28,16 +28,16 @@ import org.apache.hc.core5.reactor.ssl.TlsDetails;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An HTTP/2 connection that several exchanges share.
+ * An HTTP/2 connection shared by several exchanges.
  *
- * <p>HttpCore's own cancellation cannot be used. It resets a stream late or never, and then ends the whole connection
- * if a frame still arrives for that stream. HttpCore also never ends the streams that the server has refused with
- * GOAWAY. So this class sends the resets itself. When nothing more can arrive on a stream, it shows HttpCore a reset
- * that the server has not sent, and HttpCore forgets the stream.
+ * <p>This class sends RST_STREAM itself, because HttpCore's cancellation resets a stream late or never, and then closes
+ * the whole connection if another frame arrives for that stream. HttpCore also never ends streams that the server has
+ * refused with GOAWAY. In both cases, once no more frames can arrive on a stream, this class feeds HttpCore a synthetic
+ * RST_STREAM to make it discard the stream.
  */
 final class Http2Connection extends ClientH2IOEventHandler {
 
-    /** Learns whether a new connection can be used, once it is connected. */
+    /** Receives the result of a new connection's HTTP/2 handshake. */
     interface Opening {
 
         void ready(Http2Connection connection);
@@ -99,12 +99,12 @@ final class Http2Connection extends ClientH2IOEventHandler {
         return frames.maxStreams();
     }
 
-    /** Returns whether the connection has too few stream ids left for further exchanges. */
+    /** Returns whether the connection is running out of stream IDs, and must not accept new exchanges. */
     boolean isUsedUp() {
         return frames.isUsedUp();
     }
 
-    /** Returns the last id of the server's GOAWAY, if it has sent one. */
+    /** Returns the last stream ID from the server's GOAWAY, or empty if none has arrived. */
     OptionalInt lastStream() {
         return frames.lastStream();
     }
@@ -121,7 +121,9 @@ final class Http2Connection extends ClientH2IOEventHandler {
 
     void submit(Command command, Command.Priority priority) {
         session.enqueue(command, priority);
-        if (hasEnded) { // HttpCore 5.3 drains its queue before it closes the session, and may never look again.
+        // Cancel the command ourselves. HttpCore 5.3 drains its queue before it closes the session, so it can miss a
+        // command that is added in between.
+        if (hasEnded) {
             CommandSupport.cancelCommands(session);
         }
     }
@@ -139,7 +141,8 @@ final class Http2Connection extends ClientH2IOEventHandler {
             throw new SSLHandshakeException("the server does not agree to HTTP/2");
         }
         state = State.CONNECTED;
-        session.setEvent(SelectionKey.OP_WRITE); // TLS does not take data yet.
+        // Send the preface on the next event, because the TLS session does not accept data yet.
+        session.setEvent(SelectionKey.OP_WRITE);
     }
 
     private boolean hasSentPreface(IOSession ready) throws IOException {
@@ -169,17 +172,18 @@ final class Http2Connection extends ClientH2IOEventHandler {
     }
 
     /**
-     * Passes the input on, but stops at the end of the current frame to end streams. On a slow link, a read hardly ever
-     * ends there by itself. Only HttpCore knows the length of that frame, so it gets the rest byte by byte.
+     * Passes input to HttpCore, pausing at the next frame boundary to run {@link #endStreams}. On a slow link, reads
+     * rarely end at a frame boundary on their own. Only HttpCore knows the current frame's length, so the rest of that
+     * frame is fed to it one byte at a time.
      *
-     * @param source the input that TLS has decrypted, or null if it is still in the socket
+     * @param source decrypted TLS input, or null if the input is still in the socket
      */
     private void receiveWithStop(@Nullable ByteBuffer source, IOSession ready) throws IOException {
         ByteBuffer input = source;
         if (input == null) {
             input = ByteBuffer.allocate(Http2Frames.MAX_FRAME);
             if (session.read(input) < 0) {
-                super.inputReady(ready, null); // HttpCore finds the end of the input, too.
+                super.inputReady(ready, null); // Let HttpCore read the EOF itself.
                 return;
             }
             input.flip();
@@ -206,7 +210,8 @@ final class Http2Connection extends ClientH2IOEventHandler {
                 frameFactory.pollDelayedAck().ifPresent(session::send);
                 endStreams(ready);
                 if (session.needsOutput()) {
-                    super.outputReady(ready); // Once, which is enough if no stream waits for the server.
+                    // Write pending output in this event. One pass is enough unless a stream is waiting for the server.
+                    super.outputReady(ready);
                 }
             }
         } catch (LinkageError error) {
@@ -221,13 +226,16 @@ final class Http2Connection extends ClientH2IOEventHandler {
     }
 
     private boolean hasStreamsToEnd() {
-        cancelled.removeIf(stream -> !frames.isOpen(stream.id())); // HttpClient also closes the completed ones.
+        // Skip finished streams, which end up in this queue because HttpClient closes them too.
+        cancelled.removeIf(stream -> !frames.isOpen(stream.id()));
         return !cancelled.isEmpty() || frames.hasStreamsToForget();
     }
 
     private void endStreams(IOSession ready) throws IOException {
         if (lastStream().isPresent()) {
-            CommandSupport.failCommands(ready, new RequestNotExecutedException()); // Our session may hold them back.
+            // After GOAWAY, fail the queued requests. Use the underlying session, because Http2Session.poll() may hold
+            // them back.
+            CommandSupport.failCommands(ready, new RequestNotExecutedException());
         }
         while (isBetweenFrames()) {
             OptionalInt abandoned = frames.pollAbandoned();
@@ -243,7 +251,10 @@ final class Http2Connection extends ClientH2IOEventHandler {
         }
     }
 
-    /** Lets HttpCore fail the exchange of a stream as refused, unless it has ended, and forget the stream. */
+    /**
+     * Feeds HttpCore a synthetic REFUSED_STREAM reset, so that it discards the stream and fails its exchange if that is
+     * still open.
+     */
     private void forget(int stream, IOSession ready) throws IOException {
         ByteBuffer reset = frame(FrameType.RST_STREAM, stream, Integer.BYTES);
         show(reset.putInt(FrameConsts.HEAD_LEN, H2Error.REFUSED_STREAM.getCode()), ready);
@@ -255,7 +266,7 @@ final class Http2Connection extends ClientH2IOEventHandler {
         }
     }
 
-    /** Gives HttpCore only these bytes. By itself, it would go on with those in the socket. */
+    /** Feeds HttpCore exactly these bytes. Hides the socket's input, which HttpCore would otherwise read next. */
     private void show(ByteBuffer bytes, IOSession ready) throws IOException {
         session.hideInput(true);
         try {
@@ -284,7 +295,8 @@ final class Http2Connection extends ClientH2IOEventHandler {
     }
 
     private void ended(Exception cause) {
-        hasEnded = true; // Before the exchanges fail, because the next ones may start at once.
+        // Set this before failing the exchanges, so that an immediate retry does not pick this connection.
+        hasEnded = true;
         if (state == State.CONNECTED) {
             state = State.KNOWN;
             opening.failed(cause);

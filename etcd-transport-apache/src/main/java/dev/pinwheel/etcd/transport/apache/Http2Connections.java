@@ -13,8 +13,8 @@ import org.apache.hc.core5.io.CloseMode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The HTTP/2 connections to one origin. Exchanges share them, as far as the server allows (T8.5). Opens one connection
- * at a time, and only for exchanges that wait.
+ * The HTTP/2 connections to one origin. Exchanges share each connection, up to the server's stream limit (T8.5). New
+ * connections are opened one at a time, and only while exchanges are waiting.
  */
 final class Http2Connections {
 
@@ -36,7 +36,7 @@ final class Http2Connections {
             List<Lease> all;
             synchronized (Http2Connections.this) {
                 if (opening != this) {
-                    return; // No exchange waits for it any more.
+                    return; // This attempt was abandoned, so no exchange is waiting for it.
                 }
                 forget();
                 all = List.copyOf(waiting);
@@ -47,7 +47,7 @@ final class Http2Connections {
 
         @Override
         public void completed(ManagedAsyncClientConnection connected) {
-            // It is ready when the server has sent its settings.
+            // The connection is not usable until the server's SETTINGS frame arrives, which triggers ready().
         }
 
         @Override
@@ -62,7 +62,7 @@ final class Http2Connections {
         }
     }
 
-    /** The stream of one exchange, or the wait for it. */
+    /** An exchange's request for a stream. Completes when a stream has been reserved. */
     final class Lease extends BasicFuture<ManagedAsyncClientConnection> {
         private volatile @Nullable Http2Stream stream;
 
@@ -77,7 +77,7 @@ final class Http2Connections {
             }
         }
 
-        /** Gives the stream up, even if HttpClient has it already. */
+        /** Cancels the lease and closes its stream, even if the stream was already handed to HttpClient. */
         boolean end() {
             giveUp(this);
             boolean isFirst = cancel();
@@ -162,7 +162,10 @@ final class Http2Connections {
         }
     }
 
-    /** A connection without stream ids may carry a watch for ever, so it must not count toward the limit. */
+    /**
+     * Counts connections toward the connection limit. Excludes those that are out of stream IDs, because a watch may
+     * keep one open indefinitely.
+     */
     private long countNotUsedUp() {
         return open.stream().filter(shared -> !shared.connection.isUsedUp()).count();
     }

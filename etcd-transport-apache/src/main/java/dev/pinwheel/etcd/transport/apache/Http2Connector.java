@@ -17,7 +17,7 @@ import org.apache.hc.core5.util.TimeValue;
 import org.apache.hc.core5.util.Timeout;
 import org.jspecify.annotations.Nullable;
 
-/** Gives each exchange a stream of a shared HTTP/2 connection, where HttpClient asks for a new connection. */
+/** Responds to HttpClient's requests for a new connection with a stream on a shared HTTP/2 connection. */
 final class Http2Connector implements AsyncClientConnectionOperator {
     private final AsyncConnector connector;
     private final int maxConnections;

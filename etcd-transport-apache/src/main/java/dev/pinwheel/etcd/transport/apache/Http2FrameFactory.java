@@ -8,11 +8,12 @@ import org.apache.hc.core5.http2.frame.DefaultFrameFactory;
 import org.apache.hc.core5.http2.frame.RawFrame;
 
 /**
- * Creates the frames that HttpCore sends on one connection, and delays its answers to etcd's measuring pings (T8.8.1).
- * Used only by the connection's I/O thread, as far as it has state.
+ * Creates the frames that HttpCore sends on one connection, and delays the ACKs for etcd's bandwidth-probing pings
+ * (T8.8.1). Its state is confined to the connection's I/O thread.
  *
- * <p>HttpCore 5.5 ends a connection that receives more than 128 pings a second. Go's gRPC server sends a ping after
- * each request, unless its last one is still unanswered. So with one answer in 10 ms, it stays below that limit.
+ * <p>HttpCore 5.5 closes a connection that receives more than 128 pings per second. Go's gRPC server sends a ping after
+ * each request, unless the previous ping is still unacknowledged, so sending at most one ACK every 10 ms keeps it below
+ * that limit.
  */
 final class Http2FrameFactory extends DefaultFrameFactory {
     private static final long MEASURING_PAYLOAD = 0x02_04_10_10_09_0e_07_07L;
@@ -36,7 +37,7 @@ final class Http2FrameFactory extends DefaultFrameFactory {
         return pollDelayedAck().orElse(Http2Output.NO_FRAME);
     }
 
-    /** Returns the answer to a measuring ping if its time has come. The caller must send it. */
+    /** Returns the delayed PING ACK if it is due. The caller must send it. */
     Optional<RawFrame> pollDelayedAck() {
         if (!owesAck || nanoTime.getAsLong() - nextAckAt < 0) {
             return Optional.empty();

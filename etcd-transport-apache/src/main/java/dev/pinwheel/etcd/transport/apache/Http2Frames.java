@@ -16,8 +16,8 @@ import org.apache.hc.core5.http2.frame.RawFrame;
 import org.apache.hc.core5.http2.impl.nio.H2StreamListener;
 
 /**
- * Reads the frames of one connection, and corrects those that HttpCore would misunderstand. HttpCore shows each frame
- * to its listener before it acts on it, and both share the bytes. Used only by the connection's I/O thread, except
+ * Tracks a connection's frames, and rewrites those that HttpCore would mishandle. This works because HttpCore passes
+ * each frame's buffer to its listener before processing it. Used only by the connection's I/O thread, except for
  * {@link #maxStreams}, {@link #lastStream} and {@link #isUsedUp}.
  */
 final class Http2Frames implements H2StreamListener {
@@ -25,7 +25,10 @@ final class Http2Frames implements H2StreamListener {
     private static final int SETTING = 6; // Two bytes for the name and four for the value.
     private static final int DEFAULT_WINDOW = 65_535;
 
-    /** The ids end at 2^31, where HttpCore fails all exchanges. The margin is for streams that are already reserved. */
+    /**
+     * The stream ID at which a connection is retired. At 2^31, HttpCore runs out of IDs and fails all exchanges. The
+     * margin leaves room for streams that are already reserved.
+     */
     private static final int MAX_STREAM_ID = 2_000_000_000;
 
     private final OpenStreams open = new OpenStreams();
@@ -44,7 +47,7 @@ final class Http2Frames implements H2StreamListener {
         return maxStreams;
     }
 
-    /** Returns the last id of the server's GOAWAY, if it has sent one. Then it accepts no more streams. */
+    /** Returns the last stream ID from the server's GOAWAY, or empty if the server still accepts new streams. */
     OptionalInt lastStream() {
         return lastStream;
     }
@@ -56,14 +59,15 @@ final class Http2Frames implements H2StreamListener {
         return stream;
     }
 
-    /** Returns whether the connection has too few stream ids left for further exchanges. */
+    /** Returns whether the connection is running out of stream IDs, and must not accept new exchanges. */
     boolean isUsedUp() {
         return isUsedUp;
     }
 
     /**
-     * Returns whether the next request has to wait until a stream has ended. HttpCore forgets the server's limit when
-     * further settings arrive without it. After GOAWAY, no request waits, because all of them fail.
+     * Returns whether the next request must wait for a stream to end. We enforce the limit ourselves, because HttpCore
+     * forgets it when a later SETTINGS frame omits it. Always false after GOAWAY, so that queued requests fail instead
+     * of waiting.
      */
     boolean isAtStreamLimit() {
         return lastStream.isEmpty() && maxStreams > 0 && open.count() >= maxStreams;
@@ -87,7 +91,10 @@ final class Http2Frames implements H2StreamListener {
         return isOpen;
     }
 
-    /** Returns whether resets wait for their confirmation. If so, the caller must send settings now. */
+    /**
+     * Returns whether the caller must now send a SETTINGS frame, whose ACK will confirm that the server has read our
+     * resets. See {@link UnconfirmedResets}.
+     */
     boolean beginConfirmation() {
         boolean isNeeded = resets.needsSettings();
         if (isNeeded) {
@@ -96,13 +103,16 @@ final class Http2Frames implements H2StreamListener {
         return isNeeded;
     }
 
-    /** Removes and returns a stream for which HttpCore still waits, although the server will send nothing on it. */
+    /** Removes and returns a stream that HttpCore still tracks, but that will not receive any more frames. */
     OptionalInt pollAbandoned() {
         Integer stream = abandoned.poll();
         return stream == null ? OptionalInt.empty() : OptionalInt.of(stream);
     }
 
-    /** Returns whether HttpCore, which has received this many bytes, now expects a new frame of any type. */
+    /**
+     * Returns whether HttpCore is at a frame boundary and outside a header block, given the total number of bytes it
+     * has received.
+     */
     boolean isBetweenFrames(long received) {
         return bytes == received && !isWithinHeaders;
     }
@@ -144,8 +154,9 @@ final class Http2Frames implements H2StreamListener {
     }
 
     /**
-     * HttpCore returns to the default window when further settings arrive without one. So this method writes the
-     * server's window over another setting. Of those, HttpCore needs only the size of the header table.
+     * Rewrites a SETTINGS frame that omits INITIAL_WINDOW_SIZE, because HttpCore would revert to the default window.
+     * Overwrites another setting in the frame with the server's current window size. Any setting will do except
+     * HEADER_TABLE_SIZE, which HttpCore needs.
      */
     private void keepWindow(ByteBuffer payload) {
         boolean hasWindow = false;
@@ -166,8 +177,9 @@ final class Http2Frames implements H2StreamListener {
     }
 
     /**
-     * The server completes the streams up to the one that it names, and has not processed the others. HttpCore would
-     * wait for all of them, or end all if there is an error code.
+     * Handles GOAWAY. Abandons the streams above the last stream ID, because HttpCore would keep waiting for them
+     * although the server will not process them. Also clears the error code, which would make HttpCore fail even the
+     * streams that the server will still complete.
      */
     private void readGoAway(ByteBuffer payload) {
         int lastProcessed = payload.getInt(payload.position()) & Integer.MAX_VALUE;

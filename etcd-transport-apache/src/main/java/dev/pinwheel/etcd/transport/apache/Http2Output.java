@@ -19,7 +19,7 @@ final class Http2Output {
     private static final int CAPACITY = 16 * 1024;
     private static final int UNASSIGNED_TYPE = 0xff;
 
-    /** A frame that is dropped when HttpCore writes it. */
+    /** A placeholder for when HttpCore requires a frame but we have nothing to send. {@link #write} discards it. */
     static final RawFrame NO_FRAME = new RawFrame(UNASSIGNED_TYPE, 0, 0, null);
 
     private final WritableByteChannel socket;
@@ -49,7 +49,8 @@ final class Http2Output {
     }
 
     /**
-     * Puts the added frames in line, unless there is a backlog. Must not be called while HttpCore empties its queue.
+     * Moves the adapter's frames into the output buffer, unless HttpCore has a backlog. Must not be called while
+     * HttpCore is draining its frame queue.
      */
     void insertWaitingFrames() {
         if (hasBacklog || !hasWaitingFrames()) {
@@ -63,9 +64,10 @@ final class Http2Output {
     }
 
     /**
-     * Takes what fits of a frame of HttpCore, or of its rest, and returns the number of bytes taken.
+     * Writes or buffers as much as possible of an HttpCore frame, and returns the number of bytes consumed.
+     * {@code source} holds either a whole frame or the remainder of one.
      *
-     * @param mayDelay whether the bytes may stay here until {@link #flush}
+     * @param mayDelay whether the bytes may stay buffered until {@link #flush}
      */
     int write(ByteBuffer source, boolean mayDelay) throws IOException {
         if (!hasBacklog) {
@@ -75,7 +77,8 @@ final class Http2Output {
                 return FrameConsts.HEAD_LEN;
             }
             if (type == FrameType.DATA.getValue() && source.remaining() > FrameConsts.HEAD_LEN) {
-                insertWaitingFrames(); // HttpCore writes a body only when its queue is empty.
+                // Safe here, because HttpCore writes body data only when its frame queue is empty.
+                insertWaitingFrames();
             }
         }
         int count = take(source, mayDelay);

@@ -19,10 +19,10 @@ import org.apache.hc.core5.util.Timeout;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The session of an HTTP/2 connection, which sends all frames of an event at once.
+ * Wraps an HTTP/2 connection's session to batch all frames from one I/O event into a single write.
  *
- * <p>HttpCore makes a system call for each frame, of which a unary call has three, and wakes its own thread up after
- * each. That takes a tenth of the time of a call.
+ * <p>HttpCore would make a system call and wake its own thread for every frame. A unary call has three frames, so that
+ * accounts for a tenth of its time.
  */
 final class Http2Session extends ForwardingSession implements ProtocolIOSession {
     private final ProtocolIOSession session;
@@ -32,14 +32,14 @@ final class Http2Session extends ForwardingSession implements ProtocolIOSession 
 
     // Guarded by the lock.
     private final Http2Output output;
-    private @Nullable Thread handler; // Of the current event.
-    private boolean needsOutput; // HttpCore wants to continue with its output.
+    private @Nullable Thread handler; // The thread that is handling an I/O event, or null between events.
+    private boolean needsOutput; // Whether HttpCore has more to write.
     private boolean isAwaited; // Another thread has asked for output since the beginning of the event.
 
     /**
      * Wraps HttpCore's session.
      *
-     * @param isAtStreamLimit whether requests have to stay in the queue; only the I/O thread asks it
+     * @param isAtStreamLimit whether requests must stay queued; called only on the I/O thread
      */
     Http2Session(ProtocolIOSession session, BooleanSupplier isAtStreamLimit) {
         super(session);
@@ -49,7 +49,7 @@ final class Http2Session extends ForwardingSession implements ProtocolIOSession 
         this.output = new Http2Output(session);
     }
 
-    /** Called by the I/O thread before it handles an event: from now on, frames wait for the end of the event. */
+    /** Starts buffering frames until {@link #end}. The I/O thread calls this before it handles an event. */
     void begin() {
         lock.lock();
         try {
@@ -61,7 +61,7 @@ final class Http2Session extends ForwardingSession implements ProtocolIOSession 
         }
     }
 
-    /** Called by the I/O thread after an event. */
+    /** Flushes the buffered frames. The I/O thread calls this after it handles an event. */
     void end() throws IOException {
         lock.lock();
         try {
@@ -79,7 +79,7 @@ final class Http2Session extends ForwardingSession implements ProtocolIOSession 
         }
     }
 
-    /** Returns whether HttpCore wants to continue with its output. */
+    /** Returns whether HttpCore has more to write. */
     boolean needsOutput() {
         lock.lock();
         try {
@@ -93,7 +93,10 @@ final class Http2Session extends ForwardingSession implements ProtocolIOSession 
         return session.isOpen() && (session.getEventMask() & SelectionKey.OP_WRITE) != 0;
     }
 
-    /** Sends a frame in order with HttpCore's own, for which HttpCore has no method. Only during an event. */
+    /**
+     * Queues one of our own frames after HttpCore's pending frames. HttpCore has no API for this. Must be called
+     * between {@link #begin} and {@link #end}.
+     */
     void send(RawFrame frame) {
         lock.lock();
         try {
@@ -114,7 +117,7 @@ final class Http2Session extends ForwardingSession implements ProtocolIOSession 
         return isInputHidden ? 0 : session.read(destination);
     }
 
-    /** Takes what fits. */
+    /** Writes or buffers as many bytes as possible. */
     @Override
     public int write(ByteBuffer source) throws IOException {
         lock.lock();
@@ -155,9 +158,9 @@ final class Http2Session extends ForwardingSession implements ProtocolIOSession 
     }
 
     /**
-     * Returns the next request, unless it would exceed the server's limit of streams (T8.13), or overtake the reset
-     * that makes room for it. Outside an event, HttpCore only asks in order to fail the requests of a connection that
-     * has ended.
+     * Returns the next queued request, unless it would exceed the server's stream limit (T8.13) or overtake the
+     * RST_STREAM that frees its slot. Outside an I/O event nothing is held back, because HttpCore then polls only to
+     * fail a closed connection's requests.
      */
     @Override
     public @Nullable Command poll() {
@@ -188,14 +191,14 @@ final class Http2Session extends ForwardingSession implements ProtocolIOSession 
         close(CloseMode.GRACEFUL);
     }
 
-    /** Sends what HttpCore has written before, such as GOAWAY. */
+    /** Flushes buffered frames, such as GOAWAY, before closing. */
     @Override
     public void close(CloseMode mode) {
         lock.lock();
         try {
             output.flush();
         } catch (IOException broken) {
-            // Then the server does not need it any more.
+            // The connection is broken, so the buffered frames no longer matter.
         } finally {
             lock.unlock();
             session.close(mode);

@@ -12,7 +12,7 @@ final class HttpClientVersion {
     private static final String CORE = "org.apache.httpcomponents.core5:httpcore5";
     private static final String H2 = "org.apache.httpcomponents.core5:httpcore5-h2";
 
-    /** With an older httpcore5-h2, the asynchronous client misses a constructor, even for HTTP/1.1. */
+    /** Older httpcore5-h2 versions lack a constructor that the asynchronous client needs, even for HTTP/1.1. */
     private static final String OLDEST_H2 = "5.3.4";
 
     private static final String NEWEST_CORE = "5.5";
@@ -40,7 +40,7 @@ final class HttpClientVersion {
 
     private static void checkHttp2(String h2, ClassLoader loader) {
         StackVersions.require(H2, h2, "HTTP/2", OLDEST_H2, NEWEST_CORE);
-        if (!isBefore55(h2)) { // With an older HttpCore, a missing class ends the I/O thread.
+        if (!isBefore55(h2)) { // httpcore5-h2 5.5 needs a class from HttpCore 5.5. Without it, the I/O thread dies.
             StackVersions.find(CORE, loader)
                     .filter(HttpClientVersion::isBefore55)
                     .ifPresent(core -> StackVersions.require(CORE, core, "httpcore5-h2 " + h2, "5.5", NEWEST_CORE));
@@ -73,22 +73,22 @@ final class HttpClientVersion {
     }
 
     /**
-     * Returns whether HttpClient uses the JVM's proxy and credentials by default, as it does since 5.7. That version is
-     * recognized by one of its new classes, because a merged jar may have lost the number.
+     * Returns whether HttpClient uses the JVM's proxy and credentials by default, as 5.7 and later do. Looks for a
+     * class added in 5.7, because a shaded jar may lack version metadata.
      */
     static boolean usesJvmSettingsByDefault() {
         return DnsResolver.class.getResource("RequestRetryStrategy.class") != null;
     }
 
     /**
-     * Keeps the asynchronous client of HttpClient 5.6 and later from decoding bodies, whatever a customizer's defaults
-     * are (T3.7).
+     * Disables response decompression, which the asynchronous client performs since HttpClient 5.6. A customizer's
+     * default request config cannot re-enable it (T3.7).
      */
     static void disableContentCompression(HttpAsyncClientBuilder builder) {
         try {
             builder.disableContentCompression();
         } catch (NoSuchMethodError missing) {
-            // HttpClient 5.5 does not decode them.
+            // HttpClient 5.5's asynchronous client never decompresses responses.
         }
     }
 }

@@ -4,8 +4,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates a value at its first use, because it takes long and is often not needed, such as the JDK's own TLS context.
- * Two threads may create it twice at the same time. Safe for use by many threads.
+ * Lazily creates an expensive value, such as the JDK's default TLS context. Thread-safe, but racing threads may each
+ * create the value.
  */
 final class LazyValue<T> implements Supplier<T> {
     private final Supplier<T> maker;

@@ -23,10 +23,14 @@ import org.apache.hc.core5.reactor.IOReactorConfig;
 import org.apache.hc.core5.util.TimeValue;
 import org.apache.hc.core5.util.Timeout;
 
-/** Configures HttpClient's asynchronous client to send each request once and unchanged, without its own decisions. */
+/**
+ * Configures HttpClient's asynchronous client to send each request once and unchanged, without retries, redirects or
+ * cookies.
+ */
 final class NativeClient {
     private static final int IO_THREADS = 2;
-    private static final int BUFFER = 4 * 1024; // Three of them are most of the memory of a silent exchange (T7.3).
+    // Kept small, because three of these buffers make up most of an idle exchange's memory (T7.3).
+    private static final int BUFFER = 4 * 1024;
     private static final int WINDOW = 32 * 1024; // Bytes received ahead of demand; T3.8 allows 128 KiB.
     private static final int MAX_HEADERS = 256;
     private static final int MAX_HEADER = 16 * 1024;
@@ -52,7 +56,9 @@ final class NativeClient {
                 .disableCookieManagement()
                 .disableAuthCaching()
                 .disableConnectionState(); // Otherwise no connection with a client certificate is reused (T6.4).
-        if (HttpClientVersion.usesJvmSettingsByDefault()) { // Otherwise this would defeat useSystemProperties().
+        // Override the JVM's proxy and credentials. On older versions this is unnecessary, and would break a
+        // customizer's useSystemProperties().
+        if (HttpClientVersion.usesJvmSettingsByDefault()) {
             builder.setProxySelector(new NoProxySelector())
                     .setDefaultCredentialsProvider(new BasicCredentialsProvider());
         }
@@ -88,9 +94,11 @@ final class NativeClient {
             Consumer<Http2Connector> created) {
         return new PoolingAsyncClientConnectionManagerBuilder() {
             /**
-             * HttpClient 5.7 calls only this overload. Its options for racing addresses do not apply to our connector.
+             * HttpClient 5.7 calls only this overload. The extra parameters configure parallel connection attempts,
+             * which our connector does not make.
              */
-            @SuppressWarnings({"unused", "EffectivelyPrivate", "MissingOverride"}) // Older versions lack it.
+            // Older HttpClient versions lack this overload, so it cannot have @Override.
+            @SuppressWarnings({"unused", "EffectivelyPrivate", "MissingOverride"})
             protected AsyncClientConnectionOperator createConnectionOperator(
                     TlsStrategy strategy, SchemePortResolver ports, DnsResolver unused, boolean races, TimeValue gap) {
                 return createConnectionOperator(strategy, ports, unused);
@@ -122,7 +130,7 @@ final class NativeClient {
                 .setDefaultConnectionConfig(ConnectionConfig.custom()
                         .setConnectTimeout(Timeout.DISABLED) // The connector applies it.
                         .setSocketTimeout(Timeout.DISABLED) // A watch may be silent for hours (T6.5).
-                        .setValidateAfterInactivity(TimeValue.NEG_ONE_MILLISECOND) // StrictSession checks.
+                        .setValidateAfterInactivity(TimeValue.NEG_ONE_MILLISECOND) // StrictSession does the validation.
                         .build())
                 .setDefaultTlsConfig(org.apache.hc.client5.http.config.TlsConfig.custom()
                         .setVersionPolicy(
@@ -134,7 +142,10 @@ final class NativeClient {
                 .build();
     }
 
-    /** Creates HttpClient's own operator. In 5.7, a call of {@code super} would return to our override. */
+    /**
+     * Creates HttpClient's default connection operator. Our override cannot just call {@code super}, because in 5.7
+     * that would recurse into the override.
+     */
     private static final class NativeOperators extends PoolingAsyncClientConnectionManagerBuilder {
         AsyncClientConnectionOperator create(TlsStrategy strategy, SchemePortResolver ports, DnsResolver resolver) {
             return createConnectionOperator(strategy, ports, resolver);

@@ -8,7 +8,7 @@ import org.apache.hc.core5.http.message.BasicHttpRequest;
 import org.apache.hc.core5.http.nio.AsyncRequestProducer;
 import org.apache.hc.core5.http.nio.support.BasicRequestProducer;
 
-/** Converts requests to HttpClient's, which it sends without changes (T6.2, T6.3). */
+/** Converts requests to HttpClient requests, which are sent unchanged (T6.2, T6.3). */
 final class NativeRequest {
     private NativeRequest() {}
 

@@ -7,7 +7,10 @@ import java.net.SocketAddress;
 import java.net.URI;
 import java.util.List;
 
-/** Selects a direct connection to every server (T1.4). Unlike a route planner, it yields to a customizer's proxy. */
+/**
+ * Always selects a direct connection (T1.4). We use a selector because a route planner would override a customizer's
+ * proxy.
+ */
 final class NoProxySelector extends ProxySelector {
 
     @Override

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The streams that the server of one connection counts as open: those that neither side has reset, and whose request or
- * response has not ended. Used only by the connection's I/O thread.
+ * Tracks the streams that the server considers open. A stream stays open until either side resets it, or both its
+ * request and response have ended. Used only by the connection's I/O thread.
  */
 final class OpenStreams {
     private enum Ended {

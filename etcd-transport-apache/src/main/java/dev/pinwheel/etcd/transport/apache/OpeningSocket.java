@@ -26,7 +26,7 @@ final class OpeningSocket implements Cancellable {
     private final AtomicReference<Outcome> outcome = new AtomicReference<>(Outcome.OPENING);
     private boolean connected;
 
-    /** Opens a channel, because an interrupt of a thread that waits for a channel closes it. */
+    /** Creates the socket from a {@link SocketChannel}, so that blocking on it is interruptible. */
     OpeningSocket() throws IOException {
         socket = SocketChannel.open().socket();
     }
@@ -35,7 +35,7 @@ final class OpeningSocket implements Cancellable {
         return socket;
     }
 
-    /** Returns a strategy that also notes that TCP is connected. */
+    /** Wraps {@code tls} to record that the TCP connect succeeded and the handshake has started. */
     TlsSocketStrategy noting(TlsSocketStrategy tls) {
         return (plain, host, port, attachment, context) -> {
             connected = true;
@@ -64,7 +64,7 @@ final class OpeningSocket implements Cancellable {
             try {
                 socket.close();
             } catch (IOException gone) {
-                // The socket is closed all the same.
+                // The socket is closed even if close() throws.
             }
         }
         return first;

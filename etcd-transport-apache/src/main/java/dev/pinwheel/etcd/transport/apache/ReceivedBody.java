@@ -9,8 +9,8 @@ import org.apache.hc.core5.http.nio.CapacityChannel;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the received bytes of one response until the listener asks for them. HttpClient stops reading when its window
- * is used up, so this class opens the window again when the bytes are delivered (T3.8).
+ * Buffers a response body until the listener asks for it. HttpClient stops reading when its flow-control window is
+ * exhausted, and this class replenishes the window as bytes are delivered (T3.8).
  */
 final class ReceivedBody {
     private final SerialExchange exchange;
@@ -53,7 +53,7 @@ final class ReceivedBody {
         handOver();
     }
 
-    /** Sets the window to open again; HttpClient passes it when the window is used up for the first time. */
+    /** Sets the channel for replenishing the window. HttpClient provides it when the window is first exhausted. */
     void creditTo(CapacityChannel channel) throws IOException {
         synchronized (this) {
             window = channel;
@@ -85,8 +85,8 @@ final class ReceivedBody {
         synchronized (this) {
             creditor = window;
             credit = owed;
-            // Any credit, however small, lets HttpClient read on, and over TLS it reads several records at a time. So
-            // there is no credit until the listener has taken all received bytes.
+            // Don't replenish the window until the listener has consumed everything. Even a small increment makes
+            // HttpClient resume reading, and over TLS it reads several records at a time.
             if (creditor == null || credit == 0 || complete || !arrived.isEmpty()) {
                 return;
             }

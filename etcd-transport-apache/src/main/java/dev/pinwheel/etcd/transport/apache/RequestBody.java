@@ -10,7 +10,7 @@ import org.apache.hc.core5.http.nio.AsyncEntityProducer;
 import org.apache.hc.core5.http.nio.DataStreamChannel;
 import org.jspecify.annotations.Nullable;
 
-/** The body of a request, known or open. HttpClient takes its parts as fast as the server reads them. */
+/** A fixed-length or streaming request body. HttpClient pulls chunks as fast as the server reads them. */
 final class RequestBody implements AsyncEntityProducer {
     private final Queue<ByteBuffer> unsent = new ConcurrentLinkedQueue<>();
     private final long length;
@@ -33,7 +33,7 @@ final class RequestBody implements AsyncEntityProducer {
         return body;
     }
 
-    /** Adds a part, if there was no last one. Calls must come one after the other. */
+    /** Queues a chunk, unless the body has already ended. Must not be called concurrently. */
     void send(byte[] data, boolean isLast) {
         if (hasLastPart) {
             return;
@@ -48,7 +48,9 @@ final class RequestBody implements AsyncEntityProducer {
         }
     }
 
-    /** Sends nothing more, not even the end, because the stream is about to be reset or the connection to be closed. */
+    /**
+     * Stops all output, including the end of the body. Called before the stream is reset or the connection is closed.
+     */
     void stop() {
         isStopped = true;
     }
@@ -58,7 +60,8 @@ final class RequestBody implements AsyncEntityProducer {
     }
 
     /**
-     * Returns whether a server may act on the request: its known body has left wholly, or it has none or an open one.
+     * Returns whether the server may have received enough to act on the request. False only if a fixed-length body has
+     * not been fully written.
      */
     boolean mayHaveLeft() {
         return length <= 0 || !isIncomplete;
@@ -75,10 +78,11 @@ final class RequestBody implements AsyncEntityProducer {
         if (isStopped) {
             return;
         }
-        channel = to; // Before it takes parts, because send() adds its part before it reads this field.
+        // Set this before draining the queue. send() queues its chunk before reading this field, so no chunk is missed.
+        channel = to;
         boolean isLast = hasLastPart;
         for (ByteBuffer part = unsent.peek(); part != null; part = unsent.peek()) {
-            isIncomplete = false; // In case the write throws.
+            isIncomplete = false; // If the write throws, assume that the whole body was sent.
             to.write(part);
             if (part.hasRemaining()) {
                 isIncomplete = true;
@@ -102,7 +106,7 @@ final class RequestBody implements AsyncEntityProducer {
         return length < 0;
     }
 
-    /** Returns -1 for an open body. */
+    /** Returns -1 for a streaming body. */
     @Override
     public long getContentLength() {
         return length;
@@ -110,7 +114,7 @@ final class RequestBody implements AsyncEntityProducer {
 
     @Override
     public @Nullable String getContentType() {
-        return null; // The request has its own header.
+        return null; // Content-Type is already among the request's headers.
     }
 
     @Override

@@ -15,8 +15,8 @@ import org.apache.hc.core5.util.TimeValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connections of one origin and route, for both clients. An exchange names it as HttpClient's user token, by which
- * {@link AsyncLeases} and {@link ClassicLeases} find it.
+ * Both clients' connection pools for one origin and route. Each exchange passes its pool as HttpClient's user token,
+ * which is how {@link AsyncLeases} and {@link ClassicLeases} find it.
  */
 final class RoutePool implements RoutePools.Pool {
     private final List<Http2Connector> shared = new CopyOnWriteArrayList<>(); // One for HTTP/2, otherwise none.
@@ -34,7 +34,7 @@ final class RoutePool implements RoutePools.Pool {
     }
 
     /**
-     * Returns the pool that a user token names.
+     * Returns the pool that was passed as the user token.
      *
      * @throws IllegalStateException if a customizer has replaced the token
      */

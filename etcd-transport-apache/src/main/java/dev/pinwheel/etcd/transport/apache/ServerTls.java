@@ -27,7 +27,10 @@ import org.apache.hc.core5.reactor.ssl.TransportSecurityLayer;
 import org.apache.hc.core5.util.Timeout;
 import org.jspecify.annotations.Nullable;
 
-/** Secures the connections of both clients, for the configured server name or else for their host. */
+/**
+ * The TLS strategy for both clients. Uses the configured server name for SNI and hostname verification, or the
+ * connection's host if none is configured.
+ */
 final class ServerTls implements TlsStrategy, TlsSocketStrategy {
     private final Supplier<SSLContext> context;
     private final HostnameVerifier verifier;

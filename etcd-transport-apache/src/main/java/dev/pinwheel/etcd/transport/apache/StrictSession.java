@@ -10,12 +10,12 @@ import org.apache.hc.core5.reactor.IOSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A session that reads nothing while reading is suspended (T3.8), and that checks the socket before each request but
- * the first (T4.5, T7.4).
+ * A session that strictly enforces suspended reading (T3.8), and checks an HTTP/1.1 socket before reusing it (T4.5,
+ * T7.4).
  *
- * <p>HttpCore suspends reading only by clearing the read event. Its decoder of chunks reads on within the current event
- * as long as the socket has bytes. From a fast server that can be 100 MB, which the consumer must take. And HttpCore
- * sends requests on connections that the server has ended.
+ * <p>HttpCore suspends reading only by clearing OP_READ. Within the current event, its chunk decoder keeps reading as
+ * long as the socket has data, so a fast server can force 100 MB on the consumer. HttpCore also sends requests on
+ * connections that the server has closed.
  */
 final class StrictSession extends ForwardingSession {
     private final IOSession session;
@@ -26,7 +26,7 @@ final class StrictSession extends ForwardingSession {
     /**
      * Wraps HttpCore's session.
      *
-     * @param isShared whether the connection carries several exchanges at a time, so that it may always have input
+     * @param isShared whether the connection is multiplexed, in which case pending input does not mean that it is stale
      */
     StrictSession(IOSession session, boolean isShared) {
         super(session);
@@ -34,7 +34,10 @@ final class StrictSession extends ForwardingSession {
         this.isShared = isShared;
     }
 
-    /** Reports the end of TLS even while reading is suspended, because HttpCore has only one event for that end. */
+    /**
+     * While suspended, reads into an empty buffer instead of returning 0. That still detects a TLS close, which
+     * HttpCore signals only once.
+     */
     @Override
     public int read(ByteBuffer destination) throws IOException {
         return session.read(suspended ? ByteBuffer.allocate(0) : destination);
@@ -63,8 +66,9 @@ final class StrictSession extends ForwardingSession {
     }
 
     /**
-     * Returns the next command. Before that, the I/O thread has handled all bytes that it had read from the socket. If
-     * the command is a request that this connection cannot carry, {@link UnsentRequests} sends it on another one.
+     * Returns the next command. Before a request reuses an HTTP/1.1 connection, checks the socket for EOF or
+     * unsolicited bytes; the I/O thread has already handled everything it read earlier. If the connection is stale,
+     * closes it and cancels the request, which {@link UnsentRequests} then retries on another connection.
      */
     @Override
     public @Nullable Command poll() {

@@ -4,17 +4,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The streams that the client has reset, and on which frames may still arrive. Used only by the connection's I/O
+ * Tracks streams that the client has reset, but on which frames may still arrive. Used only by the connection's I/O
  * thread.
  *
- * <p>HTTP/2 does not acknowledge a reset. But a server that acknowledges later settings has read the reset, and sends
- * nothing more on its stream. Only one SETTINGS frame is under way at a time, because Go's server acknowledges several
- * of them only once.
+ * <p>HTTP/2 does not acknowledge RST_STREAM, so we follow it with a SETTINGS frame. The ACK proves that the server has
+ * read the reset, and will send nothing more on that stream. Only one SETTINGS frame is in flight at a time, because
+ * Go's server can merge several ACKs into one.
  */
 final class UnconfirmedResets {
     private final List<Integer> sinceLastSettings = new ArrayList<>();
     private List<Integer> beforeLastSettings = List.of();
-    private boolean awaitsAck = true; // HttpCore begins the connection with settings of its own.
+    private boolean awaitsAck = true; // HttpCore sends the connection's initial SETTINGS frame.
 
     /** Notes that a stream is being reset. */
     void add(int stream) {

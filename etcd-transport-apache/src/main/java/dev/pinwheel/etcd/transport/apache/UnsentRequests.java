@@ -13,12 +13,13 @@ import org.apache.hc.core5.http.nio.AsyncEntityProducer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes another connection for a request if the pooled one had ended before it could carry the request (T4.5, T7.4).
+ * Retries a request on another connection if its pooled connection was closed before the request could be sent (T4.5,
+ * T7.4).
  *
- * <p>HttpClient has a check of its own for that, but version 5.5 only for HTTP/2.
+ * <p>HttpClient has its own stale connection check, but in 5.5 that covers only HTTP/2.
  */
 final class UnsentRequests implements AsyncExecChainHandler {
-    private static final int MAX_ATTEMPTS = 1_000; // Only a customizer's own connection manager can need the limit.
+    private static final int MAX_ATTEMPTS = 1_000; // Only a custom connection manager can reach this limit.
 
     @Override
     public void execute(

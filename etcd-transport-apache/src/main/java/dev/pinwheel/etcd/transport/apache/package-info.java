@@ -1,6 +1,6 @@
 /**
- * The HTTP transport on Apache HttpClient 5. Users need
- * {@link dev.pinwheel.etcd.transport.apache.ApacheTransportFactory} only to change the native client.
+ * The Apache HttpClient 5 transport. You only need to use
+ * {@link dev.pinwheel.etcd.transport.apache.ApacheTransportFactory} directly to customize HttpClient.
  */
 @NullMarked
 package dev.pinwheel.etcd.transport.apache;
