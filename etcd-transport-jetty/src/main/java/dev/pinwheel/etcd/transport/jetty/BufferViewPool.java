@@ -4,14 +4,17 @@ import org.eclipse.jetty.io.ByteBufferPool;
 import org.eclipse.jetty.io.RetainableByteBuffer;
 
 /**
- * A buffer pool that hands out a new view of a pooled buffer each time.
+ * A buffer pool that returns a new view of a pooled buffer on every acquisition.
  *
- * <p>If a response fails while its head is being processed, Jetty clears the buffer after it has returned it to the
- * pool. By then another connection may have read a response into it, whose exchange would wait forever for the lost
- * bytes. With a view for each use, the late change does no harm.
+ * <p>If a response fails while its headers are being processed, Jetty clears the buffer after releasing it to the pool.
+ * Another connection may already have read a response into that buffer, and would wait forever for the lost bytes. Each
+ * view has its own position and limit, so the late clear is harmless.
  */
 final class BufferViewPool extends ByteBufferPool.Wrapper {
-    /** Buffers this large are not pooled. As direct memory, they would force full GCs under a container's limit. */
+    /**
+     * Buffers of at least this size go on the heap. They are too large to be pooled, so as direct buffers they would
+     * force full GCs under a container's memory limit.
+     */
     private static final int MIN_HEAP_SIZE = 1024 * 1024;
 
     BufferViewPool(ByteBufferPool pool) {

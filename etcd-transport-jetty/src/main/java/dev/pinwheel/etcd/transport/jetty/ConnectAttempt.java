@@ -25,10 +25,10 @@ import org.eclipse.jetty.util.thread.Scheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt to open a connection: makes its socket, passes the result on to Jetty's pool, and can be abandoned.
+ * A cancellable attempt to open a connection. Creates the socket, and reports the result to Jetty's pool.
  *
- * <p>Jetty's connection keeps a reference to this for as long as it lives, so this forgets the pool's promise, which
- * takes half a kilobyte for each watch (W10).
+ * <p>Jetty's connection references this object for its whole lifetime, so the pool's promise is dropped once it
+ * completes. That saves half a kilobyte per watch (W10).
  */
 final class ConnectAttempt extends Transport.TCPIP implements Promise<Connection> {
     private final JettyDestination destination;
@@ -39,7 +39,8 @@ final class ConnectAttempt extends Transport.TCPIP implements Promise<Connection
     private volatile boolean isOpened;
     private volatile @Nullable Connection result;
     private volatile @Nullable Http2Streams streams;
-    private volatile boolean isInPool; // Until then the connection must not expire: an exchange waits for it.
+    // The connection must not expire before it is in the pool, because an exchange is waiting for it.
+    private volatile boolean isInPool;
 
     ConnectAttempt(JettyDestination destination, Promise<Connection> pool, long idleMillis) {
         this.destination = destination;
@@ -70,7 +71,10 @@ final class ConnectAttempt extends Transport.TCPIP implements Promise<Connection
         }
     }
 
-    /** Closes the socket. Over HTTP/2, Jetty's own close would wait for the server without a limit. */
+    /**
+     * Closes the connection. For HTTP/2, closes the socket directly, because Jetty's {@code close()} could wait
+     * indefinitely for the server.
+     */
     void close() {
         Connection connection = result;
         if (connection != null && streams == null) {
@@ -103,7 +107,7 @@ final class ConnectAttempt extends Transport.TCPIP implements Promise<Connection
         return endPoint;
     }
 
-    /** Starts the idle timeout, which must not run while the connection is being opened. */
+    /** Hands the connection to the pool and starts its idle timeout, which must not run while connecting. */
     @Override
     public void succeeded(Connection connection) {
         Promise<Connection> waiting = finish();
@@ -118,7 +122,7 @@ final class ConnectAttempt extends Transport.TCPIP implements Promise<Connection
             waiting.succeeded(connection);
             isInPool = true;
             if (socket instanceof EndPoint endPoint && !endPoint.isOpen()) {
-                destination.closed(connection); // It was closed before it had a result.
+                destination.closed(connection); // onClose() may have run before result was set.
             }
         }
     }
@@ -142,13 +146,16 @@ final class ConnectAttempt extends Transport.TCPIP implements Promise<Connection
         }
     }
 
-    /** Says whether Jetty is making a connection of the socket. If it was closed now, Jetty would log a warning. */
+    /**
+     * Returns whether the socket is connected but Jetty is still setting up its connection. Closing the socket at that
+     * point would make Jetty log a warning.
+     */
     private boolean isBeingOpened() {
         boolean isConnected = socket instanceof EndPoint || (socket instanceof SocketChannel tcp && tcp.isConnected());
         return isConnected && !isOpened;
     }
 
-    /** Closes the socket if the attempt was abandoned while Jetty made a connection of it. */
+    /** Closes the socket if the attempt was abandoned while Jetty was setting up the connection. */
     private void opened() {
         isOpened = true;
         if (pool.get() == null) {
@@ -161,7 +168,7 @@ final class ConnectAttempt extends Transport.TCPIP implements Promise<Connection
         return pool.getAndSet(null);
     }
 
-    /** The socket of the connection, with or without TLS above it. */
+    /** The connection's TCP endpoint, underneath any TLS layer. */
     class SocketEndPoint extends SocketChannelEndPoint {
 
         SocketEndPoint(SocketChannel channel, ManagedSelector selector, SelectionKey key, Scheduler scheduler) {
@@ -175,9 +182,9 @@ final class ConnectAttempt extends Transport.TCPIP implements Promise<Connection
         }
 
         /**
-         * Spares a connection that an exchange uses (T6.5). Jetty would close it if the exchange waits for an HTTP/2
-         * response, or has taken it since the timer fired. While the client waits for the server's HTTP/2 preface, the
-         * timer measures the connect timeout instead.
+         * Ignores the idle timeout while the connection is in use (T6.5). Jetty would close it even if an exchange is
+         * waiting for an HTTP/2 response, or has acquired it since the timer fired. Until the server's HTTP/2 preface
+         * arrives, this timer enforces the connect timeout instead.
          */
         @Override
         protected void onIdleExpired(TimeoutException timeout) {
@@ -186,7 +193,10 @@ final class ConnectAttempt extends Transport.TCPIP implements Promise<Connection
             }
         }
 
-        /** Runs the action when Jetty may learn that the connection is closed. */
+        /**
+         * Defers Jetty's close notification, {@code action}, until all fully received HTTP/2 responses have been
+         * delivered.
+         */
         void afterResponses(Runnable action) {
             Http2Streams http2 = streams;
             if (http2 == null) {
@@ -211,8 +221,8 @@ final class ConnectAttempt extends Transport.TCPIP implements Promise<Connection
         }
 
         /**
-         * After GOAWAY, the pool no longer knows the exchanges of a connection. The session forgets a stream when its
-         * last bytes are read, although its exchange has not ended then.
+         * Whether an HTTP/2 exchange is using the connection. Jetty's pool cannot tell after a GOAWAY. Its session is
+         * not enough either, because it drops a stream as soon as the last bytes are read, before the exchange ends.
          */
         private boolean isInUse() {
             Http2Streams http2 = streams;
@@ -243,7 +253,7 @@ final class ConnectAttempt extends Transport.TCPIP implements Promise<Connection
             return input.fill(buffer);
         }
 
-        /** Reads as Jetty does, but remembers whether the stream has ended with a reset. */
+        /** Like Jetty's {@code fill()}, but records a TCP reset, which Jetty reports as a normal EOF. */
         private int read(ByteBuffer buffer) {
             if (isInputShutdown()) {
                 return -1;

@@ -11,10 +11,10 @@ import org.eclipse.jetty.util.BufferUtil;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads what the server sends on one HTTP/1.1 connection, and notices bytes that belong to no response (T4.5).
+ * Reads an HTTP/1.1 connection, and detects unsolicited bytes (T4.5).
  *
- * <p>Jetty drops bytes that follow a response in the same buffer. It takes those that come later for the response to
- * the next request.
+ * <p>Jetty silently drops bytes that follow a response in the same buffer, and mistakes bytes that arrive later for the
+ * next response.
  */
 final class ConnectionInput {
 
@@ -30,11 +30,11 @@ final class ConnectionInput {
     }
 
     private enum State {
-        /** A response is due, or the connection is new. */
+        /** A response is expected, or the connection is new. */
         IN_USE,
-        /** No response is due. */
+        /** No response is expected. */
         IDLE,
-        /** The server has sent something although no response is due. */
+        /** The server sent data while no response was expected. */
         UNUSABLE
     }
 
@@ -43,10 +43,10 @@ final class ConnectionInput {
     private final boolean isEncrypted;
     private final AtomicReference<State> state = new AtomicReference<>(State.IN_USE);
 
-    // Used only by the thread that reads; Jetty lets one thread read after the other.
+    // Used only by the reading thread. Jetty never reads a connection from two threads concurrently.
     private @Nullable ByteBuffer lastRead;
     private int lastReadEnd;
-    private boolean skipsNextRead; // Jetty reads once more after a response, without need.
+    private boolean skipsNextRead; // Skips the unnecessary read that Jetty makes after each response.
     private boolean hasEnded;
     private boolean isReset;
 
@@ -64,21 +64,24 @@ final class ConnectionInput {
                 : null;
     }
 
-    /** Reads for Jetty's parser; returns -1 at the end of the stream, and if bytes arrive when no response is due. */
+    /** Fills the buffer for Jetty's parser. Returns -1 at EOF, or if bytes arrive while no response is expected. */
     int fill(ByteBuffer buffer) throws IOException {
         if (skipsNextRead) {
             skipsNextRead = false;
             return 0;
         }
-        boolean isIdle = state.compareAndSet(State.IDLE, State.UNUSABLE); // Before it reads, so that resume() notices.
+        // Mark an idle connection as unusable before reading, so that a concurrent resume() cannot miss the bytes that
+        // we consume.
+        boolean isIdle = state.compareAndSet(State.IDLE, State.UNUSABLE);
         int count = source.fill(buffer);
         if (isIdle && count == 0) {
-            state.set(State.IDLE); // TLS has received something of its own, such as a session ticket.
+            state.set(State.IDLE); // No application data, just a TLS message such as a session ticket.
         } else if (isIdle) {
             BufferUtil.clear(buffer);
             count = -1;
         }
-        lastRead = count > 0 ? buffer : null; // Otherwise Jetty returns the buffer to its pool.
+        // Don't keep the buffer after an empty read, because Jetty returns it to the pool.
+        lastRead = count > 0 ? buffer : null;
         lastReadEnd = buffer.limit();
         hasEnded |= count < 0;
         return count;
@@ -94,16 +97,16 @@ final class ConnectionInput {
     }
 
     /**
-     * Whether the connection ended before a response that Jetty calls complete. Jetty does not need the empty line
-     * after the last chunk, and takes a reset for the end of a body without length (T3.11).
+     * Whether a response that Jetty considers complete was actually truncated. Jetty does not require the empty line
+     * after the last chunk, and treats a TCP reset as the end of a body that has no Content-Length (T3.11).
      */
     boolean isCut(Response response) {
         return isReset || (hasEnded && response.getHeaders().contains(HttpHeader.TRANSFER_ENCODING));
     }
 
     /**
-     * Called when a response is complete; returns whether the connection may carry another request. Bytes that TLS has
-     * received but not decrypted must be found here, because {@link #resume} cannot see them.
+     * Called when a response is complete. Returns whether the connection is reusable. Also checks for bytes buffered in
+     * the TLS layer, because {@link #resume} only sees the socket.
      */
     boolean complete() {
         boolean isClean =
@@ -124,8 +127,8 @@ final class ConnectionInput {
     }
 
     /**
-     * Called before a request is sent; returns false if the server has sent something since the last response, or has
-     * ended the connection. Then it must be closed, because this method may have read a byte.
+     * Called before sending a request. Returns false if the server has sent data or closed the connection since the
+     * last response. The caller must then close the connection, because this check may have consumed a byte.
      */
     boolean resume() {
         State before = state.get();

@@ -19,9 +19,9 @@ import org.eclipse.jetty.http.HttpException;
 import org.eclipse.jetty.http2.ErrorCode;
 
 /**
- * Translates Jetty's exceptions, by their type and by how far the exchange had come (T5).
+ * Translates Jetty's exceptions, based on their type and the exchange's progress (T5).
  *
- * @param asked where the request was to go
+ * @param asked the request URI
  */
 record Failures(URI asked) {
     private static final int MAX_SHOWN = 200;
@@ -32,10 +32,10 @@ record Failures(URI asked) {
     }
 
     /**
-     * Describes why an exchange failed that Jetty had accepted.
+     * Classifies a failure that occurred after Jetty accepted the request.
      *
      * @param begun whether Jetty had started to send the request
-     * @param connectionEnded whether the server had ended the connection
+     * @param connectionEnded whether the server had closed the connection
      */
     TransportException classify(Throwable failure, boolean begun, boolean connectionEnded) {
         if (failure instanceof TransportException ours) {
@@ -59,7 +59,10 @@ record Failures(URI asked) {
         return isRefusedStream(failure) || isTooLate(failure);
     }
 
-    /** Returns whether Jetty has opened no stream, because the server allows no more. Only the message tells. */
+    /**
+     * Returns whether Jetty could not open a stream because of the server's stream limit. Matches the message, because
+     * Jetty has no exception type for this.
+     */
     static boolean isOverStreamLimit(Throwable failure) {
         return failure instanceof IllegalStateException
                 && String.valueOf(failure.getMessage()).startsWith("Max local stream count");
@@ -67,7 +70,8 @@ record Failures(URI asked) {
 
     private static Kind beforeBegin(Throwable failure) {
         if (failure instanceof SocketTimeoutException || failure instanceof TimeoutException) {
-            return Kind.CONNECT_TIMEOUT; // Of TCP and TLS, or of HTTP/2, whose first frames have not arrived.
+            // During the TCP connect, the TLS handshake or the wait for the HTTP/2 preface.
+            return Kind.CONNECT_TIMEOUT;
         }
         if (failure instanceof SSLException) {
             return Kind.TLS;
@@ -81,10 +85,12 @@ record Failures(URI asked) {
 
     private static Kind afterBegin(Throwable failure, boolean connectionEnded) {
         if (failure instanceof SSLHandshakeException) {
-            return Kind.TLS; // A client certificate refused late, in TLS 1.3 (T5.6).
+            // In TLS 1.3, the server rejects a client certificate after the client's handshake has finished (T5.6).
+            return Kind.TLS;
         }
         if (isMalformed(failure)) {
-            return connectionEnded ? Kind.CONNECTION_LOST : Kind.PROTOCOL; // Half a head is malformed, too (T5.7).
+            // Jetty also reports truncated headers as malformed, but that is a lost connection (T5.7).
+            return connectionEnded ? Kind.CONNECTION_LOST : Kind.PROTOCOL;
         }
         return failure instanceof IOException || failure instanceof TimeoutException || isRefusal(failure)
                 ? Kind.CONNECTION_LOST
@@ -92,8 +98,9 @@ record Failures(URI asked) {
     }
 
     /**
-     * Jetty's parser reports a malformed response as an error with the response's status. If assertions are enabled, it
-     * fails one of its own when that status is a success, such as 200.
+     * Whether Jetty's parser rejected the response. The parser reports this as an HTTP error that carries the
+     * response's status. With assertions enabled, a success status such as 200 triggers an {@link AssertionError} in
+     * Jetty instead.
      */
     private static boolean isMalformed(Throwable failure) {
         return failure instanceof HttpResponseException
@@ -101,21 +108,27 @@ record Failures(URI asked) {
                 || failure instanceof AssertionError;
     }
 
-    /** By GOAWAY, or by RST_STREAM, of which Jetty keeps no more than the name of its code, as the message. */
+    /**
+     * Whether the server refused the stream with GOAWAY or RST_STREAM. For RST_STREAM, Jetty exposes the error code
+     * only as the exception's message.
+     */
     private static boolean isRefusedStream(Throwable failure) {
         return failure instanceof RetryableRequestException
                 || ErrorCode.toString(ErrorCode.REFUSED_STREAM_ERROR.code, "").equals(failure.getMessage());
     }
 
-    /** Whether GOAWAY arrived just before Jetty would have opened the stream. Only the message tells. */
+    /**
+     * Whether a GOAWAY arrived just before Jetty could open the stream. Matches the message, because Jetty has no
+     * exception type for this.
+     */
     private static boolean isTooLate(Throwable failure) {
         return failure instanceof IllegalStateException && "session closed".equals(failure.getMessage());
     }
 
-    /** Replaces an exception whose message is a dump of Jetty's objects: the client shows it to its users (E10). */
+    /** Wraps an exception whose message is a dump of Jetty's internal objects, because users see that message (E10). */
     private static Throwable readable(Throwable failure, boolean connectionEnded) {
         if (failure instanceof SSLHandshakeException || failure instanceof SSLPeerUnverifiedException) {
-            return failure; // Its message names the hosts of the certificate, which may be many.
+            return failure; // Keep even a long message, because it lists the certificate's hostnames.
         }
         String message = String.valueOf(failure.getMessage());
         if (message.length() <= MAX_SHOWN && !message.contains("@")) {

@@ -17,12 +17,13 @@ import org.eclipse.jetty.util.thread.Scheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Does the TLS handshake within the connect timeout (T5.2), and is then replaced by the connection that sends requests.
- * So Jetty cannot begin a request, which would count as sent, before the handshake has succeeded (T5.3).
+ * A temporary connection that runs the TLS handshake within the connect timeout (T5.2), then upgrades to the HTTP
+ * connection. This stops Jetty from starting a request, which would mark it as sent, before the handshake has succeeded
+ * (T5.3).
  */
 final class HandshakeConnection extends AbstractConnection implements SslHandshakeListener {
 
-    /** Receives the result of the handshake: one call of one method. */
+    /** Receives the handshake's result. If {@link #succeeded} throws, {@link #failed} is also called. */
     interface Outcome {
 
         /** Creates the connection that replaces this one. */

@@ -8,8 +8,8 @@ import org.eclipse.jetty.http.HttpFields;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The HTTP/2 stream of one request. It poses as the supplier of the request's trailers, and supplies none: that is the
- * only object that Jetty passes on from a request to its frames. Thread-safe.
+ * Tracks one request's HTTP/2 stream. It is attached as the request's trailer supplier, although it supplies no
+ * trailers, because that is the only object that Jetty passes from a request to its frames. Thread-safe.
  */
 final class Http2Stream implements Supplier<@Nullable HttpFields> {
     private static final int NEVER = -1;
@@ -33,7 +33,10 @@ final class Http2Stream implements Supplier<@Nullable HttpFields> {
         return Math.max(0, id.get());
     }
 
-    /** Notes the id before the headers are written. Returns false if they must not reach the server any more. */
+    /**
+     * Records the stream ID before the headers are written. Returns false if the request was already reported as
+     * unsent, and so must not reach the server.
+     */
     boolean open(int assigned) {
         return id.compareAndSet(0, assigned);
     }
@@ -42,12 +45,13 @@ final class Http2Stream implements Supplier<@Nullable HttpFields> {
      * Called before the request is sent.
      *
      * @param takesAll whether the listener has unlimited demand
-     * @param body null if the request has no body, or an open one
+     * @param body the fixed-length body, or null if the body is absent or streaming
      */
     void begin(boolean takesAll, @Nullable KnownBody body) {
         isUpload.set(body != null && body.isLarge());
         if (connection.begin(this, takesAll, isUpload.get()) && body != null) {
-            body.followHeadersLater(); // So the server has the window before it can respond.
+            // Delay the body, so that our WINDOW_UPDATE reaches the server before it can respond.
+            body.followHeadersLater();
         }
     }
 
@@ -66,7 +70,10 @@ final class Http2Stream implements Supplier<@Nullable HttpFields> {
         return connection.isAnswered(this);
     }
 
-    /** Returns whether a GOAWAY has kept the request from the server. Only after Jetty has failed the stream. */
+    /**
+     * Returns whether a GOAWAY proves that the request was not processed. Call this only after Jetty has failed the
+     * stream.
+     */
     boolean isBeyondGoAway() {
         OptionalInt last = connection.lastStream();
         return last.isPresent() && (id.compareAndSet(0, NEVER) || id.get() > last.getAsInt());

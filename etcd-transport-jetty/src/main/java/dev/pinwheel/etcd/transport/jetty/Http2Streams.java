@@ -21,14 +21,15 @@ import org.eclipse.jetty.util.Callback;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows the streams of one HTTP/2 connection, of which Jetty's client shows nothing. Thread-safe.
+ * Tracks the streams on an HTTP/2 connection, which Jetty's client does not expose. Thread-safe.
  *
- * <p>A proxy such as HAProxy stops reading the connection while it cannot forward an upload. If that is because a large
- * response waits for its window, the update of the window never arrives. So while there is an upload, each response
- * with unlimited demand gets a window that needs no update. At other times that would cost each call another write.
+ * <p>While a large request (an upload) is in flight, every response with unlimited demand gets a window that fits the
+ * whole body. This avoids a deadlock with proxies such as HAProxy, which stop reading while they cannot forward an
+ * upload. If the upload is stuck behind a response that needs a WINDOW_UPDATE, the proxy would never read that update.
+ * Windows are not enlarged at other times, because that costs each call an extra write.
  *
- * <p>After GOAWAY, Jetty closes the connection as soon as it has parsed the last response, and then drops the responses
- * that it has not delivered yet. So it learns of the close only after their exchanges have ended.
+ * <p>After GOAWAY, Jetty closes the connection as soon as it has parsed the last response, and drops any responses that
+ * it has not delivered yet. This class therefore delays Jetty's close notification until those exchanges have ended.
  */
 final class Http2Streams implements HTTP2Session.FrameListener {
     private static final int WIDEST = 1 << 30;
@@ -36,7 +37,8 @@ final class Http2Streams implements HTTP2Session.FrameListener {
     private final HTTP2Session session;
     private final int widerBy;
     private final Set<Http2Stream> narrow = ConcurrentHashMap.newKeySet();
-    private final Map<Integer, Boolean> isAnswered = new ConcurrentHashMap<>(); // By the ids of open exchanges.
+    // For each open exchange, by stream ID: whether its whole response has arrived.
+    private final Map<Integer, Boolean> isAnswered = new ConcurrentHashMap<>();
     private final AtomicReference<@Nullable Runnable> closing = new AtomicReference<>();
     private final AtomicInteger uploads = new AtomicInteger();
     private volatile OptionalInt lastStream = OptionalInt.empty();
@@ -52,12 +54,12 @@ final class Http2Streams implements HTTP2Session.FrameListener {
         return streams;
     }
 
-    /** Returns the last id of the server's GOAWAY, if it has sent one. */
+    /** Returns the last stream ID from the server's GOAWAY, or empty if none has arrived. */
     OptionalInt lastStream() {
         return lastStream;
     }
 
-    /** Called before a request is sent. Returns whether its window is widened as soon as its headers are written. */
+    /** Called before a request is sent. Returns whether a WINDOW_UPDATE will immediately follow its headers. */
     boolean begin(Http2Stream stream, boolean takesAll, boolean isUpload) {
         if (takesAll) {
             narrow.add(stream);
@@ -68,7 +70,7 @@ final class Http2Streams implements HTTP2Session.FrameListener {
         return takesAll && uploads.get() > 0;
     }
 
-    /** Called when the exchange has ended. It counts as an upload only the first time. */
+    /** Called when an exchange ends, possibly more than once. {@code isUpload} may be true only on the first call. */
     void end(Http2Stream stream, boolean isUpload) {
         narrow.remove(stream);
         if (isUpload) {
@@ -87,7 +89,7 @@ final class Http2Streams implements HTTP2Session.FrameListener {
         return isAnswered.getOrDefault(stream.id(), false);
     }
 
-    /** Runs the action, now or later, when no exchange has a whole response left to deliver. */
+    /** Runs the action as soon as every fully received response has been delivered, which may be immediately. */
     void afterResponses(Runnable action) {
         closing.set(action);
         closeIfDelivered();
@@ -137,7 +139,8 @@ final class Http2Streams implements HTTP2Session.FrameListener {
                 isAnswered.remove(id);
             }
             if (!isWanted && id <= lastStream.orElse(id)) {
-                session.getEndPoint().close(); // The connection has failed, and the request was reported as unsent.
+                // The request was already reported as unsent, so close the failed connection before Jetty can write it.
+                session.getEndPoint().close();
             } else if (uploads.get() > 0) {
                 widen(stream);
             }

@@ -6,7 +6,8 @@ import org.eclipse.jetty.client.Response;
 import org.eclipse.jetty.http.HttpStatus;
 
 /**
- * Skips every 1xx response (T3.2). Jetty skips only three of them, and after any other the exchange would never end.
+ * Skips all interim (1xx) responses (T3.2). Jetty handles only 100, 102 and 103, and the exchange would hang after any
+ * other.
  */
 final class InterimResponseHandler extends ProcessingProtocolHandler {
 

@@ -19,11 +19,10 @@ import org.eclipse.jetty.client.transport.IConnection;
 import org.eclipse.jetty.client.transport.SendFailure;
 
 /**
- * The exchanges that wait for a connection of one route, the connections that are being opened for them, and the open
- * ones.
+ * Tracks one route's queued exchanges, connection attempts and open connections.
  *
- * <p>Jetty ends all waiting exchanges when one connection cannot be opened, and goes on opening a connection when its
- * exchange was cancelled.
+ * <p>Jetty's own destination fails all queued exchanges when one connection attempt fails, and keeps connecting after
+ * an exchange is cancelled. This class avoids both.
  */
 final class JettyDestination extends HttpDestination {
     private final Deque<ConnectAttempt> attempts = new ConcurrentLinkedDeque<>();
@@ -65,9 +64,9 @@ final class JettyDestination extends HttpDestination {
         open.values().forEach(ConnectAttempt::closeIfIdle);
     }
 
-    /** Closes all connections and leaves the client, because no exchange needs this destination any more. */
+    /** Closes all connections and removes this destination from the client. Called once no exchange needs it. */
     void discard() {
-        if (getHttpClient().isRunning()) { // Otherwise the client does all this.
+        if (getHttpClient().isRunning()) { // A stopping client does this cleanup itself.
             attempts.forEach(ConnectAttempt::abandon);
             open.values().forEach(ConnectAttempt::close);
             getHttpClient().removeDestination(this);
@@ -75,15 +74,16 @@ final class JettyDestination extends HttpDestination {
     }
 
     /**
-     * Ends the exchanges that waited for a connection that could not be opened; the others get connections of their own
-     * (T5.8).
+     * Handles a failed connection attempt. Fails only the exchanges that were waiting for that attempt, while the rest
+     * get their own connections (T5.8).
      */
     @Override
     @SuppressWarnings("FutureReturnValueIgnored") // The exchange reports how it ended.
     public void failed(Throwable failure) {
         int left = failure instanceof CancellationException ? 0 : exchangesPerAttempt;
         while (left-- > 0 && (long) attemptCount() * exchangesPerAttempt < getQueuedRequestCount()) {
-            HttpExchange first = getHttpExchanges().poll(); // So no other connection can send it any more.
+            // Dequeue the exchange before aborting it, so that no other connection can send it.
+            HttpExchange first = getHttpExchanges().poll();
             if (first != null) {
                 first.getRequest().abort(failure);
             }
@@ -114,8 +114,8 @@ final class JettyDestination extends HttpDestination {
     }
 
     /**
-     * Gives up a connection whose idle timeout has ended, unless an exchange has taken it from the pool. Returns
-     * whether it may be closed. An exchange that takes it later is sent on another one.
+     * Marks a connection as expired after its idle timeout, unless an exchange has acquired it. Returns whether it may
+     * be closed. If an exchange acquires it later, that exchange is retried on another connection.
      */
     boolean expire(Connection connection) {
         synchronized (expired) {
@@ -140,9 +140,10 @@ final class JettyDestination extends HttpDestination {
     protected SendFailure send(IConnection connection, HttpExchange exchange) {
         ConnectionInput input = ConnectionInput.of(connection);
         ConnectAttempt attempt = open.get(connection);
-        boolean isClosed = attempt == null && getProxy() == null; // A tunnel through a proxy has no attempt.
+        boolean isClosed = attempt == null && getProxy() == null; // Proxy tunnels have no ConnectAttempt.
         if (isClosed || hasExpired(connection)) {
-            remove(connection); // The timer closes it. Over HTTP/2, close() would wait for the server without a limit.
+            // Leave closing to the idle timer. Over HTTP/2, close() could wait indefinitely for the server.
+            remove(connection);
         } else if (input == null || input.resume()) {
             Http2Streams streams = attempt == null ? null : attempt.streams();
             exchange.getRequest().trailersSupplier(streams == null ? null : new Http2Stream(streams));
@@ -157,7 +158,7 @@ final class JettyDestination extends HttpDestination {
         return attemptCount() > getQueuedRequestCount();
     }
 
-    /** Including those whose address is still being looked up. */
+    /** Returns the number of connection attempts, including those still waiting for DNS. */
     private int attemptCount() {
         return pool().getPendingConnectionCount();
     }

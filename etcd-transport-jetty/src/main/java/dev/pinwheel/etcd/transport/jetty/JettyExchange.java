@@ -28,13 +28,13 @@ import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.io.Content;
 import org.jspecify.annotations.Nullable;
 
-/** One exchange on Jetty: passes demand and cancellation on to it, and its response to {@link SerialExchange}. */
+/** One exchange on Jetty. Forwards demand and cancellation to Jetty, and the response to {@link SerialExchange}. */
 final class JettyExchange
         implements Response.ContentSourceListener,
                 Response.SuccessListener,
                 Response.FailureListener,
                 Response.CompleteListener {
-    /** Jetty decides by these whether the connection can be used again. */
+    /** The response headers needed to decide whether the connection can be reused. */
     private static final Set<HttpHeader> NEEDED = EnumSet.of(HttpHeader.CONNECTION, HttpHeader.TRANSFER_ENCODING);
 
     private final SerialExchange exchange;
@@ -51,7 +51,7 @@ final class JettyExchange
     /**
      * Prepares an exchange.
      *
-     * @param requeue runs in place of a failure if the server's limit of streams has kept the request from leaving
+     * @param requeue runs instead of failing the exchange if the server's stream limit prevented sending the request
      */
     JettyExchange(
             SerialExchange exchange, Request request, Failures failures, WaitingExchanges waiting, Runnable requeue) {
@@ -67,12 +67,13 @@ final class JettyExchange
         if (hasFailed.get()) {
             return;
         }
-        // Not onRequestCommit, which comes after the write: the server may have the request before that.
+        // Mark the request as sent in onRequestBegin. onRequestCommit fires after the write, when the server may
+        // already have the request.
         request.onRequestBegin(any -> {
                     begun = true;
                     input = ConnectionInput.of(request.getConnection());
                     if (input == null) {
-                        waiting.add(this); // Only HTTP/2 needs it.
+                        waiting.add(this); // Jetty loses failures only over HTTP/2.
                     }
                     if (request.getTrailersSupplier() instanceof Http2Stream stream) {
                         stream.begin(
@@ -83,7 +84,10 @@ final class JettyExchange
                 .send(this);
     }
 
-    /** The connection has ended. If it had this exchange, and no response, Jetty has lost the failure. */
+    /**
+     * Fails this exchange if it is still waiting for a response on the closed connection, which means that Jetty never
+     * reported the failure.
+     */
     void failIfOn(Connection ended) {
         boolean isAnswered = request.getTrailersSupplier() instanceof Http2Stream stream && stream.isAnswered();
         if (ended.isClosed() && ended.equals(request.getConnection()) && !isAnswered) {
@@ -95,7 +99,9 @@ final class JettyExchange
     private void fail(Throwable failure, boolean hasConnectionEnded) {
         endStream();
         if (hasFailed.getAndSet(true)) {
-            return; // A copy of the request may be on its way, so this one must not report "not sent".
+            // Handle only the first failure. A requeued copy may be in flight, so reporting "not sent" now could be
+            // wrong.
+            return;
         }
         boolean isUnanswered = begun && body == null && !(failure instanceof TransportException);
         if (isUnanswered && Failures.isOverStreamLimit(failure)) {
@@ -125,14 +131,15 @@ final class JettyExchange
     }
 
     void read() {
-        // Uses demand, so that Jetty never runs a read at the same time as its own events, such as an abort.
+        // Read through demand(), so that Jetty serializes the read with its own events, such as an abort.
         requireNonNull(body, "read before headers").demand(this::take);
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // onComplete() reports the result.
     void abort(TransportException reason) {
         request.abort(reason).thenAccept(isAborted -> {
-            if (!isAborted) { // Jetty may have lost the end of a stream whose connection was closed.
+            // Fail the exchange ourselves, because Jetty may never complete a stream whose connection was closed.
+            if (!isAborted) {
                 waiting.remove(this);
                 fail(reason, connectionEnded);
             }
@@ -154,7 +161,10 @@ final class JettyExchange
         exchange.headers(head);
     }
 
-    /** Jetty keeps the header fields until the body ends, which can take hours for a watch (W10). */
+    /**
+     * Drops unneeded response headers to save memory. Jetty keeps them until the body ends, which can take hours for a
+     * watch (W10).
+     */
     private static void forget(Response response) {
         ((HttpResponse) response).headers(fields -> {
             List<HttpField> needed = fields.stream()
@@ -194,7 +204,7 @@ final class JettyExchange
         // Otherwise it is the last chunk or a failure, and onComplete() reports the end.
     }
 
-    /** Jetty returns its buffer to a pool, but a listener may keep its chunk (T3.6). */
+    /** Copies and releases a chunk, because Jetty reuses its buffers and a listener may keep the data (T3.6). */
     private static ByteBuffer copyOf(Content.Chunk chunk) {
         ByteBuffer copy = ByteBuffer.allocate(chunk.remaining());
         copy.put(chunk.getByteBuffer()).flip();
@@ -202,7 +212,10 @@ final class JettyExchange
         return copy;
     }
 
-    /** Jetty has not yet decided here whether another request may use the connection. */
+    /**
+     * Runs before Jetty decides whether to reuse the connection, so adding {@code Connection: close} here prevents
+     * reuse.
+     */
     @Override
     public void onSuccess(Response response) {
         ConnectionInput http1 = input;
@@ -216,7 +229,10 @@ final class JettyExchange
         }
     }
 
-    /** Jetty would wait for the end of the request, which may never come (T8.11). */
+    /**
+     * Completes the exchange and aborts its streaming request. Jetty would otherwise wait for the request to end, which
+     * may never happen (T8.11).
+     */
     @SuppressWarnings("FutureReturnValueIgnored") // The exchange has ended.
     private void completeEarly(Response response) {
         complete(response);
@@ -245,7 +261,8 @@ final class JettyExchange
     @Override
     public void onComplete(Result result) {
         waitNoLonger();
-        Throwable failure = result.getResponseFailure(); // That of the request does not matter (T8.11).
+        // Ignore a request failure if the response is complete (T8.11).
+        Throwable failure = result.getResponseFailure();
         if (failure == null && connectionEnded) {
             failure = new EOFException("unexpected end of the stream");
         }

@@ -9,13 +9,13 @@ import org.eclipse.jetty.io.Transport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connections of one origin and route. It is the tag of their requests, so Jetty gives them a destination of their
- * own.
+ * The connections for one origin and route. Requests are tagged with this object, which makes Jetty create a separate
+ * destination for each route.
  */
 final class JettyRoute implements RoutePools.Pool {
     /**
-     * Initializes Jetty's {@code Transport} before any subclass of its {@code TCPIP}. Each of the two needs the other,
-     * so two threads that begin with different ones would wait for each other for ever.
+     * Forces Jetty's {@code Transport} to initialize before any {@code TCPIP} subclass. The two types' initialization
+     * is circular, so two threads that start from different ends would deadlock.
      */
     private static final Transport BY_NAME = Transport.TCP_IP;
 
@@ -50,7 +50,7 @@ final class JettyRoute implements RoutePools.Pool {
         }
     }
 
-    /** Connects without a look-up. */
+    /** Connects to a fixed address, without a DNS lookup. */
     private static final class ToAddress extends Transport.TCPIP {
         private final InetSocketAddress address;
 

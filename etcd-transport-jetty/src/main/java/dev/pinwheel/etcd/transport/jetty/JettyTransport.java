@@ -28,7 +28,7 @@ final class JettyTransport implements Transport {
     private final CountDownLatch released = new CountDownLatch(1);
 
     JettyTransport(HttpClient client, TransportThreads threads, Duration idleTimeout) {
-        // A customizer's own resolver knows better where a name leads.
+        // Ignore routes' addresses if a customizer has set its own resolver, which may resolve hosts differently.
         boolean takesAddresses = client.getSocketAddressResolver() instanceof SocketAddressResolver.Async;
         this.routes = new RoutePools<>(
                 idleTimeout,
@@ -67,7 +67,7 @@ final class JettyTransport implements Transport {
 
     private void awaitReleased() {
         try {
-            // Only a listener that blocks one of our threads makes this late, and it must not block close() too.
+            // Bound the wait, so that a listener that blocks one of our threads cannot also hang close().
             boolean inTime = released.await(RELEASED_WITHIN_SECONDS, TimeUnit.SECONDS);
             if (!inTime) {
                 System.getLogger(JettyTransport.class.getName())

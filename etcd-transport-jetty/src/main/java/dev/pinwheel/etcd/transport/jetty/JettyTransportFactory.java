@@ -13,31 +13,32 @@ import java.util.function.Consumer;
 import org.eclipse.jetty.client.HttpClient;
 
 /**
- * Creates transports on Jetty's HttpClient. They are asynchronous, so a watch does not need a thread, and support
- * HTTP/2 over TLS.
+ * Creates transports that use Jetty's HttpClient, over HTTP/1.1 or HTTP/2. They are asynchronous, so a watch does not
+ * occupy a thread.
  *
- * <p>Honours every option of {@link TransportConfig}. If a host has several addresses, a transport tries them one after
- * the other, each with the full connect timeout.
+ * <p>Supports every {@link TransportConfig} option. If a host has several addresses, the transport tries them in turn,
+ * each with the full connect timeout.
  *
- * <p>Creating a transport limits Jetty's loggers to INFO in the whole JVM, because below that they show passwords and
- * stored values. If that overrides DEBUG, the transport logs a warning. To see more, set their levels again afterwards.
- * A single class's logger that has a level of its own keeps it.
+ * <p>Creating a transport limits the {@code org.eclipse.jetty.client}, {@code .http}, {@code .http2} and {@code .io}
+ * loggers to INFO for the whole JVM, because at DEBUG they log passwords and stored values. This works with Logback,
+ * Log4j 2 and {@code java.util.logging}. The transport logs a warning if it overrides DEBUG, or is unable to. For more
+ * detail, set the levels again afterwards. A level that is set on an individual class's logger is not changed.
  *
- * <p>Runs on Jetty 12.1, and needs 12.1.14 for HTTP/2. To choose the version, import {@code jetty-bom} in the
- * application's build, so that all of Jetty's artifacts have the same.
+ * <p>Supports Jetty 12.1. HTTP/2, which the v3 API always uses, requires 12.1.14 or later. Earlier versions can lose
+ * responses that a server completes while shutting down, or that end before their request does. To choose a version,
+ * import {@code jetty-bom} in your build, so that all Jetty artifacts match.
  *
- * <p>Over HTTP/2, versions before 12.1.14 can lose responses that a stopping server still completes, or that end before
- * their request. A call's response has a window of 1 MiB. It gets a larger one while a request of 16 KiB or more is
- * open on the same connection, so that large ranges and puts do not block each other in a proxy.
+ * <p>Over HTTP/2, a call's response has a 1 MiB flow-control window. The window is enlarged while a request of 16 KiB
+ * or more is in flight on the same connection, so that large ranges and puts do not block each other in a proxy.
  *
- * <p>The URI and headers of a v2 request are limited to 1 MiB, or to 64 KiB if HTTP/2 is enabled.
+ * <p>The URI and headers of a v2 request are limited to 1 MiB, or to 64 KiB with {@code Http2.NEGOTIATE}.
  *
- * <p>Immutable, and safe for use by many threads.
+ * <p>This class is immutable and thread-safe.
  */
 public final class JettyTransportFactory implements TransportFactory {
     private final List<Consumer<HttpClient>> customizers;
 
-    /** Creates a factory whose transports have only the settings that the contract of transports requires. */
+    /** Creates a factory without customizers. */
     public JettyTransportFactory() {
         this(List.of());
     }
@@ -47,20 +48,20 @@ public final class JettyTransportFactory implements TransportFactory {
     }
 
     /**
-     * Returns a factory that passes each transport's native client to {@code customizer}, for settings that
-     * {@link TransportConfig} does not have.
+     * Returns a factory that passes each transport's {@link HttpClient} to {@code customizer}, for settings that
+     * {@link TransportConfig} does not cover.
      *
-     * <p>The client already has the settings of this library, and has not been started. The contract of transports does
-     * not cover what the customizer changes. With its own resolver or proxy, the transport ignores the addresses that
-     * the client has chosen. Several customizers run in the order in which they were added.
+     * <p>The {@code HttpClient} already has Pinwheel's settings, but has not been started. The transport's guarantees
+     * do not cover your changes. With a custom resolver or proxy, the etcd client can no longer choose among a host's
+     * addresses. Customizers run in the order they were added.
      *
-     * <p>It is safe to set one of Jetty's connection pools, a SOCKS proxy, or for the v2 API an HTTP proxy, and to add
-     * listeners that observe or add headers. If a listener throws, Jetty goes on with the request. Redirects and the
-     * answers to authentication challenges stay off, whatever the customizer sets. It is not safe to add a protocol
-     * handler or a listener that sends a request again: the transport cannot prevent that, so a write could be applied
-     * twice.
+     * <p>You can safely set one of Jetty's connection pools, a SOCKS proxy or, for the v2 API, an HTTP proxy. You can
+     * also add listeners that observe traffic or add headers. If a listener throws, Jetty continues with the request.
+     * Redirects and authentication challenge handling stay disabled, whatever the customizer sets. Do not add a
+     * protocol handler or listener that resends a request: the transport cannot prevent that, so a write could be
+     * applied twice.
      *
-     * @param customizer changes the client; called once for each transport, on the thread that calls {@link #create}
+     * @param customizer modifies the client; called once per transport, on the thread that calls {@link #create}
      */
     public JettyTransportFactory customize(Consumer<HttpClient> customizer) {
         List<Consumer<HttpClient>> all = new ArrayList<>(customizers);
@@ -74,7 +75,10 @@ public final class JettyTransportFactory implements TransportFactory {
         return "jetty";
     }
 
-    /** HTTP/2 and gRPC. Exchanges need no thread while they wait, and never run on the caller's thread. */
+    /**
+     * Supports HTTP/2, gRPC, routes and TLS server names. Exchanges are always asynchronous, and do not occupy a thread
+     * while they wait.
+     */
     @Override
     public Set<Capability> capabilities() {
         return Set.of(Capability.HTTP2, Capability.GRPC, Capability.ROUTES, Capability.SERVER_NAME);
@@ -83,8 +87,8 @@ public final class JettyTransportFactory implements TransportFactory {
     /**
      * Creates a transport with its own connections and threads, without any network I/O.
      *
-     * @throws IllegalStateException if the application brings a version of Jetty that this transport does not support,
-     *     or if Jetty cannot start, for example without free file handles
+     * @throws IllegalStateException if the Jetty version on the class path is unsupported, or if Jetty cannot start,
+     *     for example because the process is out of file descriptors
      */
     @Override
     public Transport create(TransportConfig config) {

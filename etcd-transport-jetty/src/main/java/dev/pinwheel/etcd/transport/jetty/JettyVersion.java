@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The versions of Jetty that this transport supports. Over HTTP/2, older ones than 12.1.14 lose responses: 12.1.0 those
- * that end before their request (T8.11), and 12.1.10 to 12.1.13 those that a leaving server still completes (T8.7).
+ * The supported Jetty versions. HTTP/2 requires 12.1.14: 12.1.0 loses responses that end before their request does
+ * (T8.11), and 12.1.10 to 12.1.13 lose responses that the server completes after GOAWAY (T8.7).
  */
 final class JettyVersion {
     private static final List<String> ARTIFACTS = List.of(

@@ -9,11 +9,12 @@ import org.eclipse.jetty.io.Content;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request body that knows whether it may have left wholly. Jetty reads a chunk only after it has written the one
- * before, so the last byte of a large body is a chunk of its own. Thread-safe.
+ * A fixed-length request body that tracks whether it may have been fully sent, which Jetty does not report. A large
+ * body's last byte is a separate chunk. Jetty reads a chunk only after writing the previous one, so the body is known
+ * to be incomplete until that byte is read. Thread-safe.
  */
 final class KnownBody extends ByteBufferRequestContent {
-    private static final int LARGE = 16 * 1024; // A smaller body is one frame, which every proxy has room for.
+    private static final int LARGE = 16 * 1024; // A smaller body fits in one frame, which any proxy can buffer.
 
     private enum End {
         UNREAD,
@@ -39,7 +40,7 @@ final class KnownBody extends ByteBufferRequestContent {
         return getLength() >= LARGE;
     }
 
-    /** Lets Jetty write the headers before it gets the first chunk. */
+    /** Makes the next {@link #read} return null, so that Jetty writes the headers before it gets any of the body. */
     void followHeadersLater() {
         isLate.set(true);
     }

@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
 final class LifoPool<P> implements Pool<P> {
     private final int maxSize;
 
-    // The lock guards the fields below and those of the slots. No foreign code runs while it is held.
+    // Guards the fields below and the slots' fields. No external code is called while it is held.
     private final ReentrantLock lock = new ReentrantLock();
     private final Set<Slot> all = new HashSet<>();
-    private @Nullable Slot lastReleased; // The first of the list of idle slots.
+    private @Nullable Slot lastReleased; // The head of the linked list of idle slots.
     private boolean isTerminated;
 
     /** Creates a pool with at most this many entries. */

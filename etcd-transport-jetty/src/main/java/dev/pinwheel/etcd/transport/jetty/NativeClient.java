@@ -19,16 +19,20 @@ import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.eclipse.jetty.util.thread.ScheduledExecutorScheduler;
 import org.jspecify.annotations.Nullable;
 
-/** Configures Jetty's HttpClient to send each request once and unchanged, without its own decisions. */
+/**
+ * Configures Jetty's HttpClient to send each request once and unchanged, without redirects, authentication or cookies.
+ */
 final class NativeClient {
-    private static final int MAX_THREADS = 200; // T7.2 allows 256, with the scheduler's thread and the closer's.
+    // T7.2 allows 256 threads, including the scheduler thread and the thread that close() starts.
+    private static final int MAX_THREADS = 200;
     private static final int MIN_THREADS = 4;
-    private static final int SELECTORS = 2; // Each also calls the listeners, on its own thread.
+    private static final int SELECTORS = 2; // The selector threads also run the response listeners.
     private static final int JETTY_CHOOSES = -1;
     private static final int THREAD_IDLE_MILLIS = 60_000;
     private static final int THREADS_STOP_MILLIS = 2_000;
     private static final int MAX_RESPONSE_HEAD = 64 * 1024;
-    private static final int HTTP1_REQUEST_BUFFER = 8 * 1024; // A longer head takes a buffer of the maximum size.
+    // If the URI and headers don't fit, Jetty allocates a buffer of MAX_HTTP1_REQUEST_HEAD bytes.
+    private static final int HTTP1_REQUEST_BUFFER = 8 * 1024;
     private static final int MAX_HTTP1_REQUEST_HEAD = 1024 * 1024; // etcd's own limit.
     private static final int MAX_HTTP2_REQUEST_HEAD = 64 * 1024; // Every request borrows a pooled buffer of this size.
 
@@ -52,7 +56,8 @@ final class NativeClient {
         });
         configure(client, config);
         customizers.forEach(customizer -> customizer.accept(client));
-        boolean isInterrupted = Thread.interrupted(); // Jetty would refuse to start.
+        // Clear the flag, because Jetty does not start on an interrupted thread.
+        boolean isInterrupted = Thread.interrupted();
         try {
             client.start();
         } catch (Exception broken) {
@@ -63,7 +68,8 @@ final class NativeClient {
                 Thread.currentThread().interrupt();
             }
         }
-        // Jetty adds these when it starts. Each would change the response or send a second request (T3.7, T6.1).
+        // Remove the decoders and handlers that Jetty installs on startup, because they would alter the response or
+        // send a second request (T3.7, T6.1).
         client.getContentDecoderFactories().clear();
         List.of("redirect", "www-authenticate", "proxy-authenticate", "upgrade")
                 .forEach(client.getProtocolHandlers()::remove);
@@ -79,14 +85,14 @@ final class NativeClient {
         connector.setScheduler(new ScheduledExecutorScheduler(timer));
         SslContextFactory.Client tls = tls(config.tls().orElse(null));
         connector.setSslContextFactory(tls);
-        connector.unmanage(tls); // The connector starts it with the first https endpoint.
+        connector.unmanage(tls); // TlsConnectionFactory starts it lazily, for the first https connection.
         return connector;
     }
 
     /**
-     * Creates the pool. With reserved threads, Jetty hands its selector to another thread for each read over HTTP/2,
-     * which doubles the system calls of a lone request. So the v3 API has them only with a customizer, whose listeners
-     * may block.
+     * Creates the thread pool. With reserved threads, Jetty hands its selector to another thread on every HTTP/2 read,
+     * which doubles the system calls for a single request. The v3 API therefore reserves threads only if there is a
+     * customizer, whose listeners might block.
      */
     private static QueuedThreadPool pool(TransportThreads threads, boolean reservesThreads) {
         int reserved = reservesThreads ? JETTY_CHOOSES : 0;
@@ -109,7 +115,8 @@ final class NativeClient {
     }
 
     private static void configure(HttpClient client, TransportConfig config) {
-        // In Jetty, too, zero means no limit, but then connecting fails with a NullPointerException.
+        // Replace zero with a very long timeout. Jetty accepts zero as "no timeout", but then throws a
+        // NullPointerException when connecting.
         Duration connect = config.connectTimeout();
         client.setConnectTimeout(Timeouts.millis(connect.isZero() ? Timeouts.LONGEST : connect));
         client.setIdleTimeout(Timeouts.millis(config.connectionIdleTimeout()));
@@ -117,14 +124,15 @@ final class NativeClient {
         client.setMaxConnectionsPerDestination(config.maxConnectionsPerEndpoint());
         client.setMaxRequestsQueuedPerDestination(Integer.MAX_VALUE);
         client.setMaxResponseHeadersSize(MAX_RESPONSE_HEAD);
-        // The v2 API puts keys and expected values in the URI. The v3 API, which uses prior knowledge, does not.
+        // Raise Jetty's 8 KiB header limit for the v2 API, which puts keys and expected values in the URI. The v3 API
+        // (PRIOR_KNOWLEDGE) does not need this.
         if (config.http2() == Http2.OFF) {
             client.setRequestBufferSize(HTTP1_REQUEST_BUFFER);
             client.setMaxRequestHeadersSize(MAX_HTTP1_REQUEST_HEAD);
         } else if (config.http2() == Http2.NEGOTIATE) {
             client.setMaxRequestHeadersSize(MAX_HTTP2_REQUEST_HEAD);
         }
-        // The sizes are those of Jetty's own pool.
+        // Use the same sizes as Jetty's default pool.
         client.setByteBufferPool(new BufferViewPool(new ArrayByteBufferPool(0, 2048, 65_536, MAX_THREADS / 2)));
         client.setFollowRedirects(false);
         client.setHttpCookieStore(new HttpCookieStore.Empty());

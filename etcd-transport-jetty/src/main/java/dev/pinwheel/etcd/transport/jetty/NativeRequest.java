@@ -10,14 +10,14 @@ import org.eclipse.jetty.client.HttpClient;
 import org.eclipse.jetty.client.Request;
 import org.jspecify.annotations.Nullable;
 
-/** Converts requests to Jetty's, which it sends without changes (T6.2, T6.3). */
+/** Converts requests to Jetty requests, which are sent unchanged (T6.2, T6.3). */
 final class NativeRequest {
     private static final byte[] EMPTY = {};
     private static final Set<String> WITH_CONTENT_LENGTH = Set.of("POST", "PUT");
 
     private NativeRequest() {}
 
-    /** Creates the native request. The caller adds an open body. */
+    /** Creates the Jetty request. If the body is streaming, the caller must attach it. */
     static Request of(HttpClient client, HttpRequest wanted, JettyRoute route) {
         Request request = requestTo(client, wanted.uri())
                 .tag(route)
@@ -32,7 +32,10 @@ final class NativeRequest {
         return body == null ? request : request.body(new KnownBody(body));
     }
 
-    /** Jetty accepts a host for which {@link URI#getHost()} returns null, but only on its own. */
+    /**
+     * Creates a request for the URI. Jetty rejects a URI whose {@link URI#getHost()} is null, for example because the
+     * host contains an underscore, so in that case the host is set separately.
+     */
     private static Request requestTo(HttpClient client, URI uri) {
         if (uri.getHost() != null) {
             return client.newRequest(uri);

@@ -30,17 +30,19 @@ import org.eclipse.jetty.io.ssl.SslConnection;
 import org.eclipse.jetty.util.Promise;
 
 /**
- * Opens connections. On http, the configuration decides the protocol; on https, a complete TLS handshake does (T6.6,
- * T8.1).
+ * Opens connections and selects their protocol: from the configuration for http, and through ALPN for https, after the
+ * TLS handshake has completed (T6.6, T8.1).
  *
- * <p>Jetty's own transports begin a request before the handshake, or speak HTTP/2 to a server that negotiates nothing.
+ * <p>Jetty's own transports either start a request before the handshake, or speak HTTP/2 to a server that has not
+ * negotiated a protocol.
  */
 final class NegotiatingTransport extends AbstractConnectorHttpClientTransport {
     private static final String PROMISE = org.eclipse.jetty.client.Connection.PROMISE_CONTEXT_KEY;
     private static final String HTTP_1_1 = "http/1.1";
     private static final String HTTP_2 = "h2";
-    private static final int STREAM_WINDOW = 1024 * 1024; // T8.9
-    private static final int SESSION_WINDOW = 1024 * 1024 * 1024; // Stalled streams must not use it up (T8.6).
+    private static final int STREAM_WINDOW = 1024 * 1024; // The minimum that T8.9 requires.
+    // Large enough that stalled streams cannot exhaust the connection's flow-control window (T8.6).
+    private static final int SESSION_WINDOW = 1024 * 1024 * 1024;
 
     private final Origin.Protocol plain;
     private final Origin.Protocol secure;
@@ -92,8 +94,8 @@ final class NegotiatingTransport extends AbstractConnectorHttpClientTransport {
     }
 
     /**
-     * Stops Jetty's idle timeout, which could close a connection while it is being opened. {@link ConnectAttempt}
-     * starts it.
+     * Disables the connector's idle timeout, which could close a connection that is still being opened.
+     * {@link ConnectAttempt} applies the timeout once the connection is ready.
      */
     @Override
     protected void doStart() throws Exception {
@@ -105,7 +107,7 @@ final class NegotiatingTransport extends AbstractConnectorHttpClientTransport {
     @Override
     public Origin newOrigin(Request request) {
         boolean https = "https".equalsIgnoreCase(request.getScheme());
-        // Jetty leaves the choice to its HttpClientTransport.
+        // Jetty expects its HttpClientTransport to set each request's Transport.
         request.transport(request.getTag() instanceof JettyRoute route ? route.transport() : Transport.TCP_IP);
         return getHttpClient().createOrigin(request, https ? secure : plain);
     }
@@ -120,7 +122,7 @@ final class NegotiatingTransport extends AbstractConnectorHttpClientTransport {
     }
 
     @Override
-    @SuppressWarnings("unchecked") // Jetty puts it there.
+    @SuppressWarnings("unchecked") // Jetty stores a Promise<Connection> under the PROMISE key.
     public void connect(SocketAddress address, Map<String, Object> context) {
         JettyDestination destination = (JettyDestination) get(Destination.CONTEXT_KEY, context);
         Promise<org.eclipse.jetty.client.Connection> pool =
@@ -141,7 +143,9 @@ final class NegotiatingTransport extends AbstractConnectorHttpClientTransport {
         }
         SSLEngine engine = encrypted.getSslConnection().getSSLEngine();
         offer(engine, secure.getProtocols());
-        if (verifiesHost()) { // Otherwise a check that a customizer has given to the engine must stay.
+        // Disable the engine's hostname check only if ours replaces it, because a customizer may have configured one
+        // directly on the engine.
+        if (verifiesHost()) {
             leaveHostToAdapter(engine);
         }
         HandshakeConnection handshake =
@@ -168,7 +172,8 @@ final class NegotiatingTransport extends AbstractConnectorHttpClientTransport {
     }
 
     private Connection newHttp2Connection(EndPoint endPoint, Map<String, Object> context) throws IOException {
-        endPoint.setIdleTimeout(getHttpClient().getConnectTimeout()); // Until the server's preface.
+        // Use the idle timer to enforce the connect timeout until the server's preface arrives.
+        endPoint.setIdleTimeout(getHttpClient().getConnectTimeout());
         Connection connection = http2.newConnection(endPoint, context);
         if (connection instanceof HTTP2Connection opening && context.get(PROMISE) instanceof ConnectAttempt attempt) {
             attempt.speaksHttp2(Http2Streams.following(opening.getSession(), bodyLimit));
@@ -182,7 +187,10 @@ final class NegotiatingTransport extends AbstractConnectorHttpClientTransport {
         engine.setSSLParameters(parameters);
     }
 
-    /** The JDK accepts a common name, and checks no host if the trust manager checks only the chain (T1.5). */
+    /**
+     * Verifies the hostname ourselves. The JDK falls back to the certificate's common name, and skips verification if a
+     * custom trust manager checks only the chain (T1.5).
+     */
     private void verifyHost(SSLEngine engine) throws IOException {
         if (verifiesHost()) {
             CertificateNames.verify(engine.getPeerHost(), engine.getSession());
@@ -193,7 +201,7 @@ final class NegotiatingTransport extends AbstractConnectorHttpClientTransport {
         return getClientConnector().getSslContextFactory().getEndpointIdentificationAlgorithm() != null;
     }
 
-    /** The part of the connect timeout that TCP has left (T5.2). */
+    /** Returns how much of the connect timeout remains after the TCP connect (T5.2). */
     private long handshakeMillis(Map<String, Object> context) {
         return getHttpClient().getConnectTimeout() - ((ConnectAttempt) get(PROMISE, context)).elapsedMillis();
     }
@@ -202,10 +210,14 @@ final class NegotiatingTransport extends AbstractConnectorHttpClientTransport {
         return requireNonNull(context.get(key), key);
     }
 
-    /** The JDK's check of the host would come before {@link #verifyHost}, and not say which names the server has. */
+    /**
+     * Disables the JDK's hostname verification. It would run before {@link #verifyHost}, and its error message does not
+     * list the certificate's names.
+     */
     private static void leaveHostToAdapter(SSLEngine engine) {
         SSLParameters parameters = engine.getSSLParameters();
-        parameters.setEndpointIdentificationAlgorithm(""); // The engine ignores null.
+        // Use an empty string, because SSLEngine treats null as "no change".
+        parameters.setEndpointIdentificationAlgorithm("");
         engine.setSSLParameters(parameters);
     }
 }

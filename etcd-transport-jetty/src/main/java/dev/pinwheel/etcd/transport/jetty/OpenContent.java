@@ -6,7 +6,8 @@ import org.eclipse.jetty.io.Content;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An open request body that keeps its parts if the request gets no stream, so that a copy can send them. Thread-safe.
+ * A streaming request body that keeps its chunks if the request fails on the server's stream limit, so that the
+ * requeued request can send them. Thread-safe.
  */
 final class OpenContent extends AsyncRequestContent {
     private final AtomicBoolean isLate = new AtomicBoolean();
@@ -15,7 +16,7 @@ final class OpenContent extends AsyncRequestContent {
         super((String) null);
     }
 
-    /** Lets Jetty open the stream before it takes the first part. */
+    /** Makes the next {@link #read} return null, so that Jetty opens the stream before it consumes a chunk. */
     void followHeadersLater() {
         isLate.set(true);
     }

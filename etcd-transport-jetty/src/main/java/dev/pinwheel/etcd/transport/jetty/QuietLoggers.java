@@ -7,10 +7,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Limits Jetty's loggers to INFO, because below that they show authorization headers and bodies (T1.6).
+ * Limits Jetty's loggers to INFO, because at DEBUG they log authorization headers and bodies (T1.6).
  *
- * <p>SLF4J cannot set a level, so this asks the library behind it. With {@code java.util.logging} the limit lasts as
- * long as this object, which is what keeps the loggers in memory.
+ * <p>SLF4J cannot set levels, so this class calls the logging backend directly. {@code java.util.logging} references
+ * its loggers weakly, so their levels are only guaranteed to last as long as this object.
  */
 final class QuietLoggers {
     private static final List<String> NAMES = List.of(
@@ -18,7 +18,10 @@ final class QuietLoggers {
 
     private final List<Object> limited = new ArrayList<>();
 
-    /** Limits the loggers. Only the first transport reports that, because the next one finds them at INFO. */
+    /**
+     * Limits the loggers, and warns if that overrides DEBUG. Later transports find them at INFO, so they don't warn
+     * again.
+     */
     QuietLoggers() {
         List<String> overridden = new ArrayList<>();
         for (String name : NAMES) {

@@ -12,10 +12,10 @@ import org.eclipse.jetty.util.Callback;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives the request of one exchange to Jetty, and passes demand and cancellation on. Thread-safe.
+ * Submits an exchange's request to Jetty, and forwards demand and cancellation. Thread-safe.
  *
- * <p>A server may lower its limit of streams after the pool has chosen the connection. Jetty then fails the request
- * before it has written a byte. Such a request has to wait (T7.1), so this class puts a copy into Jetty's queue.
+ * <p>A server may lower its stream limit after the pool has chosen a connection. Jetty then fails the request without
+ * writing anything. The request should wait instead (T7.1), so this class requeues a copy.
  */
 final class RequestSender implements SerialExchange.Stack {
     /** Avoids a busy loop while the pool offers a connection that allows no stream at all. */
@@ -74,7 +74,8 @@ final class RequestSender implements SerialExchange.Stack {
     private void requeue() {
         JettyExchange next = newExchange();
         current = next;
-        TransportException reason = abortReason; // Read last, so that this method or abort() ends the copy.
+        // Read abortReason after setting current, so that either this method or a concurrent abort() aborts the copy.
+        TransportException reason = abortReason;
         if (reason != null) {
             next.abort(reason);
         } else {
@@ -104,7 +105,8 @@ final class RequestSender implements SerialExchange.Stack {
     @Override
     public void send(byte[] data, boolean isLast) {
         if (openBody != null) {
-            openBody.write(isLast, ByteBuffer.wrap(data), Callback.NOOP); // The exchange reports a failure.
+            // Write failures surface through the exchange.
+            openBody.write(isLast, ByteBuffer.wrap(data), Callback.NOOP);
         }
     }
 }

@@ -5,13 +5,13 @@ import org.eclipse.jetty.client.Destination;
 import org.eclipse.jetty.client.MultiplexConnectionPool;
 
 /**
- * The pool of HTTP/2 connections to one endpoint, each with many exchanges.
+ * The pool of multiplexed HTTP/2 connections to one endpoint.
  *
- * <p>After GOAWAY, Jetty's own pool closes the connection when all exchanges but one have ended (T8.7). In this one the
- * connection closes itself after its last exchange.
+ * <p>After GOAWAY, Jetty's own pool closes a connection while its last exchange is still running (T8.7). This pool lets
+ * the connection close itself after that exchange.
  */
 final class SharedConnectionPool extends MultiplexConnectionPool {
-    /** HTTP/2 has 2^30 stream ids for a connection. Without this limit, all later exchanges would fail. */
+    /** Retires a connection before its 2^30 stream IDs run out, after which Jetty would fail every exchange on it. */
     private static final int MAX_EXCHANGES = 1_000_000_000;
 
     /**
@@ -25,7 +25,7 @@ final class SharedConnectionPool extends MultiplexConnectionPool {
         setMaxUsage(MAX_EXCHANGES);
     }
 
-    /** Returns true, because with false the caller would close the connection. */
+    /** Always returns true, because Jetty closes the connection if this returns false. */
     @Override
     public boolean release(Connection connection) {
         super.release(connection);

@@ -18,7 +18,7 @@ import org.eclipse.jetty.util.IO;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.jspecify.annotations.Nullable;
 
-/** Closes every socket when it stops. Jetty would leave one open that is being connected at that time (T4.6). */
+/** A connector that closes all its sockets when it stops. Jetty would leak any that are still connecting (T4.6). */
 final class SocketTrackingConnector extends ClientConnector {
     private final Set<Channel> channels = Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
     private final Optional<String> serverName;
@@ -65,7 +65,7 @@ final class SocketTrackingConnector extends ClientConnector {
         }
     }
 
-    /** Behind a SOCKS proxy, Jetty passes null for the client's own TLS settings. */
+    /** Falls back to the connector's TLS settings if {@code given} is null, which Jetty passes behind a SOCKS proxy. */
     @Override
     public ClientConnectionFactory newSslClientConnectionFactory(
             SslContextFactory.@Nullable Client given, ClientConnectionFactory encrypted) {

@@ -12,19 +12,20 @@ import org.eclipse.jetty.http2.frames.WindowUpdateFrame;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Jetty's flow control of one connection, without a race between a new stream and the server's settings.
+ * Works around two bugs in Jetty's HTTP/2 flow control. There is one instance per connection. Thread-safe.
  *
- * <p>Jetty lists a stream before it gives it a window. If the server changes the initial window in between, the stream
- * gets both the difference and the new window. It then sends too much, or waits forever. So this class applies the
- * difference only to streams that have their window already.
+ * <p>Jetty registers a stream before it initializes the stream's window. If the server changes INITIAL_WINDOW_SIZE in
+ * between, the change is applied twice, and the stream either sends too much or stalls forever. This class applies the
+ * change only to streams whose window is initialized.
  *
- * <p>Lower settings can also make a window negative. Jetty then fails the whole connection at an empty frame, such as
- * the end of an open request. So Jetty's window stops at zero, and this class keeps the deficit. Thread-safe.
+ * <p>Lowering INITIAL_WINDOW_SIZE can also make a window negative. Jetty then fails the whole connection when it sends
+ * an empty frame, such as the end of a streaming request. This class clamps Jetty's window at zero, and tracks the
+ * deficit separately.
  */
 final class StreamWindows extends BufferingFlowControlStrategy {
     private static final float JETTYS_BUFFER_RATIO = 0.5f;
 
-    // Guarded by this. Each stream that has its window also has a deficit, which is usually zero.
+    // Guarded by this. For each initialized stream, deficits holds how far its window is below zero, usually 0.
     private final Map<Stream, Integer> deficits = new HashMap<>();
     private final List<Runnable> updates = new ArrayList<>();
 
@@ -68,7 +69,10 @@ final class StreamWindows extends BufferingFlowControlStrategy {
         return new WindowUpdateFrame(update.getStreamId(), Math.max(0, real) - shown);
     }
 
-    /** Called only within {@link #updateInitialStreamWindow}, for each listed stream. */
+    /**
+     * Defers a window change, or drops it if the stream's window is not initialized yet. Jetty calls this only from
+     * {@link #updateInitialStreamWindow}, once per registered stream.
+     */
     @Override
     protected synchronized void updateWindow(Session session, Stream stream, WindowUpdateFrame difference) {
         if (deficits.containsKey(stream)) {

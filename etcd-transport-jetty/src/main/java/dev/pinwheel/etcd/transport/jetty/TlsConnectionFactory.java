@@ -25,8 +25,8 @@ import org.eclipse.jetty.util.BufferUtil;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 
 /**
- * Makes TLS connections that read through a {@link ConnectionInput}, for the configured server name or else for their
- * host.
+ * Creates TLS connections that read through a {@link ConnectionInput}. Uses the configured server name for SNI and
+ * hostname verification, or the destination's host if none is configured.
  */
 final class TlsConnectionFactory extends SslClientConnectionFactory {
     private static final String REMOTE = ClientConnector.REMOTE_SOCKET_ADDRESS_CONTEXT_KEY;
@@ -59,8 +59,8 @@ final class TlsConnectionFactory extends SslClientConnectionFactory {
     }
 
     /**
-     * Starts Jetty's TLS at the first connection that needs it, and not with the transport. Loading the JDK's trusted
-     * certificates takes longer than all the rest of the start.
+     * Starts the {@link SslContextFactory} on the first TLS connection, because loading the JDK's trust store takes
+     * longer than the rest of the transport's startup.
      */
     private void startTls() throws SSLException {
         try {
@@ -103,8 +103,8 @@ final class TlsConnectionFactory extends SslClientConnectionFactory {
         }
 
         /**
-         * Ignores that the socket is broken when only the answer to the server's end of TLS is left to send. Otherwise
-         * Jetty would fail a complete response whose server closes the socket at once.
+         * Ignores a write failure if only our reply to the server's TLS close_notify is left to send. Jetty would
+         * otherwise fail a complete response if the server closes the socket right after it.
          */
         @Override
         protected boolean networkFlush(ByteBuffer output) throws IOException {

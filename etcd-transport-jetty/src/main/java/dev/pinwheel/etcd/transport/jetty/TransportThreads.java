@@ -5,8 +5,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadFactory;
 
 /**
- * Creates a transport's threads with the user's factory (T7.5). Recognizes them, so that none of them waits for its own
- * end when it closes the transport (T4.6).
+ * Creates a transport's threads with the user's factory (T7.5). Also tracks them, so that a transport thread that calls
+ * {@code close()} does not wait for itself to exit (T4.6).
  */
 final class TransportThreads implements ThreadFactory {
     private final ThreadFactory users;

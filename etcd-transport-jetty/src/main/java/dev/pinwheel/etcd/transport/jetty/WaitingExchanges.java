@@ -7,11 +7,11 @@ import org.eclipse.jetty.client.Connection;
 import org.eclipse.jetty.util.thread.Scheduler;
 
 /**
- * The exchanges that wait for a response. Jetty can send a request on an HTTP/2 connection that is just ending after
- * GOAWAY, and then reports nothing. So these exchanges are looked at again after a connection has ended. Thread-safe.
+ * Tracks the HTTP/2 exchanges that are waiting for a response, and fails any that remain after their connection closes.
+ * Jetty can send a request on a connection that is closing after GOAWAY, and then never report a result. Thread-safe.
  */
 final class WaitingExchanges {
-    /** In this time, Jetty reports all other failures. */
+    /** How long to give Jetty to report failures itself after a connection closes. */
     private static final long REPORTED_WITHIN_MILLIS = 50;
 
     private final Set<JettyExchange> all = ConcurrentHashMap.newKeySet();

@@ -1,6 +1,6 @@
 /**
- * The HTTP transport on Jetty's HttpClient. Users need {@link dev.pinwheel.etcd.transport.jetty.JettyTransportFactory}
- * only to change the native client.
+ * The Jetty transport. You only need to use {@link dev.pinwheel.etcd.transport.jetty.JettyTransportFactory} directly to
+ * customize Jetty's HttpClient.
  */
 @NullMarked
 package dev.pinwheel.etcd.transport.jetty;
