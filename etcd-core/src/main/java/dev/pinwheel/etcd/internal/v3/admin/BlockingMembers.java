@@ -17,7 +17,10 @@ import dev.pinwheel.etcd.internal.v3.MemberCalls;
 import dev.pinwheel.etcd.internal.v3.RestatedFailures;
 import dev.pinwheel.etcd.internal.v3.V3Names;
 import dev.pinwheel.etcd.internal.v3.wire.ClusterMessages;
+import dev.pinwheel.etcd.internal.v3.wire.KvRequests;
+import dev.pinwheel.etcd.internal.v3.wire.Namespace;
 import dev.pinwheel.etcd.v3.admin.Members;
+import dev.pinwheel.etcd.v3.kv.Get;
 import java.net.URI;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -48,8 +51,7 @@ public record BlockingMembers(Calls calls, Cluster cluster) implements Members {
 
     private static Member leader(Calls together) {
         try {
-            String id = together.await(MemberCalls.status(CallKind.READ, "find the leader"))
-                    .leaderId();
+            String id = leaderId(together);
             return together.await(listing()).stream()
                     .filter(member -> member.id().equals(id))
                     .findFirst()
@@ -112,11 +114,33 @@ public record BlockingMembers(Calls calls, Cluster cluster) implements Members {
     }
 
     private void moveLeader(ApiCall<byte[]> move, Calls together) {
-        new LeaderTransfer(together, move, () -> endpointsOf(leader(together))).run();
+        new LeaderTransfer(together, move, () -> leaderUrls(together)).run();
     }
 
-    private List<URI> endpointsOf(Member member) {
-        return cluster.endpointsOf(List.of(MemberCalls.address(member)));
+    /**
+     * Returns the leader's URLs, or none during an election. Starts with a linearizable read, because a follower names
+     * a hung leader until the election. The member list is not enough for that: etcd 3.4 serves it locally.
+     */
+    private List<URI> leaderUrls(Calls together) {
+        try {
+            // Any response will do, because etcd waits for the quorum before it checks permissions.
+            byte[] count = new KvRequests(Namespace.NONE).get(Get.key("health").countOnly());
+            Request read = GrpcCalls.request(V3Names.KV_RANGE, count, CallKind.READ, "find the leader");
+            together.await(new ApiCall<>(read, (request, response) -> response));
+            List<Member> members = together.await(listing());
+            String id = leaderId(together);
+            return cluster.endpointsOf(members.stream()
+                    .filter(member -> member.id().equals(id))
+                    .map(MemberCalls::address)
+                    .toList());
+        } catch (ClusterException failed) {
+            throw isUnprocessed(failed) ? noLeader(failed) : failed;
+        }
+    }
+
+    private static String leaderId(Calls together) {
+        return together.await(MemberCalls.status(CallKind.READ, "find the leader"))
+                .leaderId();
     }
 
     static boolean isUnprocessed(ClusterException failed) {
