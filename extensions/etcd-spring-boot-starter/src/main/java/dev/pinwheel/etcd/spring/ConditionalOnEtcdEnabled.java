@@ -8,7 +8,10 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import org.springframework.context.annotation.Conditional;
 
-/** Leaves out a configuration or a bean if {@code pinwheel.etcd.enabled} is false, as the starter does with its own. */
+/**
+ * Skips a configuration class or bean if {@code pinwheel.etcd.enabled} is false. The starter's own configurations use
+ * the same condition.
+ */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.TYPE, ElementType.METHOD})

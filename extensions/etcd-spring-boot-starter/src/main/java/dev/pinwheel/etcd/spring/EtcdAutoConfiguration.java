@@ -10,25 +10,26 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.context.annotation.Import;
 
 /**
- * Configures an {@link dev.pinwheel.etcd.v3.EtcdClient}, its health and metrics, and the reload of imported keys.
+ * Configures an {@link dev.pinwheel.etcd.v3.EtcdClient}, its health indicator and metrics, and reloading of imported
+ * keys.
  *
- * <p>The properties below {@code pinwheel.etcd} and each {@link EtcdClientBuilderCustomizer} set the client's options.
- * A bean of the type {@link EtcdConnectionDetails} replaces the endpoints, the credentials and the SSL bundle, and a
- * bean of the type {@code EtcdClient} replaces the whole client.
+ * <p>Set the client's options with the {@code pinwheel.etcd} properties or {@link EtcdClientBuilderCustomizer} beans.
+ * An {@link EtcdConnectionDetails} bean replaces the endpoints, credentials and SSL bundle, and an {@code EtcdClient}
+ * bean replaces the whole client.
  *
- * <p>To change the names and tags of metrics and traces, define a bean of the type {@code EtcdObservationConvention}.
- * To get them for a client that you build yourself, use the bean {@code EtcdMetrics}.
+ * <p>To change the names and tags of metrics and traces, define an {@code EtcdObservationConvention} bean. To
+ * instrument a client that you build yourself, use the {@code EtcdMetrics} bean.
  *
- * <p>The health indicator {@code etcd} is {@code UP} if at least one endpoint is healthy. It has a detail for each
- * endpoint, and waits at most 0.8 s for them. If the application has several clients, only the one with
- * {@code @Primary} can turn the health {@code DOWN}. The others appear as {@code etcdClients/BEAN}. Without a primary
- * client, all appear as {@code etcd/BEAN}, and none turns the health {@code DOWN}. Such a client is {@code UNKNOWN}
- * while it cannot reach its cluster, and so is a {@code @Lazy} client that nothing has used yet. Prototype beans have
- * no entry.
+ * <p>The {@code etcd} health indicator is {@code UP} if at least one endpoint is healthy. It waits at most 0.8 s for
+ * the endpoints, and lists each one in its details.
  *
- * <p>The starter warns at the start if a property of the client, of discovery or of the locks is misspelled. It does
- * not notice a misspelled group, as in {@code pinwheel.etcd.discovry.enabled}. The client ignores the {@code options}
- * of an SSL bundle, and warns if there are any.
+ * <p>If the application has several clients, only the {@code @Primary} one can report {@code DOWN}. The others appear
+ * as {@code etcdClients/BEAN}, or as {@code etcd/BEAN} if no client is primary. They report {@code UNKNOWN} while their
+ * cluster is unreachable, or if they are {@code @Lazy} and have not been created yet. Prototype beans are not listed.
+ *
+ * <p>The starter warns at startup about misspelled client, discovery and lock properties. It does not detect a
+ * misspelled group, as in {@code pinwheel.etcd.discovry.enabled}. The client ignores an SSL bundle's {@code options},
+ * and logs a warning if any are set.
  */
 @AutoConfiguration(
         afterName = {

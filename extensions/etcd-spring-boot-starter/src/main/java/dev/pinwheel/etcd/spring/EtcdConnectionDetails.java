@@ -7,9 +7,9 @@ import org.springframework.boot.autoconfigure.service.connection.ConnectionDetai
 import org.springframework.boot.ssl.SslBundle;
 
 /**
- * Where the client connects. A bean of this type replaces the properties for endpoints, credentials and TLS.
+ * Tells the client where to connect. A bean of this type replaces the properties for endpoints, credentials and TLS.
  *
- * <p>The starter provides such a bean for two kinds of Boot's service connections:
+ * <p>The starter provides this bean for two kinds of Spring Boot service connection:
  *
  * <ul>
  *   <li>With Testcontainers, put {@code @ServiceConnection(name = "etcd")} on a {@code GenericContainer} that exposes
@@ -19,14 +19,18 @@ import org.springframework.boot.ssl.SslBundle;
  *       {@code org.springframework.boot.service-connection: etcd}.
  * </ul>
  *
- * <p>This bean and {@code @DynamicPropertySource} come too late for an import of configuration. So set
- * {@code pinwheel.etcd.endpoints=embedded} beside a service connection. The import then starts without keys, and the
- * reload brings the keys of the container.
+ * <p>This bean and {@code @DynamicPropertySource} take effect too late for {@code spring.config.import}. To combine an
+ * import with a service connection, set {@code pinwheel.etcd.endpoints=embedded}. The import then starts out empty, and
+ * the container's keys arrive with the first reload. That requires {@code spring-cloud-context}, and
+ * {@code pinwheel.etcd.config.watch} must not be false.
  *
  * <p>The service connections are tested with stubs, without a container engine.
  */
 public interface EtcdConnectionDetails extends ConnectionDetails {
-    /** Returns URLs, or {@code host:port}, which means https with an SSL bundle and http without one. */
+    /**
+     * Returns the endpoints as URLs or {@code host:port}. The latter uses HTTPS if there is an SSL bundle, and HTTP
+     * otherwise.
+     */
     List<String> endpoints();
 
     /** Returns the credentials for a cluster with authentication. */

@@ -15,12 +15,12 @@ import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** A health indicator for each client, with the types of Spring Boot 4. */
+/** Configures a health indicator for each client on Spring Boot 4. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnClass({HealthIndicator.class, ConditionalOnEnabledHealthIndicator.class})
 @ConditionalOnEnabledHealthIndicator("etcd")
 public class Boot4HealthConfiguration {
-    /** The clients beside the primary one. Boot does not show a composite without parts. */
+    /** Reports the non-primary clients. If there are none, Boot hides the empty composite. */
     @Bean
     @ConditionalOnSingleCandidate(EtcdClient.class)
     @ConditionalOnMissingBean(name = {"etcdHealthIndicator", "etcdHealthContributor"})

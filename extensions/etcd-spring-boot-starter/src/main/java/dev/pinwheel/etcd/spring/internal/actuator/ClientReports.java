@@ -10,7 +10,7 @@ import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 
 /**
- * The health of an application's clients, by the names of their beans. It builds no client: prototypes have no entry,
+ * Reports the health of an application's clients by bean name. It never instantiates a client: prototypes are skipped,
  * and a lazy client is {@code UNKNOWN} until the application uses it.
  */
 final class ClientReports {
@@ -22,7 +22,7 @@ final class ClientReports {
         names = List.of(BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, EtcdClient.class, false, false));
     }
 
-    /** Returns the reports of the clients beside the primary one, which alone decides the application's status. */
+    /** Returns reports for the non-primary clients, which are never {@code DOWN}. */
     Map<String, Supplier<HealthReport>> beside(EtcdClient primary) {
         Map<String, Supplier<HealthReport>> reports = new TreeMap<>();
         for (String name : names) {
@@ -33,7 +33,9 @@ final class ClientReports {
         return reports;
     }
 
-    /** Returns the reports of an application without a primary client. Of several clients, none decides the status. */
+    /**
+     * Returns reports for all clients when none is primary. If there are several, none of them is ever {@code DOWN}.
+     */
     Map<String, Supplier<HealthReport>> all(ConfigStatus config) {
         Map<String, Supplier<HealthReport>> reports = new TreeMap<>();
         for (String name : names) {

@@ -10,14 +10,14 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.springframework.beans.BeansException;
 
-/** What the health indicator says, in every version of Spring Boot. */
+/** The health indicator's status and details, independent of the Spring Boot version. */
 record HealthReport(String status, Map<String, String> details) {
-    /** Leaves time for the rest of a request that must end within a second. */
+    /** Short enough for the whole health request to finish within a one-second probe timeout. */
     private static final Duration DEADLINE = Duration.ofMillis(800);
 
     /**
-     * The configuration never makes it {@code DOWN}: one wrong value would take down all instances at once, and a
-     * missing import is one that the application has called optional.
+     * Adds the state of the imported configuration. This never changes the status to {@code DOWN}, because one bad
+     * value would take down all instances together, and an import can only be missing if it is optional.
      */
     HealthReport with(ConfigStatus config) {
         return config.report()
@@ -30,7 +30,7 @@ record HealthReport(String status, Map<String, String> details) {
                 .orElse(this);
     }
 
-    /** Keeps the details, with a status that does not take the application down. */
+    /** Replaces {@code DOWN} with {@code UNKNOWN}, so that this client cannot mark the application as unhealthy. */
     HealthReport neverDown() {
         return status.equals("DOWN") ? new HealthReport("UNKNOWN", details) : this;
     }

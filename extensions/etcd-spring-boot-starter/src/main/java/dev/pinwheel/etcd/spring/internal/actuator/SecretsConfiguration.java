@@ -33,7 +33,7 @@ public class SecretsConfiguration {
     private static boolean isSecret(SanitizableData data, ConfigurableEnvironment environment) {
         String name = data.getKey();
         String value = String.valueOf(data.getValue());
-        // A user name may have been given as etcdctl takes it, with the password after a colon.
+        // The user name may be in etcdctl's user:password format.
         boolean isUserWithPassword = OWN_USER.matcher(name).matches() && value.contains(":");
         if (OWN_PASSWORD.matcher(name).matches() || isUserWithPassword) {
             return true;
@@ -46,7 +46,8 @@ public class SecretsConfiguration {
                             || StoredProperty.in(source)
                                     .anyMatch(one -> one.name().equals(name) && isSecret(one)));
         }
-        // A placeholder or decryption may have brought the value, or the endpoint configprops does not know its source.
+        // The value may have come from a placeholder or from decryption, or the configprops endpoint may not know its
+        // source, so also check whether it contains any imported secret.
         return (!isAsStored && looksSecret(name, value))
                 || environment.getPropertySources().stream()
                         .filter(Imports::isImported)

@@ -75,7 +75,7 @@ final class BundleTls {
 
     void update(SslBundle bundle) {
         current.set(Managers.of(bundle, mayWarn));
-        // A resumed session would go on with the old certificates.
+        // Invalidate cached TLS sessions, because a resumed session would keep using the old certificates.
         SSLSessionContext sessions = tls.context().getClientSessionContext();
         Collections.list(sessions.getIds()).stream()
                 .map(sessions::getSession)

@@ -6,7 +6,7 @@ import java.net.URI;
 import java.util.List;
 import org.apache.commons.logging.LogFactory;
 
-/** Owns the cluster of one application context, so that cached contexts of tests share no keys and no elections. */
+/** Owns one embedded cluster per application context, so that cached test contexts do not share keys or elections. */
 final class EmbeddedConnectionDetails implements EtcdConnectionDetails, AutoCloseable {
     private final EmbeddedEtcd cluster = EmbeddedEtcd.start(1);
 

@@ -6,7 +6,10 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.springframework.util.StringUtils;
 
-/** Owns a client. With a namespace the application gets a view, which cannot close the client. */
+/**
+ * Owns and closes the root client. This is needed because with a namespace, the {@code EtcdClient} bean is only a view,
+ * and closing a view does not close the client.
+ */
 public final class EtcdConnection implements AutoCloseable {
     private final EtcdClient root;
     private final EtcdClient view;

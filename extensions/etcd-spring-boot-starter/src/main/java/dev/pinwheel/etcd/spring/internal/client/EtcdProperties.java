@@ -9,19 +9,19 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 /**
  * The properties of the starter. IDEs show these descriptions.
  *
- * @param enabled Whether to use etcd at all. Without it, there is no client, and imports are skipped.
+ * @param enabled Whether to use etcd at all. If false, there is no client, and imports are skipped.
  * @param endpoints Members of the cluster, as URLs or host:port. "embedded" starts a cluster in memory, for tests.
- * @param keepEndpointOrder Whether to begin with the first endpoint and fail over in the given order, instead of a
- *     random one.
+ * @param keepEndpointOrder Whether to start with the first endpoint and fail over in the given order, instead of a
+ *     random order.
  * @param username User name for a cluster with authentication.
  * @param password Password of the user.
- * @param namespace Prefix that the client adds to all keys, also to those of spring.config.import.
- * @param deadline How long a call may take, with all attempts. By default 10s, and 20s before the first response.
+ * @param namespace Prefix that the client adds to all keys, including those in spring.config.import.
+ * @param deadline How long a call may take, including all attempts. By default 10s, and 20s before the first response.
  * @param waitForReady Whether calls and required imports wait for etcd until their deadline while it cannot be reached.
- * @param responseTimeout Hard limit on the time until the response of one endpoint starts. By default, most calls have
+ * @param responseTimeout Hard limit on how long an endpoint may take to start responding. By default, most calls have
  *     none: they wait until their deadline, unless another member or a new connection works better.
  * @param transport Name of the transport. By default the one that the application has added, or else "jdk".
- * @param keysInSpans Whether traces show the keys of calls, which can be personal data.
+ * @param keysInSpans Whether traces include each call's keys, which may contain personal data.
  */
 @ConfigurationProperties(EtcdProperties.PREFIX)
 public record EtcdProperties(
@@ -50,7 +50,7 @@ public record EtcdProperties(
     /**
      * The properties for imported keys.
      *
-     * @param watch Whether to apply changes of the imported keys at once. Needs spring-cloud-context.
+     * @param watch Whether to apply changes to imported keys as they happen. Requires spring-cloud-context.
      */
     public record Config(@DefaultValue("true") boolean watch) {}
 
@@ -58,7 +58,7 @@ public record EtcdProperties(
         return endpoints.equals(List.of("embedded"));
     }
 
-    /** Returns no value: even an endpoint can have a password in it by mistake. */
+    /** Omits all property values, because even an endpoint URL may contain a password. */
     @Override
     public String toString() {
         return "EtcdProperties";

@@ -28,7 +28,7 @@ final class KeyChoice {
     private static final String CLIENT_USAGE = "1.3.6.1.5.5.7.3.2";
     private static final String ANY_USAGE = "2.5.29.37.0";
 
-    /** The types of keys that etcd supports, by a part of the names of their signature algorithms. */
+    /** Maps a substring of a signature algorithm's name to its key type, for the key types that etcd supports. */
     private static final Map<String, String> KEY_TYPES = Map.of("RSA", "RSA", "ECDSA", "EC", "Ed25519", "EdDSA");
 
     private final X509KeyManager keys;
@@ -60,7 +60,7 @@ final class KeyChoice {
             return named.get();
         }
         if (types.length == 1 && findNamed(acceptedTypes(handshake), issuers).isPresent()) {
-            return null; // Early updates of JDK 17 ask for one type at a time, and take the first key they get.
+            return null; // Early JDK 17 updates ask for one key type at a time, so wait for our key's type.
         }
         String other = fallback.get();
         if (other != null && !isNamed(other) && mayWarn.getAndSet(false)) {
@@ -72,7 +72,10 @@ final class KeyChoice {
         return other;
     }
 
-    /** The TLS alert that fails the call names neither the certificate nor its dates. */
+    /**
+     * Warns if the certificate has expired or is not yet valid, because the resulting TLS alert does not identify the
+     * certificate or its validity period.
+     */
     private void warnIfNotValidNow(X509Certificate certificate) {
         Instant now = Instant.now();
         Instant start = certificate.getNotBefore().toInstant();
@@ -92,7 +95,10 @@ final class KeyChoice {
                 .findFirst();
     }
 
-    /** Key stores ignore the case of an alias, and the key manager PKIX puts two numbers before it. */
+    /**
+     * Returns whether {@code key} is the configured alias. Key stores ignore case, and the PKIX key manager prefixes
+     * aliases with two numbers.
+     */
     private boolean isNamed(String key) {
         return key.matches("(?iu)(\\d+\\.\\d+\\.)?" + Pattern.quote(alias));
     }

@@ -12,7 +12,10 @@ import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.util.StringUtils;
 
-/** The connection details of {@code pinwheel.etcd}. Asks for the bundles only if the properties name one. */
+/**
+ * Connection details from the {@code pinwheel.etcd} properties. Looks up the SSL bundles only if the properties name
+ * one.
+ */
 public record PropertiesConnectionDetails(EtcdProperties properties, Supplier<SslBundles> bundles)
         implements EtcdConnectionDetails {
     @Override

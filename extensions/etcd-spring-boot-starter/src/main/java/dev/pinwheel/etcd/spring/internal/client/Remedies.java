@@ -3,14 +3,14 @@ package dev.pinwheel.etcd.spring.internal.client;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.spi.ServerText;
 
-/** Tells the operator what to do when etcd refuses the work of a background thread. */
+/** Tells the operator what to do when etcd rejects a background thread's request. */
 public final class Remedies {
     private Remedies() {}
 
     /**
-     * Returns the message of a refusal with its remedy.
+     * Returns the exception's message, followed by a suggested fix if one is known.
      *
-     * @param right what the work needs, such as "read services/"
+     * @param right the permission that the request needs, such as "read services/"
      */
     public static String explain(RefusedException refusal, String right) {
         if (refusal.reason() == RefusedException.Reason.WRONG_PASSWORD) {

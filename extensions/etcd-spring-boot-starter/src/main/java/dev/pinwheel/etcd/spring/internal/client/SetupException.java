@@ -7,7 +7,7 @@ import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 
-/** A problem with a known remedy. Neither its texts nor its cause contain a value from etcd or a password. */
+/** A setup problem with a known fix. Its messages and cause must not contain a password or a value from etcd. */
 public final class SetupException extends RuntimeException {
     @Serial
     private static final long serialVersionUID = 1L;

@@ -19,7 +19,10 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyS
 import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
 import org.springframework.core.env.Environment;
 
-/** Finds misspelled names in {@code pinwheel.etcd} and its groups. Other groups may belong to other configurations. */
+/**
+ * Warns about misspelled properties in {@code pinwheel.etcd} and its known groups. Unknown groups are ignored, because
+ * other configuration classes may bind them.
+ */
 final class UnknownSettings {
     private static final List<Class<?>> GROUPS = List.of(
             EtcdProperties.class,
@@ -27,7 +30,7 @@ final class UnknownSettings {
             LockRegistryConfiguration.Settings.class,
             ShedLockConfiguration.Settings.class);
 
-    /** Lets a native image read the components of all groups, also of those whose feature is off. */
+    /** Registers native image reflection hints for all property records, including those of disabled features. */
     static final class Hints implements RuntimeHintsRegistrar {
         @Override
         public void registerHints(RuntimeHints hints, @Nullable ClassLoader classLoader) {

@@ -21,7 +21,7 @@ import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 import org.springframework.validation.FieldError;
 
-/** Explains why a bean refuses a value from etcd. Unlike Spring's messages, it never shows the value. */
+/** Explains why a bean rejects a value from etcd. Unlike Spring's messages, it never shows the value. */
 @Order(Ordered.HIGHEST_PRECEDENCE)
 public final class BindFailures implements FailureAnalyzer {
     @Override
@@ -35,7 +35,7 @@ public final class BindFailures implements FailureAnalyzer {
                 : null;
     }
 
-    /** Returns a sentence with the names of properties, keys, beans and types. */
+    /** Describes the failure in one sentence that names properties, keys, beans and types, but no values. */
     public static String describe(Throwable failure) {
         Throwable cause = NestedExceptionUtils.getMostSpecificCause(failure);
         String type = cause.getClass().getName()

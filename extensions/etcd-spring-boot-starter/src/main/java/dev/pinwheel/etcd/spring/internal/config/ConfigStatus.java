@@ -14,11 +14,11 @@ public final class ConfigStatus {
         REFUSED,
         /** An import, or a part of one, has never been read. */
         NEVER_READ,
-        /** Reads fail or a reload is blocked, and the application has earlier values. */
+        /** Reads are failing or a reload is blocked, so the application may have outdated values. */
         STALE
     }
 
-    /** A state with its reason, which has no value from etcd. */
+    /** A state and its explanation, which never contains a value from etcd. */
     public record Report(State state, String detail) {}
 
     public ConfigStatus(Optional<ImportResult> start) {
@@ -28,7 +28,7 @@ public final class ConfigStatus {
                 .isPresent();
     }
 
-    /** Returns nothing in an application without imports. */
+    /** Returns the latest report, or empty if the application has no imports. */
     public Optional<Report> report() {
         return Optional.ofNullable(report);
     }
@@ -53,14 +53,17 @@ public final class ConfigStatus {
         report = new Report(State.REFUSED, reason);
     }
 
-    /** Replaces {@link State#REFUSED}, because the blocked reload may be the one that fixes the value. */
+    /**
+     * Records a blocked reload. This overrides {@link State#REFUSED}, because that reload may be the one that fixes the
+     * rejected value.
+     */
     public void reloadBlocked(String reason) {
         boolean isIncomplete =
                 report().filter(now -> now.state() == State.NEVER_READ).isPresent();
         report = new Report(isIncomplete ? State.NEVER_READ : State.STALE, reason);
     }
 
-    /** Keeps a state that is worse than {@link State#STALE}. */
+    /** Records a failed read. The state becomes {@code STALE}, unless it is {@code REFUSED} or {@code NEVER_READ}. */
     public void readFailed(String reason) {
         State state = report().map(Report::state).orElse(State.CURRENT);
         if (state != State.REFUSED) {

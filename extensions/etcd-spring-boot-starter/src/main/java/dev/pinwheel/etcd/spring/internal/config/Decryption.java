@@ -20,16 +20,17 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * The source in which Spring Cloud keeps the plain text of {@code {cipher}} values. It overrides all others, and Spring
- * Cloud fills it before etcd is read. So it has to be made again whenever the imports change.
+ * The property source in which Spring Cloud keeps the plain text of {@code {cipher}} values. It must be rebuilt
+ * whenever the imports change, because it overrides all other sources and Spring Cloud populates it before etcd is
+ * read.
  *
- * @param failures the texts that stay encrypted, by the names of their properties
+ * @param failures the values that could not be decrypted, by property name
  */
 public record Decryption(SourceGroup group, Map<String, String> failures, boolean hasKey) {
     public static final String SOURCE = "decrypted";
     static final String PREFIX = "{cipher}";
 
-    /** Returns the source for the environment with these groups. Changes nothing. */
+    /** Computes the decrypted values as if {@code groups} were installed, without modifying the environment. */
     public static Decryption of(ConfigurableEnvironment environment, List<SourceGroup> groups) {
         ConfigurableEnvironment copy = SourceGroup.preview(environment, groups);
         SourceGroup present = current(copy);
@@ -69,7 +70,10 @@ public record Decryption(SourceGroup group, Map<String, String> failures, boolea
                 : "Add spring-cloud-context, and set encrypt.key or encrypt.key-store.";
     }
 
-    /** Spring Cloud's own choice of values, which goes on after one that it cannot decrypt. */
+    /**
+     * Reuses Spring Cloud's logic for selecting the values to decrypt, but records failures instead of stopping at the
+     * first one.
+     */
     private static final class SpringCloud extends AbstractEnvironmentDecrypt {
         private final Map<String, String> failures = new TreeMap<>();
 

@@ -27,9 +27,12 @@ import org.yaml.snakeyaml.nodes.ScalarNode;
 final class Documents {
     private static final int MAX_CHARACTERS = 4_000_000;
 
-    /** Each is a property source, and the time to install them grows with the square of their number. */
+    /** Limits the documents per file. Each becomes a property source, and installing them takes quadratic time. */
     private static final int MAX_DOCUMENTS = 1_000;
-    /** The start of a line with a name and a value. The padding of Base64 is not a value. */
+    /**
+     * Matches the start of a {@code name=value} or {@code name: value} line, but not a Base64 line that ends in "="
+     * padding.
+     */
     private static final Pattern ASSIGNMENT = Pattern.compile("(?m)^\\h*+([^\\s=:]++)\\h*+[=:]\\h*+[^=\\s]");
 
     private static final Pattern ONE_WORD = Pattern.compile("\\s*+[\\w/][^=:\\s]*+\\s*+");
@@ -82,7 +85,8 @@ final class Documents {
         } catch (SetupException e) {
             throw e;
         } catch (IOException | RuntimeException e) {
-            // The parser's message quotes the text, which may have secrets. So it is not even the cause.
+            // Report only the position, and omit the cause, because the parser's message quotes text that may contain
+            // secrets.
             String place = e instanceof MarkedYAMLException yaml && yaml.getProblemMark() != null
                     ? " at line " + (yaml.getProblemMark().getLine() + 1) + ", column "
                             + (yaml.getProblemMark().getColumn() + 1)
@@ -107,8 +111,9 @@ final class Documents {
                         root instanceof ScalarNode scalar && !scalar.getValue().isEmpty());
         List<PropertySource<?>> documents =
                 new YamlPropertySourceLoader().load(key, new ByteArrayResource(text.getBytes(UTF_8)));
-        // Spring gives this name to a text without any "name: value", such as lines of "name=value".
-        // 0.9 accepts such text if the file contains "document:" anywhere, and those applications must still start.
+        // Reject YAML that is a bare scalar, such as "name=value" lines, which Spring loads as one property named
+        // "document". 0.9 accepted it if the file contained "document:" anywhere, and those applications must still
+        // start.
         if (hasScalarRoot
                 && !text.contains("document:")
                 && documents.stream()
@@ -119,7 +124,7 @@ final class Documents {
         return documents;
     }
 
-    /** Escapes all other characters, because Boot reads properties as ISO 8859-1. */
+    /** Converts non-ASCII characters to Unicode escapes, because Boot reads properties files as ISO 8859-1. */
     private static String ascii(String text) {
         return BACKSLASHES_OR_NON_ASCII
                 .matcher(text)
@@ -132,7 +137,10 @@ final class Documents {
                                         .collect(Collectors.joining())));
     }
 
-    /** In a properties file, only the names of assignments are certain. In YAML, all names with a value are. */
+    /**
+     * Returns the document's properties with their origins. Flags names that may really be part of a secret value: in a
+     * properties file, those not in {@code assigned}, and in YAML, those without a value.
+     */
     private static Map<String, Object> properties(
             EnumerablePropertySource<?> document, String key, @Nullable Set<String> assigned) {
         Map<String, Object> properties = new LinkedHashMap<>();

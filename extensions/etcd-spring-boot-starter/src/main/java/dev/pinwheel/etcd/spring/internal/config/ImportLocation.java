@@ -12,11 +12,11 @@ import org.springframework.boot.context.config.ConfigDataResource;
 import org.springframework.core.env.MapPropertySource;
 
 /**
- * An entry {@code etcd:…} of {@code spring.config.import}.
+ * An {@code etcd:…} entry in {@code spring.config.import}.
  *
- * <p>Boot loads an import before the files of profiles and before other imports, which may have the endpoints or the
- * password. So the loader only marks the import's place among the property sources, and {@link ImportListener} reads
- * the keys.
+ * <p>The loader only marks the import's position among the property sources, and {@link ImportListener} reads the keys
+ * later. This is because Boot loads an import before profile-specific files and other imports, which may supply the
+ * endpoints or password.
  */
 final class ImportLocation extends ConfigDataResource {
     static final String SCHEME = "etcd:";
@@ -43,7 +43,8 @@ final class ImportLocation extends ConfigDataResource {
     }
 
     /**
-     * Has another name than the source that replaces it, so that a refresh of Spring Cloud cannot empty that source.
+     * An empty placeholder for an import. Its name differs from the real property source's name, so that a Spring Cloud
+     * refresh cannot overwrite the real source with a new, empty marker.
      */
     static final class Marker extends MapPropertySource {
         final ConfigDataLocation location;

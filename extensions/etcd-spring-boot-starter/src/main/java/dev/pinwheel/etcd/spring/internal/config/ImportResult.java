@@ -3,7 +3,8 @@ package dev.pinwheel.etcd.spring.internal.config;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the application has read before its context existed. It is a bean only in applications with an import.
+ * The result of reading the imports before the application context existed. Registered as a bean only if the
+ * application has an import.
  *
  * @param snapshot null if nothing was read
  */

@@ -22,7 +22,7 @@ record ImportedKeys(String name, boolean isOptional, List<Part> parts, List<Stri
     /**
      * A prefix, which ends with a slash, or the key of one file.
      *
-     * @param isExpected whether a refusal to read it is a fault
+     * @param isExpected whether lacking permission to read this part is always reported as a problem
      */
     record Part(String key, boolean isExpected) {
         boolean isPrefix() {
@@ -53,7 +53,8 @@ record ImportedKeys(String name, boolean isOptional, List<Part> parts, List<Stri
             profiles.forEach(profile ->
                     parts.add(new Part(file.substring(0, dot) + "-" + profile + file.substring(dot), false)));
         }
-        // A location that looks like a file can also be a prefix without its last slash.
+        // Always read the location as a prefix too, because what looks like a file may be a prefix without its trailing
+        // slash.
         List<String> stems =
                 paths.stream().map(path -> path.replaceFirst("/$", "")).toList();
         for (String stem : stems) {
@@ -79,7 +80,9 @@ record ImportedKeys(String name, boolean isOptional, List<Part> parts, List<Stri
         return path;
     }
 
-    /** Returns whether the user probably meant something else than a prefix. */
+    /**
+     * Returns whether the location looks like a server address, wildcard or extension hint rather than a key prefix.
+     */
     boolean looksMistaken() {
         return ADDRESS_OR_PATTERN.matcher(parts.get(0).key()).find();
     }
@@ -88,7 +91,7 @@ record ImportedKeys(String name, boolean isOptional, List<Part> parts, List<Stri
         return parts.stream().anyMatch(part -> !snapshot.entriesOf(part).isEmpty());
     }
 
-    /** Returns the parts that the application needs, and that the user may not read. */
+    /** Returns the parts that the application needs but the etcd user has no permission to read. */
     Stream<Part> denied(Snapshot snapshot) {
         return parts.stream()
                 .filter(snapshot.denied()::contains)

@@ -14,7 +14,7 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.PropertySources;
 
-/** All imports of an application, with the properties that say where they are read. */
+/** All of an application's imports, and the client properties used to read them. */
 public final class Imports {
     static final String RIGHTS =
             "The user needs the right to read each imported prefix, and that of each active profile (PREFIX,PROFILE/).";
@@ -96,7 +96,7 @@ public final class Imports {
         return parts.map(part -> "\"" + namespace + part.key() + "\"").collect(Collectors.joining(" or "));
     }
 
-    /** Returns the sources that the imports have now. */
+    /** Returns each import's current property sources. */
     public List<SourceGroup> in(PropertySources sources) {
         return imports.stream()
                 .map(keys -> SourceGroup.in(sources, keys.name()))

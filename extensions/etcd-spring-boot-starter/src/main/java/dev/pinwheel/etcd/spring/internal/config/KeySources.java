@@ -32,7 +32,7 @@ import org.springframework.core.env.PropertySource;
 /** Turns the entries of one import into property sources: one for each document, and one for a prefix's other keys. */
 public final class KeySources {
     private static final Pattern BRACKETS_OR_SLASH = Pattern.compile("\\[[^\\[\\]]*+]|/");
-    /** Boot has used these before etcd is read. */
+    /** Properties that have no effect in etcd, because Boot evaluates them before etcd is read. */
     private static final Pattern TOO_LATE = Pattern.compile(
             "spring\\.(profiles\\.(active|include|default|group)|config\\.(import|name|location|additional-?location))\\b.*",
             Pattern.CASE_INSENSITIVE);
@@ -71,7 +71,7 @@ public final class KeySources {
         return new SourceGroup(keys.name(), List.copyOf(sources));
     }
 
-    /** Returns a line for each setting that does not do what it says. */
+    /** Returns warnings about keys and properties that probably do not have the intended effect. */
     public Set<String> warnings() {
         return Collections.unmodifiableSet(warnings);
     }
@@ -128,7 +128,7 @@ public final class KeySources {
                                     .orElse(platform)
                             == platform;
         } catch (BindException | IllegalArgumentException e) {
-            // Not the cause, because it quotes the value.
+            // Omit the cause, because its message quotes the value.
             throw new SetupException(
                     "The document in " + origin + " has a condition that is not valid.",
                     "Check on-profile and on-cloud-platform below spring.config.activate.");
@@ -139,7 +139,7 @@ public final class KeySources {
         Map<String, Object> properties = new LinkedHashMap<>();
         for (KeyValue entry : entries) {
             String key = keyOf(entry);
-            // Some editors for etcd write keys that end with a slash for their folders.
+            // Skip keys that end with a slash, which some etcd editors create to represent folders.
             if (!Documents.isDocument(key) && !key.endsWith("/")) {
                 KeyOrigin origin = new KeyOrigin(key);
                 String name = BRACKETS_OR_SLASH
@@ -153,7 +153,7 @@ public final class KeySources {
                 }
             }
         }
-        // The first of these sources exists even without keys, and so holds the import's place in the environment.
+        // Add the first part's source even if it is empty, to keep the import's position among the property sources.
         boolean isFirst = sourceNames.add(keys.name());
         if (isFirst || !properties.isEmpty()) {
             add(isFirst ? keys.name() : nameFor(part.key()), properties);
@@ -164,7 +164,10 @@ public final class KeySources {
         }
     }
 
-    /** Consul keeps an application's file under the key "data". A file can have a single line, such as "a: 1". */
+    /**
+     * Detects a file that would be read as a single property: an application JSON file, or settings under the key
+     * "data", which is Consul's convention. Even one line, such as "a: 1", can be a file.
+     */
     private static boolean looksLikeFile(String name, String text) {
         return JSON_FILE.matcher(name).matches()
                 || (name.equals("data") && SETTING.matcher(text).find());
@@ -181,7 +184,10 @@ public final class KeySources {
         }
     }
 
-    /** A copy of the application's own files says again what is true already. */
+    /**
+     * Returns whether the environment already has this value. That needs no warning, and is common when the
+     * application's own files were copied to etcd.
+     */
     private boolean repeatsEnvironment(StoredProperty property) {
         try {
             return environment

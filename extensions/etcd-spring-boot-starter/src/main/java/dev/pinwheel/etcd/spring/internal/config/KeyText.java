@@ -11,13 +11,16 @@ import java.nio.charset.Charset;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Decodes values as editors and shells save them. */
+/**
+ * Decodes values as text, allowing for the encodings, byte-order marks and trailing newlines that editors and shells
+ * produce.
+ */
 final class KeyText {
     private static final Pattern ONE_LINE = Pattern.compile("([^\r\n]*+)[\r\n]\\s*");
 
     private KeyText() {}
 
-    /** Removes the line end that {@code echo} and editors add. A text of several lines stays as it is. */
+    /** Strips the trailing newline that {@code echo} and editors add. Multi-line values are left unchanged. */
     static String withoutLineEnd(String text) {
         Matcher line = ONE_LINE.matcher(text);
         return line.matches() ? line.group(1) : text;
@@ -34,7 +37,7 @@ final class KeyText {
             if (!Documents.isProperties(origin.key())) {
                 throw notText(origin);
             }
-            // The traditional encoding of properties files is ISO 8859-1, which Windows extends.
+            // Fall back to the Windows variant of ISO 8859-1, the traditional encoding of properties files.
             text = new String(bytes, Charset.forName("windows-1252"));
         }
         if (text.indexOf(0) >= 0) {

@@ -4,7 +4,7 @@ import dev.pinwheel.etcd.spi.ServerText;
 import java.util.Collection;
 import java.util.stream.Collectors;
 
-/** Puts names from etcd on one line of the log. */
+/** Formats names from etcd as an escaped, truncated list for one log line. */
 public final class Names {
     private static final int MAX_NAMES = 20;
 

@@ -16,7 +16,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The entries of all imports at one revision. A part that the user may no longer read keeps its earlier entries. */
+/**
+ * The entries of all imports at one revision. If the etcd user loses permission to read a part, that part keeps its
+ * previous entries.
+ */
 public final class Snapshot {
     private final Map<Part, List<KeyValue>> entries;
     private final Set<Part> denied;
@@ -29,7 +32,7 @@ public final class Snapshot {
     }
 
     /**
-     * Reads all parts at one revision, so that a transaction appears as a whole.
+     * Reads all parts at one revision, so that a transaction is never seen partially.
      *
      * @throws RefusedException if the user may read none of them
      */

@@ -12,9 +12,9 @@ import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.PropertySources;
 
 /**
- * Property sources that stand together in an environment, and are replaced together. The first overrides the others.
+ * Adjacent property sources that are replaced as a unit. Earlier sources override later ones.
  *
- * @param name the name of each source, or its start before a space and a bracket
+ * @param name identifies the group's sources, whose names either equal it or start with {@code name + " ["}
  */
 public record SourceGroup(String name, List<PropertySource<?>> sources) {
     static SourceGroup in(PropertySources all, String name) {
@@ -26,7 +26,10 @@ public record SourceGroup(String name, List<PropertySource<?>> sources) {
                         .toList());
     }
 
-    /** Returns a copy of an environment with other groups. It has no random values, which differ at each read. */
+    /**
+     * Returns a copy of the environment with {@code groups} installed. The copy omits the {@code random.*} source,
+     * whose values differ on every read.
+     */
     public static ConfigurableEnvironment preview(ConfigurableEnvironment environment, List<SourceGroup> groups) {
         ConfigurableEnvironment copy = new AbstractEnvironment() {};
         environment.getPropertySources().stream()
@@ -38,10 +41,13 @@ public record SourceGroup(String name, List<PropertySource<?>> sources) {
         return copy;
     }
 
-    /** Puts the sources in the place of the group's earlier ones, or else first. */
+    /**
+     * Replaces the group's previous sources in place, or adds the sources with the highest precedence if there were
+     * none.
+     */
     public void install(MutablePropertySources all) {
         List<PropertySource<?>> earlier = in(all, name).sources();
-        // Gives other threads all new values in one step.
+        // Insert a temporary composite first, so that all new values become visible to other threads atomically.
         CompositePropertySource whole = new CompositePropertySource(name + " [next]");
         sources.forEach(whole::addPropertySource);
         if (earlier.isEmpty()) {
@@ -58,7 +64,7 @@ public record SourceGroup(String name, List<PropertySource<?>> sources) {
         all.remove(whole.getName());
     }
 
-    /** Returns the properties of all sources, with the overridden ones. */
+    /** Returns the properties of all sources, including overridden ones. */
     public Stream<StoredProperty> properties() {
         return sources.stream().flatMap(StoredProperty::in);
     }

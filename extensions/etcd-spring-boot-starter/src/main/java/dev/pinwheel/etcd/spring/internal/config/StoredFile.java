@@ -10,13 +10,18 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** An entry that is a whole file. Boot's rules hold for the files named {@code application}, within each folder. */
+/**
+ * An entry whose value is a whole file. Within each folder, files named {@code application} follow Boot's profile and
+ * precedence rules.
+ */
 record StoredFile(String key, KeyValue entry) {
     private static final Pattern APPLICATION =
             Pattern.compile("(?s)((?:.*/)?application)(?:-([^/]+))?\\.((?i)ya?ml|properties)");
     private static final List<String> EXTENSIONS = List.of("yaml", "yml", "properties");
 
-    /** Orders files so that a later one overrides an earlier one. Files with other names go by their keys. */
+    /**
+     * Orders files so that a later one overrides an earlier one. Files not named {@code application} are sorted by key.
+     */
     static Comparator<StoredFile> order(List<String> profiles) {
         return Comparator.comparing(
                         (StoredFile file) ->

@@ -8,7 +8,10 @@ import org.springframework.core.env.PropertySource;
 
 /** A property as it is in etcd, before anything decrypts it or resolves its placeholders. */
 public record StoredProperty(String name, Object value, KeyOrigin origin) {
-    /** Reads the source's map, which the wrappers of other libraries share. */
+    /**
+     * Returns the source's properties from etcd. Reads the backing map directly, so it also works if a library such as
+     * Jasypt has wrapped the source.
+     */
     public static Stream<StoredProperty> in(PropertySource<?> source) {
         if (!(source.getSource() instanceof Map<?, ?> map)) {
             return Stream.empty();
@@ -20,7 +23,7 @@ public record StoredProperty(String name, Object value, KeyOrigin origin) {
         });
     }
 
-    /** Returns whether the value is in the form of Spring Cloud or Jasypt. */
+    /** Returns whether the value has Spring Cloud's or Jasypt's prefix for encrypted values. */
     public boolean isEncrypted() {
         return value instanceof String text && (text.startsWith(Decryption.PREFIX) || text.startsWith("ENC("));
     }

@@ -12,7 +12,7 @@ import org.yaml.snakeyaml.nodes.NodeTuple;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
 
-/** Measures a YAML text as if its aliases were written out. Boot's loader expands them without any limit. */
+/** Limits the size of a YAML file after alias expansion, because Boot's loader expands aliases without any limit. */
 final class YamlLimits {
     private static final int MAX_LEVELS = 100;
     private static final int MAX_NODES = 100_000;

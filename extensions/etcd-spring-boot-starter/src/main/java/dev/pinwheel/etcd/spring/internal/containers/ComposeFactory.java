@@ -8,7 +8,7 @@ import org.springframework.boot.docker.compose.service.connection.DockerComposeC
 import org.springframework.boot.docker.compose.service.connection.DockerComposeConnectionSource;
 import org.springframework.boot.ssl.SslBundle;
 
-/** Connects the client to a service of Docker Compose. */
+/** Connects the client to a Docker Compose service. */
 final class ComposeFactory extends DockerComposeConnectionDetailsFactory<EtcdConnectionDetails> {
     ComposeFactory() {
         super(EtcdImages.NAMES.toArray(String[]::new));

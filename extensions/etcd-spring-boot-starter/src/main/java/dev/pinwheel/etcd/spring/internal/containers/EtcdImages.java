@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.spring.internal.containers;
 
 import java.util.List;
 
-/** What the container images of etcd have in common. */
+/** The image names and client port of etcd containers. */
 final class EtcdImages {
     /** Boot compares these names without the registry and the tag. */
     static final List<String> NAMES = List.of("etcd", "coreos/etcd", "etcd-development/etcd");

@@ -14,18 +14,18 @@ import org.springframework.boot.convert.DurationUnit;
  * The properties of discovery and registration. IDEs show these descriptions.
  *
  * @param enabled Whether to find services in etcd, and to register there.
- * @param prefix Prefix of the keys of all services. It ends with a slash.
- * @param outageGrace How long after an outage of etcd the instances from before it stay, although their keys are gone.
+ * @param prefix Key prefix for all services. Must end with a slash.
+ * @param outageGrace How long after an etcd outage to keep previously known instances whose keys have disappeared.
  * @param register Whether to register this instance while it accepts traffic.
  * @param name Name of this service. By default spring.application.name.
  * @param host Host at which others reach this instance. By default server.address, or else the address that
  *     spring.cloud.inetutils selects.
- * @param port Port at which others reach this instance. By default that of the web server.
+ * @param port Port at which others reach this instance. By default the web server's port.
  * @param secure Whether others must use TLS. By default true if server.ssl is set and enabled.
- * @param metadata Entries that others see as the metadata of this instance.
- * @param ttl How long the key stays after a crash. Below 12s, a short outage of etcd can expire all instances before
- *     their callers have noticed the outage.
- * @param shutdownDelay How long this instance still serves after it has deleted its key, so that callers learn of it.
+ * @param metadata Metadata to publish with this instance.
+ * @param ttl How long the key stays after a crash. Below 12s, a short etcd outage can expire all instances before their
+ *     callers have noticed the outage.
+ * @param shutdownDelay How long this instance keeps serving after deleting its key, to give callers time to notice.
  */
 @ConfigurationProperties(DiscoveryProperties.PREFIX)
 public record DiscoveryProperties(

@@ -15,8 +15,8 @@ import org.springframework.boot.json.JsonParser;
 import org.springframework.boot.json.JsonWriter;
 
 /**
- * The stored format, which is that of Go's {@code clientv3/naming/endpoints} with the target {@code PREFIX + NAME}. The
- * key is {@code PREFIX + NAME/ID}, and the value {@code {"Op":0,"Addr":"host:port","Metadata":{…}}}.
+ * Reads and writes instances in the format of Go's {@code clientv3/naming/endpoints} with the target {@code PREFIX +
+ * NAME}. The key is {@code PREFIX + NAME/ID}, and the value {@code {"Op":0,"Addr":"host:port","Metadata":{…}}}.
  */
 record EndpointFormat(String prefix, JsonParser json) {
     private static final Pattern HOST = Pattern.compile("\\[[\\w:.%]+]|[\\w.-]+");
@@ -40,7 +40,8 @@ record EndpointFormat(String prefix, JsonParser json) {
     }
 
     /**
-     * Reads an entry below the prefix. Like Go, it ignores {@code Op} and the case of the fields' names.
+     * Parses an entry under the prefix. Like the Go client, it ignores {@code Op} and matches field names
+     * case-insensitively.
      *
      * @throws IllegalArgumentException with a reason that does not quote the value
      */
@@ -71,7 +72,7 @@ record EndpointFormat(String prefix, JsonParser json) {
                 metadata);
     }
 
-    /** Go allows any JSON, and Spring only texts by name. */
+    /** Converts the stored metadata, which Go allows to be any JSON value, to the string map that Spring requires. */
     private static Map<String, String> metadata(@Nullable Object stored) {
         Map<String, String> metadata = new HashMap<>();
         if (stored instanceof Map<?, ?> entries) {

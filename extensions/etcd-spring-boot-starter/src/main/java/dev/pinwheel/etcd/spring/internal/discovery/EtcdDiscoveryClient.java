@@ -4,9 +4,12 @@ import java.util.List;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 
-/** Answers from memory. Only a lookup before the first read of etcd waits, at most for the client's deadline. */
+/**
+ * Serves lookups from memory. Lookups only block until the first attempt to read etcd ends, at most for the client's
+ * deadline.
+ */
 final class EtcdDiscoveryClient implements DiscoveryClient {
-    /** Spring Cloud asks other registries first, so a name that they know keeps its instances. */
+    /** Sorts after other registries, so that they take precedence for the service names they know. */
     static final int ORDER = DEFAULT_ORDER + 1;
 
     private final ServiceDirectory directory;

@@ -8,7 +8,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
-/** Answers as {@link EtcdDiscoveryClient} does, and never blocks. */
+/** The non-blocking equivalent of {@link EtcdDiscoveryClient}. */
 final class EtcdReactiveDiscoveryClient implements ReactiveDiscoveryClient {
     private final ServiceDirectory directory;
 
@@ -31,7 +31,10 @@ final class EtcdReactiveDiscoveryClient implements ReactiveDiscoveryClient {
         return afterFirstRead(directory::names);
     }
 
-    /** A subscriber that has waited must not run on the directory's thread, where it would hold up changes. */
+    /**
+     * Runs the lookup after the first read. A subscriber that had to wait is moved off the directory's thread, where it
+     * would delay updates.
+     */
     private <T> Flux<T> afterFirstRead(Supplier<List<T>> lookup) {
         Flux<T> result = Flux.defer(() -> Flux.fromIterable(lookup.get()));
         return Flux.defer(() -> directory.firstRead().isDone()

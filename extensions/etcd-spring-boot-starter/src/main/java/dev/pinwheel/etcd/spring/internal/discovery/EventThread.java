@@ -11,8 +11,8 @@ import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ApplicationEventPublisher;
 
 /**
- * Publishes events of one kind, so that a slow listener cannot hold up discovery or the registration. While listeners
- * are busy, only the latest event waits. The thread ends when it is idle.
+ * Publishes one kind of event on a separate thread, so that a slow listener cannot delay discovery or registration.
+ * While listeners are busy, only the latest event is queued. The thread exits when idle.
  */
 final class EventThread {
     private final ApplicationEventPublisher publisher;

@@ -4,18 +4,18 @@ import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.spring.internal.client.Remedies;
 
-/** Decides which failures of a thread that keeps trying are worth a warning, and describes them. Not thread-safe. */
+/** Decides which failures in a retry loop deserve a warning, and describes them. Not thread-safe. */
 final class Failures {
     private final String right;
     private boolean hasFailed;
     private boolean wasRefused;
 
-    /** Takes the right that the thread needs, such as "read services/". */
+    /** Takes the permission that the retried request needs, such as "read services/". */
     Failures(String right) {
         this.right = right;
     }
 
-    /** Notes a failure. Returns true for the first one since a success, and for the first refusal. */
+    /** Records a failure. Returns true if it is the first failure, or the first rejection, since the last success. */
     boolean add(Throwable failure) {
         boolean isRefusal = failure instanceof RefusedException;
         boolean isNew = !hasFailed || (isRefusal && !wasRefused);
@@ -24,7 +24,7 @@ final class Failures {
         return isNew;
     }
 
-    /** Notes a success. Returns whether it ends a series of failures. */
+    /** Records a success. Returns whether it ends a series of failures. */
     boolean clear() {
         boolean hadFailed = hasFailed;
         hasFailed = false;
@@ -32,7 +32,10 @@ final class Failures {
         return hadFailed;
     }
 
-    /** The client's messages explain themselves. Others need their type, and may be missing. */
+    /**
+     * Describes a failure. Includes the class name unless it is an {@code EtcdException}, because other exceptions'
+     * messages may be unclear or null.
+     */
     String reason(Throwable failure) {
         if (failure instanceof RefusedException refusal) {
             return Remedies.explain(refusal, right);

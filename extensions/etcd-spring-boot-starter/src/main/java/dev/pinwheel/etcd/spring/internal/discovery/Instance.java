@@ -12,7 +12,7 @@ import org.springframework.cloud.client.ServiceInstance;
  */
 record Instance(String service, String id, String host, int port, Map<String, String> metadata)
         implements ServiceInstance {
-    /** The entry of the metadata that is "true" if the instance needs TLS. */
+    /** The metadata key whose value is "true" if the instance requires TLS. */
     static final String SECURE = "secure";
 
     Instance {
@@ -62,7 +62,7 @@ record Instance(String service, String id, String host, int port, Map<String, St
         return metadata;
     }
 
-    /** Leaves out the metadata, which can have secrets. */
+    /** Omits the metadata, which may contain secrets. */
     @Override
     public String toString() {
         return service + " at " + address();

@@ -17,14 +17,18 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.ServiceInstance;
 
 /**
- * Decides which instances callers get. Not thread-safe.
+ * Decides which instances lookups return. Not thread-safe.
  *
- * <p>An outage expires the leases of instances that still serve, and they need some time to register again. So the
- * instances from before an outage stay for a grace period after it. One that has written its key since then has reached
- * etcd, and leaves at once when that key is deleted. The {@link Registrar} relies on that.
+ * <p>Instances known before an etcd outage are kept for a grace period after it, because an outage expires the leases
+ * of healthy instances and they need time to register again. An instance that writes its key has evidently reached
+ * etcd, so it loses this protection and is removed as soon as the key is deleted. {@link Registrar} relies on this when
+ * it deregisters.
  */
 final class KnownInstances {
-    /** A mirror is confirmed every five seconds, and the election of a leader can delay that. */
+    /**
+     * A mirror older than this indicates an outage. A healthy mirror confirms that it is current every 5 s, and a
+     * leader election can delay that.
+     */
     static final Duration AGE_IN_OUTAGE = Duration.ofSeconds(8);
 
     private final EndpointFormat format;
@@ -45,9 +49,10 @@ final class KnownInstances {
         this.warnings = warnings;
     }
 
-    /** Notes an outage of etcd that has lasted at least until this time in nanoseconds. */
+    /** Records that etcd is unavailable at {@code now}, a {@code System.nanoTime()} value. */
     void outage(long now) {
-        // etcd can return, deliver changes and leave again before it has confirmed the mirror.
+        // Remember the instances when an outage starts, and again once changes have stopped arriving during it. etcd
+        // can recover, deliver changes and fail again before the mirror's age is reset.
         if (!isInOutage || now - lastChangeInOutage > AGE_IN_OUTAGE.toNanos()) {
             beforeOutage.putAll(stored);
         }
@@ -55,7 +60,7 @@ final class KnownInstances {
         outageEnd = now;
     }
 
-    /** Notes that etcd is there at this time in nanoseconds. */
+    /** Records that etcd is available at {@code now}, and ends the grace period if it has elapsed. */
     void noOutage(long now) {
         isInOutage = false;
         if (Duration.ofNanos(now - outageEnd).compareTo(grace) >= 0) {
@@ -63,13 +68,16 @@ final class KnownInstances {
         }
     }
 
-    /** Notes a write of a key, which {@link #update} misses if the key is deleted right afterwards. */
+    /**
+     * Ends an instance's grace period if its key was rewritten. {@link #update} alone would miss a write that is
+     * immediately followed by a delete.
+     */
     void written(KeyValue entry) {
         beforeOutage.computeIfPresent(
                 entry.keyBytes(), (key, old) -> old.entry().equals(entry) ? old : null);
     }
 
-    /** Takes all entries below the prefix, and returns the instances of each service in the order of their keys. */
+    /** Takes all entries under the prefix, and returns each service's instances in key order. */
     Map<String, List<ServiceInstance>> update(List<KeyValue> entries) {
         Map<Bytes, Known> next = new HashMap<>();
         for (KeyValue entry : entries) {

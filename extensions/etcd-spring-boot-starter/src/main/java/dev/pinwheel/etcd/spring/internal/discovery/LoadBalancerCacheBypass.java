@@ -14,9 +14,9 @@ import org.springframework.cache.Cache;
 import org.springframework.cloud.loadbalancer.cache.LoadBalancerCacheManager;
 
 /**
- * Keeps instances from etcd out of the load balancer's cache, which would offer one for 35 s after it has left. An
- * eviction would not do: a lookup that is under way can put the old list back. Other registries keep their cache, and a
- * cache manager of the application stays as it is.
+ * Keeps instances from etcd out of the load balancer's cache, which by default would return an instance for up to 35 s
+ * after it has left. Evicting is not enough, because a concurrent lookup can put the old list back. Other registries
+ * and custom cache managers are not affected.
  */
 final class LoadBalancerCacheBypass implements BeanPostProcessor {
     private static final Set<String> SPRING_CLOUDS_BEANS =
@@ -49,7 +49,7 @@ final class LoadBalancerCacheBypass implements BeanPostProcessor {
         }
     }
 
-    /** Passes everything on to a cache, except for a put of instances from etcd. */
+    /** Delegates to a cache, but ignores a {@code put} of instances from etcd. */
     private record Filtered(Cache original) implements Cache {
 
         @Override

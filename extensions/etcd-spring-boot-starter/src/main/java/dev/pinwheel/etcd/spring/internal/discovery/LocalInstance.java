@@ -15,9 +15,9 @@ import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
 
-/** Finds out how others reach this application. */
+/** Determines the name, address and metadata that this application registers. */
 final class LocalInstance {
-    /** Boot 4 has this class only together with a web server. */
+    /** Loaded by name, because in Boot 4 this class is only present if the application has a web server. */
     private static final String SSL_SETTINGS = "org.springframework.boot.web.server.Ssl";
 
     private final DiscoveryProperties properties;
@@ -26,7 +26,7 @@ final class LocalInstance {
     private final String host;
     private final boolean isSecure;
 
-    /** Checks all that is known before the web server starts. */
+    /** Validates the settings that are known before the web server starts. */
     LocalInstance(DiscoveryProperties properties, Environment environment) {
         this.properties = properties;
         this.environment = environment;
@@ -47,7 +47,7 @@ final class LocalInstance {
         isSecure = Objects.requireNonNullElseGet(properties.secure(), () -> serverHasTls(binder));
     }
 
-    /** Returns the instance with the ports that its servers have now. Is empty if it has none. */
+    /** Returns the instance with its current ports, or empty if no port is configured and no web server is running. */
     Optional<Instance> find() {
         return Optional.ofNullable(properties.port())
                 .or(() -> port("local.server.port"))
@@ -76,13 +76,13 @@ final class LocalInstance {
         return Optional.ofNullable(value).filter(StringUtils::hasText);
     }
 
-    /** Returns an address, because other pods on Kubernetes cannot resolve the name of a pod. */
+    /** Returns an IP address rather than a host name, because Kubernetes pods cannot resolve each other's names. */
     private static String ownAddress(Binder binder) {
         InetAddress address = binder.bind("server.address", InetAddress.class).orElse(null);
         if (address == null || address.isAnyLocalAddress()) {
             address = addressOfNetwork(binder);
         }
-        // The zone of an IPv6 address names an interface of this machine.
+        // Strip the IPv6 zone ID, which is only meaningful on this machine.
         return address.getHostAddress().replaceFirst("%.*", "");
     }
 
@@ -100,7 +100,10 @@ final class LocalInstance {
         }
     }
 
-    /** As in Boot, any property below {@code server.ssl} that the web server knows switches TLS on. */
+    /**
+     * Follows Boot's rule: any recognized {@code server.ssl} property enables TLS, unless {@code server.ssl.enabled} is
+     * false.
+     */
     private static boolean serverHasTls(Binder binder) {
         Bindable<?> settings = ClassUtils.isPresent(SSL_SETTINGS, null)
                 ? Bindable.of(ClassUtils.resolveClassName(SSL_SETTINGS, null))

@@ -9,7 +9,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 
-/** The discovery clients, unless the application has one of its own. */
+/** Configures the discovery clients, unless the application defines its own. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnClass(name = LookupConfiguration.DISCOVERY_CLIENT)
 @ConditionalOnMissingBean(

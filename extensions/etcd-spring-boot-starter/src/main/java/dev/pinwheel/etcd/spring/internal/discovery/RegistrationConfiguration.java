@@ -10,7 +10,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Fallback;
 
-/** The registration of this instance, unless the application has its own. */
+/** Configures this instance's registration, unless the application has its own {@code AutoServiceRegistration}. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnClass(name = LookupConfiguration.DISCOVERY_CLIENT)
 @ConditionalOnBooleanProperty(
@@ -23,7 +23,10 @@ public class RegistrationConfiguration {
         return new Registrar(etcd, properties, new LocalInstance(properties, context.getEnvironment()), context);
     }
 
-    /** With {@code fail-fast}, Spring Cloud fails the start unless there is exactly one such bean to choose. */
+    /**
+     * A marker bean. With {@code fail-fast}, Spring Cloud fails startup unless it can inject an
+     * {@code AutoServiceRegistration}.
+     */
     @Bean
     @Fallback
     @ConditionalOnBooleanProperty("spring.cloud.service-registry.auto-registration.fail-fast")

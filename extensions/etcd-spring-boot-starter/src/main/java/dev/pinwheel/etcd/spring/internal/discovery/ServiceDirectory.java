@@ -24,8 +24,8 @@ import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /**
- * The instances of all services, which a thread copies from a mirror. It is no lifecycle bean, because beans look up
- * services before the start, and requests do so during a graceful shutdown.
+ * Holds the instances of all services, which a background thread copies from a mirror. This is not a {@code Lifecycle}
+ * bean, because lookups must work during bean initialization and graceful shutdown.
  */
 final class ServiceDirectory implements AutoCloseable {
     private static final Log LOG = LogFactory.getLog(ServiceDirectory.class);
@@ -43,10 +43,10 @@ final class ServiceDirectory implements AutoCloseable {
     private volatile boolean isClosed;
     private volatile boolean hasLookedUp;
 
-    /** Why the services are unknown. Null after the first read, and while etcd is merely away. */
+    /** Why etcd rejected the first read. Null once a read has succeeded, or if etcd is merely unreachable. */
     private volatile @Nullable RefusedException refusal;
 
-    // Only the thread uses the fields below.
+    // The fields below are confined to the discovery thread.
     private final KnownInstances known;
     private final Failures failures;
     private long version;
@@ -66,7 +66,7 @@ final class ServiceDirectory implements AutoCloseable {
         thread.start();
     }
 
-    /** Completes when the first attempt to read etcd has ended, also if it has failed. */
+    /** Completes when the first attempt to read etcd has ended, even if it failed. */
     CompletableFuture<Void> firstRead() {
         return firstRead;
     }
@@ -77,9 +77,9 @@ final class ServiceDirectory implements AutoCloseable {
     }
 
     /**
-     * Throws if etcd refuses the first read, so that Spring Cloud's health indicator shows a mistake in the rights.
-     * That is a mistake only after a lookup, because an application that only registers needs no right to read all
-     * services.
+     * Returns the service names. Throws while etcd rejects the first read, so that Spring Cloud's health indicator
+     * reveals missing permissions. It only throws once the application has looked up a service, because an application
+     * that only registers does not need permission to read other services.
      */
     List<String> names() {
         RefusedException refused = refusal;
@@ -140,7 +140,7 @@ final class ServiceDirectory implements AutoCloseable {
         refusal = null;
         hasRead = true;
         firstRead.complete(null);
-        // Spring Cloud Gateway, for example, builds its routes again after this event.
+        // Announce the change, so that listeners such as Spring Cloud Gateway can rebuild their routes.
         if (hasChanged && context.isRunning()) {
             events.publish(new HeartbeatEvent(this, ++version));
         }

@@ -15,7 +15,7 @@ public record JobRun(Instant atLeastUntil, Instant atMostUntil, String owner) {
         }
         try {
             return new JobRun(Instant.parse(parts[0]), Instant.parse(parts[1]), parts[2]);
-        } catch (DateTimeException quotesTheValue) { // No cause, because the value may be a secret.
+        } catch (DateTimeException quotesTheValue) { // Omit the cause, which quotes a possibly secret value.
             throw foreign(entry);
         }
     }

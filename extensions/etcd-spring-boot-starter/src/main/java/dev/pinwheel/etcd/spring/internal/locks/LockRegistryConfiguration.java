@@ -17,7 +17,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.integration.support.locks.LockRegistry;
 
-/** The {@link LockRegistry}, unless the application has its own. */
+/** Configures the {@link LockRegistry}, unless the application defines its own. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnBooleanProperty(LockRegistryConfiguration.ENABLED)
 @ConditionalOnClass(LockRegistry.class)
@@ -27,10 +27,10 @@ public class LockRegistryConfiguration {
     public static final String ENABLED = GROUP + ".enabled";
 
     /**
-     * IDEs show these descriptions.
+     * The lock registry's properties. IDEs show these descriptions.
      *
      * @param enabled Whether to provide a LockRegistry for Spring Integration.
-     * @param prefix Prefix of the locks' keys. It ends with a slash. By default locks/NAME/, with
+     * @param prefix Key prefix for the locks. Must end with a slash. By default locks/NAME/, where NAME is
      *     spring.application.name.
      * @param ttl How long a lock stays after its holder has crashed.
      */

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationContext;
 import org.springframework.util.ClassUtils;
 
-/** The names and the checks that both kinds of locks share. */
+/** Key naming and setup checks shared by the lock registry and the ShedLock provider. */
 public final class LockSetup {
     private LockSetup() {}
 
@@ -18,7 +18,10 @@ public final class LockSetup {
         }
     }
 
-    /** The default has the application's name, so that two applications with a job "cleanup" both run it. */
+    /**
+     * Returns the key prefix for locks. The default includes the application name, so that two applications that each
+     * have a "cleanup" job do not block each other.
+     */
     static String prefix(ApplicationContext context, String group, @Nullable String prefix, String folder) {
         if (prefix == null) {
             String name = context.getEnvironment().getProperty("spring.application.name", "");
@@ -37,7 +40,7 @@ public final class LockSetup {
         return prefix;
     }
 
-    /** Encodes a name, because with its slash the lock "a/b" would be a contender for the lock "a". */
+    /** Percent-encodes slashes. Otherwise the keys of lock "a/b" would be treated as contenders for lock "a". */
     static String withoutSlashes(String name) {
         return name.replace("%", "%25").replace("/", "%2F");
     }

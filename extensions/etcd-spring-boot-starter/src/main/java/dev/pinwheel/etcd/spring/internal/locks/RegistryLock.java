@@ -5,7 +5,7 @@ import dev.pinwheel.etcd.v3.lock.Lock;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 
-/** A reentrant lock whose timed tries go through {@link TimedTries}. */
+/** A reentrant lock whose timed {@code tryLock} calls go through {@link TimedTries}. */
 final class RegistryLock implements EtcdReentrantLock {
     private final String name;
     private final EtcdReentrantLock lock;

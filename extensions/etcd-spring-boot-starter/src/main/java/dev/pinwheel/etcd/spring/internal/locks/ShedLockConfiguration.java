@@ -17,7 +17,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.scheduling.TaskScheduler;
 
-/** The {@link LockProvider}, unless the application has its own. */
+/** Configures the {@link LockProvider}, unless the application defines its own. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnBooleanProperty(ShedLockConfiguration.ENABLED)
 @ConditionalOnClass(LockProvider.class)
@@ -27,10 +27,10 @@ public class ShedLockConfiguration {
     public static final String ENABLED = GROUP + ".enabled";
 
     /**
-     * IDEs show these descriptions.
+     * The ShedLock properties. IDEs show these descriptions.
      *
      * @param enabled Whether to provide a LockProvider for ShedLock.
-     * @param prefix Prefix of the locks' keys. It ends with a slash. By default shedlock/NAME/, with
+     * @param prefix Key prefix for the locks. Must end with a slash. By default shedlock/NAME/, where NAME is
      *     spring.application.name.
      */
     @ConfigurationProperties(GROUP)
@@ -39,7 +39,8 @@ public class ShedLockConfiguration {
     @Bean
     @ConditionalOnMissingBean(LockProvider.class)
     EtcdLockProvider etcdLockProvider(EtcdClient etcd, Settings settings, ConfigurableApplicationContext context) {
-        // Spring must first close the schedulers, which wait for their jobs or interrupt them, and then the provider.
+        // Make the schedulers depend on the provider, so that Spring closes them first. Closing a scheduler waits for
+        // its jobs or interrupts them.
         for (String scheduler : context.getBeanNamesForType(TaskScheduler.class, false, false)) {
             context.getBeanFactory().registerDependentBean("etcdLockProvider", scheduler);
         }

@@ -1,4 +1,4 @@
-/** The locks of Spring Integration and ShedLock. */
+/** Locks for Spring Integration and ShedLock. */
 @NullMarked
 package dev.pinwheel.etcd.spring.internal.locks;
 

@@ -30,7 +30,10 @@ import org.springframework.cloud.context.scope.refresh.RefreshScope;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.util.ClassUtils;
 
-/** The beans that a change concerns. Create it while the environment has the old configuration. */
+/**
+ * Validates and refreshes the beans that a change affects. Create it while the environment still has the old
+ * configuration.
+ */
 final class AffectedBeans {
     private static final Log LOG = LogFactory.getLog(AffectedBeans.class);
 
@@ -55,7 +58,8 @@ final class AffectedBeans {
         copyable = beans.stream().filter(this::canCopy).toList();
         values = new InjectedValues(factory, change);
         changedNames = new TreeSet<>(change.names());
-        // Any other change recreates these beans anyway. Singletons are not rebound, because that can hang a pool.
+        // Look for reordered maps only if no value changed, because any other change recreates refresh-scoped beans
+        // anyway. Skip singletons, because rebinding one can hang a connection pool.
         if (change.movesOnly()) {
             all.stream()
                     .filter(bean -> hasRefreshScope(bean.getName()))
@@ -70,8 +74,10 @@ final class AffectedBeans {
     }
 
     /**
-     * A new instance lacks what a factory method or another constructor has set. So it stands in for such a bean only
-     * if nothing else checks that bean, and if it takes the old configuration.
+     * Returns whether new values can be validated on a fresh instance of the bean's class. A fresh instance lacks any
+     * state set by a factory method or a constructor with arguments. Unless they use constructor binding, those beans
+     * are only copied if Spring Cloud never rebinds them (so nothing else would validate them) and the copy accepts the
+     * old configuration.
      */
     private boolean canCopy(ConfigurationPropertiesBean bean) {
         Class<?> type = ClassUtils.getUserClass(bean.getInstance());
@@ -91,7 +97,7 @@ final class AffectedBeans {
         }
     }
 
-    /** Tries the environment's values without the beans in use, so that a bad value fails before one of them has it. */
+    /** Validates the environment's values on copies, so that a bad value fails before it reaches a live bean. */
     void check() {
         Binder binder = Binder.get(context.getEnvironment());
         if (change.namesBelow("logging.level").findAny().isPresent()) {
@@ -134,20 +140,20 @@ final class AffectedBeans {
         }
     }
 
-    /** Gives the beans the values that the environment has now. */
+    /** Rebinds the affected beans to the current environment, and recreates the refresh-scoped beans. */
     void refresh() {
         List<String> beanNames =
                 beans.stream().map(ConfigurationPropertiesBean::getName).toList();
         context.publishEvent(new ReloadEvent(context, changedNames(), beanNames));
         context.getBean(RefreshScope.class).refreshAll();
-        // Otherwise a bad value would fail each later use of such a bean.
+        // Recreate the beans eagerly, so that a bad value fails this reload instead of every later use of the bean.
         Stream.of(factory.getBeanDefinitionNames())
                 .filter(name -> hasRefreshScope(name)
                         && !factory.getBeanDefinition(name).isLazyInit())
                 .forEach(factory::getBean);
     }
 
-    /** Returns the properties whose change has no effect before a restart, by the reason. */
+    /** Returns the changed properties that only take effect after a restart, grouped by reason. */
     Map<String, List<String>> unchanged() {
         Map<String, Stream<String>> reasons = new LinkedHashMap<>();
         reasons.put("a record or a constructor binds them", ofSingletons(AffectedBeans::isBoundByConstructor));
@@ -178,7 +184,7 @@ final class AffectedBeans {
         return result;
     }
 
-    /** Returns the new properties that stay in force when a refresh with the old configuration follows. */
+    /** Returns the newly added properties that remain in effect after a rollback. */
     List<String> keptAfterRollback() {
         return Stream.concat(change.namesBelow("logging.level"), neverReset())
                 .filter(change::adds)
@@ -186,7 +192,10 @@ final class AffectedBeans {
                 .toList();
     }
 
-    /** Before its version 5, Spring Cloud binds a bean again without resetting it. */
+    /**
+     * Returns the changed properties of beans that are rebound without being reset first, as spring-cloud-context does
+     * before version 5.
+     */
     private Stream<String> neverReset() {
         boolean keepsValues = String.valueOf(RefreshScope.class.getPackage().getImplementationVersion())
                 .startsWith("4.");

@@ -35,7 +35,10 @@ import org.springframework.boot.context.properties.source.IterableConfigurationP
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.PropertySource;
 
-/** Compares the configuration with what new sources would make of it. Changes nothing. */
+/**
+ * The difference between the current configuration and the one that new property sources would produce. Does not modify
+ * the environment.
+ */
 final class Change {
     private static final Pattern FROM_INDEX = Pattern.compile("(?s)\\[\\d+].*");
 
@@ -79,7 +82,10 @@ final class Change {
         return groups.stream().flatMap(SourceGroup::properties);
     }
 
-    /** If both {@code maxSize} and {@code max-size} are set, their order decides which value is bound. */
+    /**
+     * Returns the properties whose value changed because a different spelling now comes first. If both {@code maxSize}
+     * and {@code max-size} are set, their order decides which is bound.
+     */
     private static List<String> swappedSpellings(List<SourceGroup> previous, List<SourceGroup> next) {
         Map<ConfigurationPropertyName, StoredProperty> old = firstSpellings(previous);
         Set<StoredProperty> kept = properties(next).collect(Collectors.toSet());
@@ -110,7 +116,7 @@ final class Change {
         return Collections.unmodifiableSet(names);
     }
 
-    /** Returns whether properties have moved, while every value is the same. */
+    /** Returns whether properties were reordered without any value changing. */
     boolean movesOnly() {
         return movesOnly;
     }
@@ -124,12 +130,12 @@ final class Change {
         return iterableSources(environment).flatMap(IterableConfigurationPropertySource::stream);
     }
 
-    /** Returns the names without those that may be a part of a secret. */
+    /** Filters out names that may really be part of a secret, such as a line of a pasted private key. */
     List<String> withoutDoubtful(Collection<String> some) {
         return some.stream().filter(name -> !doubtfulNames.contains(name)).toList();
     }
 
-    /** Returns the names for the log. */
+    /** Formats property names for the log. Names that may be part of a secret are only counted. */
     String describe(Collection<String> some) {
         List<String> certain = withoutDoubtful(some);
         int others = some.size() - certain.size();
@@ -144,7 +150,7 @@ final class Change {
         return names.stream().filter(name -> parent.isAncestorOf(ConfigurationPropertyName.adapt(name, '.')));
     }
 
-    /** Also returns the prefix itself, which is the name of a list whose elements are separated by commas. */
+    /** Like {@link #namesBelow}, but includes the prefix itself, which can hold a comma-separated list. */
     Stream<String> namesAtOrBelow(String prefix) {
         ConfigurationPropertyName parent = ConfigurationPropertyName.of(prefix);
         return Stream.concat(
@@ -152,12 +158,15 @@ final class Change {
                 namesBelow(prefix));
     }
 
-    /** Returns whether a text with placeholders resolves to another one. */
+    /** Returns whether the placeholders in {@code text} resolve differently after the change. */
     boolean affects(String text) {
         return !resolve(text, before).equals(resolve(text, after));
     }
 
-    /** Returns whether no source has a value for the property any more. A list is bound as a whole. */
+    /**
+     * Returns whether no source defines the property after the change. For a list element, this also looks for the list
+     * itself and for index 0, because lists are bound as a unit.
+     */
     boolean deletes(String name) {
         return winner(name, after).isEmpty();
     }
@@ -167,7 +176,7 @@ final class Change {
         return winner(name, before).isEmpty();
     }
 
-    /** Returns the new values that the application does not get, each with the source that overrides it. */
+    /** Returns the changed properties that another source overrides, each with that source's name. */
     List<String> hidden() {
         Map<PropertySource<?>, Set<StoredProperty>> contents = new HashMap<>();
         List<String> hidden = new ArrayList<>();
@@ -222,7 +231,10 @@ final class Change {
         return property != null && property.getValue() instanceof String text && text.contains("${");
     }
 
-    /** Refuses new values that are too costly to resolve. Old ones are no reason, or nothing could correct them. */
+    /**
+     * Resolves a property, and throws if its new value needs too many placeholder lookups. An old value that exceeds
+     * the limit is tolerated, because otherwise no change could fix it.
+     */
     private Optional<String> resolve(ConfigurationPropertyName name, ConfigurableEnvironment environment) {
         LimitedPlaceholders placeholders = new LimitedPlaceholders(environment);
         try {

@@ -41,7 +41,7 @@ final class ConfigWatch {
     private volatile boolean isStopped;
     private volatile @Nullable Snapshot last;
 
-    /** The failures since the last success. Only the thread uses it. */
+    /** The number of consecutive failures. Confined to the watch thread. */
     private long failures;
 
     ConfigWatch(Imports imports, @Nullable Snapshot last, EtcdClient etcd, Reload reload, ConfigStatus status) {
@@ -57,7 +57,7 @@ final class ConfigWatch {
         thread.start();
     }
 
-    /** Asks for another read, unless the request comes from a reload. */
+    /** Requests another read, unless called from within a reload. */
     void refresh() {
         if (!thread.equals(Thread.currentThread())) {
             changes.release();
@@ -77,7 +77,7 @@ final class ConfigWatch {
                 .join();
     }
 
-    /** Returns the last snapshot, for the next watch. */
+    /** Stops the thread, and returns the last snapshot so that a new {@code ConfigWatch} can continue from it. */
     @Nullable
     Snapshot stop() {
         isStopped = true;
@@ -126,8 +126,8 @@ final class ConfigWatch {
     }
 
     /**
-     * Begins with a read, which brings the changes since the import or since the last failure. Returns when the user's
-     * rights need other watches.
+     * Reads the imports to catch up on changes since startup or the last failure, and then watches them. Returns when a
+     * permission change alters the readable ranges, so that the caller starts new watches.
      */
     private void follow() throws InterruptedException {
         Snapshot first = read();
@@ -140,7 +140,7 @@ final class ConfigWatch {
                         .forEach(
                                 range -> etcd.async().kv().watch(range, options).subscribe(new Signal(end)));
             }
-            // No watch reports that the user has got a right.
+            // Poll while a permission is missing, because granting one does not trigger a watch event.
             boolean lacksRights = watches && imports.report(first).state() != ConfigStatus.State.CURRENT;
             while (!isStopped) {
                 boolean hasChanged = awaitChange(failures > 0 ? MAX_WAIT_MILLIS : ASK_FOR_RIGHTS_MILLIS);
@@ -149,7 +149,8 @@ final class ConfigWatch {
                         && !read().readable().equals(first.readable())) {
                     return;
                 }
-                // A watch that etcd refuses fails soon after a good read, and that is no recovery.
+                // Throw any watch failure before declaring recovery, because etcd may allow the read and then reject
+                // the watch.
                 if (end.isDone()) {
                     end.join();
                 }
@@ -163,7 +164,9 @@ final class ConfigWatch {
         }
     }
 
-    /** Waits a little longer after a change, because more often follow. */
+    /**
+     * Waits for a change, and returns whether there was one. Debounces briefly, because changes often come in bursts.
+     */
     private boolean awaitChange(long millis) throws InterruptedException {
         boolean hasChanged = changes.tryAcquire(millis, TimeUnit.MILLISECONDS);
         if (hasChanged) {
@@ -180,7 +183,8 @@ final class ConfigWatch {
             Snapshot snapshot = imports.read(etcd, last);
             last = snapshot;
             Outcome outcome = reload.apply(snapshot);
-            // A listener's interrupt must not end the thread. That of stop() comes with isStopped.
+            // Clear any interrupt left by a listener, so that it does not end this thread. stop() still works, because
+            // it also sets isStopped.
             Thread.interrupted();
             waiting.forEach(request -> request.complete(outcome));
             return snapshot;
@@ -190,7 +194,7 @@ final class ConfigWatch {
         }
     }
 
-    /** Wakes the thread. The first failure of one watch ends all of them. */
+    /** Wakes the watch thread on each event. If one watch fails, all are cancelled. */
     private final class Signal implements Flow.Subscriber<WatchEvent> {
         private final CompletableFuture<Void> end;
 

@@ -15,13 +15,16 @@ import org.springframework.expression.spel.standard.SpelExpression;
 import org.springframework.expression.spel.standard.SpelExpressionParser;
 
 /**
- * Finds the SpEL that a check must not evaluate. A call of a bean or a class can open a connection, and a bean still
- * has the old configuration during the check.
+ * Detects SpEL expressions that reference a bean or class, which validation must not evaluate. They can have side
+ * effects such as opening a connection, and beans still have the old configuration during validation.
  */
 final class Expressions {
     private Expressions() {}
 
-    /** Throws if a placeholder has no value, or an expression has a wrong syntax. */
+    /**
+     * Returns whether evaluating {@code text} could run application code. Throws on an unresolvable placeholder or a
+     * syntax error.
+     */
     static boolean runApplicationCode(String text, ConfigurableBeanFactory factory) {
         String resolved = factory.resolveEmbeddedValue(text);
         if (resolved == null || !resolved.contains("#{")) {

@@ -28,7 +28,7 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
-/** The places with {@code @Value} or {@code @Scheduled} whose placeholders a change concerns. */
+/** Finds and validates the {@code @Value} and {@code @Scheduled} annotations whose placeholders a change affects. */
 final class InjectedValues {
     private static final Log LOG = LogFactory.getLog(InjectedValues.class);
     private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{([^:${}]+)");
@@ -37,7 +37,7 @@ final class InjectedValues {
     private final Change change;
     private final List<Place> places = new ArrayList<>();
 
-    /** An annotation's text in a bean, and how Spring uses that text at the start. */
+    /** One annotation in a bean. {@code use} evaluates the annotation's {@code text} as Spring would at startup. */
     private record Place(String bean, String text, String expected, Runnable use) {
         String beanName() {
             return ScopedProxyUtils.isScopedTarget(bean) ? ScopedProxyUtils.getOriginalBeanName(bean) : bean;
@@ -52,12 +52,15 @@ final class InjectedValues {
         }
     }
 
-    /** Needs the old configuration in the environment, to leave out the places that fail even with that. */
+    /**
+     * Must be called while the environment has the old configuration, so that it can skip annotations that already fail
+     * validation.
+     */
     InjectedValues(ConfigurableListableBeanFactory factory, Change change) {
         this.factory = factory;
         this.change = change;
         for (String bean : factory.getBeanDefinitionNames()) {
-            // The proxy of a scoped bean has the type of its target.
+            // Skip scoped proxies, which have the same type as their target and would be scanned twice.
             if (!factory.containsBeanDefinition(ScopedProxyUtils.getTargetBeanName(bean))
                     && !factory.getBeanDefinition(bean).isAbstract()) {
                 try {
@@ -93,7 +96,7 @@ final class InjectedValues {
     }
 
     private void addParameters(String bean, Executable executable) {
-        // Spring MVC resolves the parameters of other methods at each call.
+        // Only scan injection and @Bean methods. Spring MVC resolves other methods' parameters on every call.
         if (executable instanceof Method method
                 && !method.isAnnotationPresent(Value.class)
                 && !method.isAnnotationPresent(Autowired.class)
@@ -135,7 +138,7 @@ final class InjectedValues {
         }
     }
 
-    /** Resolves and converts each value as the next start would. */
+    /** Resolves and converts each value as Spring would at the next startup. */
     void check() {
         for (Place place : places) {
             if (!works(place)) {
@@ -147,7 +150,9 @@ final class InjectedValues {
         }
     }
 
-    /** Drops the exception, because it quotes the value. */
+    /**
+     * Returns whether the annotation passes validation. Discards the exception, because its message quotes the value.
+     */
     private boolean works(Place place) {
         try {
             if (!Expressions.runApplicationCode(place.text(), factory)) {
@@ -159,7 +164,7 @@ final class InjectedValues {
         }
     }
 
-    /** Returns the properties that existing singletons have read once and for all. */
+    /** Returns the changed properties that existing singletons read at creation and will not read again. */
     List<String> keptBySingletons() {
         return places.stream()
                 .filter(place -> factory.containsSingleton(place.bean()))

@@ -8,7 +8,10 @@ import org.springframework.core.env.PropertySource;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
-/** Lets Jasypt wrap new sources before they are checked. By itself it does so only after the event of a change. */
+/**
+ * Has Jasypt wrap new property sources before they are validated. On its own, Jasypt only wraps them after the change
+ * event.
+ */
 final class Jasypt {
     private static final String CONVERTER = "com.ulisesbocchio.jasyptspringboot.EncryptablePropertySourceConverter";
 

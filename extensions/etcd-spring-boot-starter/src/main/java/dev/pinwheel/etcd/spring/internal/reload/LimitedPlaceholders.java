@@ -5,8 +5,8 @@ import org.springframework.boot.context.properties.bind.PropertySourcesPlacehold
 import org.springframework.core.env.Environment;
 
 /**
- * Resolves the placeholders of one value, or gives up. Forty properties that each use the previous one twice would take
- * weeks.
+ * Resolves one value's placeholders with a limit on lookups, because expansion can be exponential. Forty properties
+ * that each reference the previous one twice would take weeks.
  */
 final class LimitedPlaceholders extends PropertySourcesPlaceholdersResolver {
     static final int MAX_LOOKUPS = 10_000;

@@ -72,7 +72,10 @@ final class MapOrder {
         }
     }
 
-    /** A key may contain dots if the map's values are scalars or lists. For other values, it is a single element. */
+    /**
+     * Returns the exclusive end index of the map key at {@code start}. A key may contain dots if the map's values are
+     * scalars or lists. Otherwise it is a single name element.
+     */
     private static int keyEnd(ConfigurationPropertyName name, int start, ResolvableType valueType) {
         Class<?> value = valueType.toClass();
         int length = name.getNumberOfElements();

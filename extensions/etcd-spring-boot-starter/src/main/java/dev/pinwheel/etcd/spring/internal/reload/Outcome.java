@@ -2,9 +2,9 @@ package dev.pinwheel.etcd.spring.internal.reload;
 
 import java.util.List;
 
-/** How a read of the imports has ended. No text has a value from etcd. */
+/** The outcome of a reload. Its strings never contain a value from etcd. */
 sealed interface Outcome {
-    /** The application has what is in etcd. The list is empty if nothing has changed. */
+    /** The application is up to date with etcd. {@code names} lists the changed properties, if any. */
     record Applied(List<String> names) implements Outcome {}
 
     record Refused(String reason) implements Outcome {}

@@ -24,10 +24,10 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
- * Applies a snapshot to the environment and the beans, or refuses all of it. One thread at a time may apply.
+ * Applies a snapshot to the environment and beans, or rejects it as a whole. Calls to {@link #apply} must not overlap.
  *
- * <p>It publishes no {@code RefreshEvent}: Spring Cloud drops that event until the application is ready, and leaves a
- * refused value in the environment.
+ * <p>It does not publish a {@code RefreshEvent}, because Spring Cloud ignores that event until the application is
+ * ready, and would leave a rejected value in the environment.
  */
 final class Reload {
     static final String REMEDY = "Correct the value before the next start.";
@@ -72,7 +72,7 @@ final class Reload {
         last = snapshot;
         long revision = snapshot.position().revision();
         try {
-            // A refused change gets another try, because a bean may have failed only for a moment.
+            // Retry a rejected snapshot even if it is unchanged, because a bean's failure may have been transient.
             List<String> names = isNew || wasRefused ? watchdog.watch(() -> change(snapshot)) : List.of();
             if (names.isEmpty() && wasRefused) {
                 LOG.info("configuration is valid again at revision " + revision);
@@ -80,7 +80,7 @@ final class Reload {
             wasRefused = false;
             status.applied(imports.report(snapshot));
             return new Outcome.Applied(names);
-        } catch (Throwable e) { // Beans and listeners can throw anything, and the next change may correct it.
+        } catch (Throwable e) { // Beans and listeners can throw anything, and a later change may fix the cause.
             String reason = e instanceof SetupException
                     ? String.valueOf(e.getMessage())
                     : BindFailures.describe(e) + " " + REMEDY;
@@ -150,7 +150,10 @@ final class Reload {
         return change.withoutDoubtful(beans.changedNames());
     }
 
-    /** Leaves the new sources in the environment only if they pass, and lets no other refresh bind them before. */
+    /**
+     * Installs and validates the new sources, and restores the old ones on failure. Holds Spring Cloud's refresh
+     * monitor, so that a concurrent refresh cannot bind unvalidated values.
+     */
     private void check(List<SourceGroup> previous, List<SourceGroup> next, AffectedBeans beans) {
         synchronized (refresher) {
             try {
@@ -184,7 +187,9 @@ final class Reload {
         }
     }
 
-    /** Corrects a refresh of Spring Cloud, which decrypts without the imports. Any thread may call it. */
+    /**
+     * Rebuilds the decrypted values after a Spring Cloud refresh, which computes them without the imports. Thread-safe.
+     */
     void decryptAgain() {
         synchronized (sourcesLock) {
             Decryption.of(environment, List.of()).group().install(environment.getPropertySources());

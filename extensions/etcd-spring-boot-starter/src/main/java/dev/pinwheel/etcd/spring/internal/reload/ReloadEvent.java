@@ -5,7 +5,10 @@ import java.util.Set;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.context.ApplicationContext;
 
-/** The event of a {@link Reload}. It must not start another one, even if listeners run on other threads. */
+/**
+ * The change event that a {@link Reload} publishes. It has its own type so that it does not trigger another reload,
+ * even if listeners run on other threads.
+ */
 final class ReloadEvent extends EnvironmentChangeEvent {
     private static final long serialVersionUID = 1;
 

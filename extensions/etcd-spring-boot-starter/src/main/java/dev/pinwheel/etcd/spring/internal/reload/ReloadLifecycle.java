@@ -59,7 +59,10 @@ final class ReloadLifecycle implements SmartLifecycle, ApplicationListener<Envir
         });
     }
 
-    /** Opens a connection if the application's client may have another cluster or namespace than the import had. */
+    /**
+     * Opens a separate connection if the application's client might use a different cluster or namespace from the
+     * import.
+     */
     private Optional<EtcdConnection> ownConnection(EtcdProperties properties) {
         EtcdConnectionDetails details = context.getBean(EtcdConnectionDetails.class);
         boolean isSameCluster = properties.usesEmbeddedCluster()
@@ -76,24 +79,25 @@ final class ReloadLifecycle implements SmartLifecycle, ApplicationListener<Envir
                 EtcdClient.Builder::build));
     }
 
-    /** Reads etcd, and waits until the change is applied or refused. */
+    /** Reads etcd, and waits until the change is applied or rejected. */
     Outcome refresh() {
         Running now = running.get();
         if (now == null) {
             return imports.isEmpty() ? new Outcome.Applied(List.of()) : ConfigWatch.STOPPED;
         }
         Outcome outcome = now.watch().refreshAndWait();
-        // An application that runs without its optional imports still has other sources to refresh.
+        // Do not fail the refresh if the imports are optional and have never been read, because the application still
+        // has other sources to refresh.
         return outcome instanceof Outcome.NotRead && status.hasNeverRead() ? new Outcome.Applied(List.of()) : outcome;
     }
 
-    /** Runs before Spring Cloud binds the beans again. */
+    /** Runs before Spring Cloud rebinds the beans. */
     @Override
     public int getOrder() {
         return HIGHEST_PRECEDENCE;
     }
 
-    /** Lets every refresh of Spring Cloud read etcd, too. */
+    /** Makes every Spring Cloud refresh also reload from etcd. */
     @Override
     public void onApplicationEvent(EnvironmentChangeEvent event) {
         Running now = running.get();

@@ -9,7 +9,7 @@ import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProc
 import org.springframework.scheduling.config.ScheduledTaskRegistrar;
 import org.springframework.util.ClassUtils;
 
-/** Lets Spring judge a schedule, by scheduling an empty job with it. */
+/** Validates a {@code @Scheduled} annotation by having Spring schedule a no-op job with it. */
 final class ScheduleCheck extends ScheduledAnnotationBeanPostProcessor {
     private ScheduleCheck(ScheduledTaskRegistrar registrar) {
         super(registrar);

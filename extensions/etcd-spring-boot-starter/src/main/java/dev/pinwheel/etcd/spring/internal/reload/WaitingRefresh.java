@@ -14,7 +14,10 @@ import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
-/** Makes {@code POST /actuator/refresh} wait for etcd. Spring Cloud's endpoint alone knows only the other sources. */
+/**
+ * Makes {@code POST /actuator/refresh} wait for etcd. On its own, Spring Cloud's endpoint only reports the other
+ * sources.
+ */
 @EndpointWebExtension(endpoint = RefreshEndpoint.class)
 public class WaitingRefresh {
     private static final int CONFLICT = 409;
@@ -27,7 +30,10 @@ public class WaitingRefresh {
         this.reload = reload;
     }
 
-    /** Reads etcd first: the endpoint's event would start that read, too, and its names would be lost. */
+    /**
+     * Reloads from etcd before calling Spring's endpoint. Otherwise the endpoint's event would trigger the reload, and
+     * the response would omit the properties that changed in etcd.
+     */
     @WriteOperation
     public WebEndpointResponse<Object> refresh() {
         Outcome outcome = reload.refresh();
@@ -43,7 +49,9 @@ public class WaitingRefresh {
         return new WebEndpointResponse<>(names);
     }
 
-    /** Boot allows an endpoint only one extension, and the application may have its own. */
+    /**
+     * Backs off if the application has its own refresh endpoint extension, because Boot allows only one per endpoint.
+     */
     static final class IsOnlyExtension implements Condition {
         @Override
         public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {

@@ -1,4 +1,4 @@
-/** Applies changes of the imported keys to a running application, with {@code spring-cloud-context}. */
+/** Reloads imported keys in a running application, using {@code spring-cloud-context}. */
 @NullMarked
 package dev.pinwheel.etcd.spring.internal.reload;
 
