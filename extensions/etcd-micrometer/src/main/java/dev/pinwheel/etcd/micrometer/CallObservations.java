@@ -7,7 +7,7 @@ import dev.pinwheel.etcd.v2.keys.KeysException;
 import io.micrometer.observation.ObservationRegistry;
 import java.io.Serial;
 
-/** Makes each call an observation of Micrometer, whose parent is the current one of the caller's thread. */
+/** Records each call as a Micrometer observation, whose parent is the calling thread's current observation. */
 record CallObservations(
         ObservationRegistry registry, String clientName, EtcdObservationConvention general, boolean hasKeysInSpans)
         implements CallObserver {
@@ -48,7 +48,7 @@ record CallObservations(
         return redacted;
     }
 
-    /** Marks a span as failed, in place of an exception whose message has keys. */
+    /** Marks a span as failed without recording the real exception, whose message may contain keys. */
     private static final class FailedCallException extends RuntimeException {
         @Serial
         private static final long serialVersionUID = 1L;

@@ -9,14 +9,15 @@ import io.micrometer.observation.transport.SenderContext;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The context of the observation of one call, for conventions, predicates and handlers. */
+/** The observation context of one call, for use in conventions, predicates and handlers. */
 public final class EtcdCallContext extends SenderContext<Call> {
     private final Call call;
     private final String clientName;
     private volatile @Nullable Result result;
 
     EtcdCallContext(Call call, String clientName) {
-        // Only a sender's span gets the kind CLIENT. The client sends no trace headers.
+        // Extend SenderContext only to get spans of kind CLIENT. The setter is a no-op, because the client does not
+        // send trace headers.
         super((carrier, header, value) -> {}, Kind.CLIENT);
         this.call = call;
         this.clientName = clientName;
@@ -29,19 +30,20 @@ public final class EtcdCallContext extends SenderContext<Call> {
         return call;
     }
 
-    /** Returns the name of {@link EtcdMetrics#withClientName}. */
+    /** Returns the name set with {@link EtcdMetrics#withClientName}. */
     public String clientName() {
         return clientName;
     }
 
-    /** Returns how the call has ended; empty while it runs. */
+    /** Returns the call's result, or empty while the call is running. */
     public Optional<Result> result() {
         return Optional.ofNullable(result);
     }
 
     /**
-     * Returns the {@link RefusedException.Reason} of a refusal, {@code COMPARE_FAILED} for a false condition of the v2
-     * API, the simple name of another exception, or {@code none}.
+     * Returns the value of the {@code error.type} tag: {@code COMPARE_FAILED} for a failed v2 comparison, the
+     * {@link RefusedException.Reason} for any other rejection, or the simple class name for other exceptions. Returns
+     * {@code none} if the call has not failed.
      */
     public String errorType() {
         Throwable failure = result().flatMap(Result::failure).orElse(null);

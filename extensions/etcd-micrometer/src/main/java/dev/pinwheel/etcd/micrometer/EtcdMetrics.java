@@ -11,7 +11,7 @@ import io.micrometer.observation.ObservationRegistry;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records the calls, the state and the events of a client of either API. Immutable.
+ * Records metrics for the calls, state and events of a v2 or v3 client. Immutable.
  *
  * <pre>{@code
  * EtcdClient etcd = new EtcdMetrics(meterRegistry).build(EtcdClient.builder().endpoints("10.0.0.1:2379"));
@@ -43,11 +43,11 @@ public final class EtcdMetrics {
     }
 
     /**
-     * Returns a copy that makes each call an observation, instead of timing it. The registry's handlers then create the
-     * spans and the timers. For percentiles, those timers need {@link #histogramBuckets()}.
+     * Returns a copy that records each call as an observation instead of timing it directly. The registry's handlers
+     * then create the spans and the timers. For percentiles, those timers need {@link #histogramBuckets()}.
      *
      * <p>A span has the tags of the call's timer. It also has {@code server.address} and {@code server.port} for the
-     * endpoint that answered last, and {@code etcd.attempts.failed} with the first 16 failed attempts.
+     * endpoint that responded last, and {@code etcd.attempts.failed} with the first 16 failed attempts.
      */
     @CheckReturnValue
     public EtcdMetrics withObservations(ObservationRegistry registry) {
@@ -55,8 +55,8 @@ public final class EtcdMetrics {
     }
 
     /**
-     * Returns a copy with another value of the tag {@code client}. The default is {@code etcd}. Clients that share a
-     * registry need different names.
+     * Returns a copy with a different {@code client} tag. The default is {@code etcd}. Clients that share a registry
+     * need different names.
      *
      * @throws IllegalArgumentException if the name is blank
      */
@@ -68,7 +68,7 @@ public final class EtcdMetrics {
         return new EtcdMetrics(meters, observations, name, convention, hasKeysInSpans);
     }
 
-    /** Returns a copy that gives the timers and spans of calls other names or tags. */
+    /** Returns a copy that uses the given convention to name and tag call timers and spans. */
     @CheckReturnValue
     public EtcdMetrics withConvention(EtcdObservationConvention convention) {
         return new EtcdMetrics(
@@ -76,15 +76,18 @@ public final class EtcdMetrics {
     }
 
     /**
-     * Returns a copy whose spans show keys: in the attribute {@code etcd.call}, and in the exceptions of failed calls.
-     * Off by default, because keys can be personal data.
+     * Returns a copy whose spans include keys, both in the {@code etcd.call} attribute and in the exceptions of failed
+     * calls. This is off by default, because keys may contain personal data.
      */
     @CheckReturnValue
     public EtcdMetrics withKeysInSpans() {
         return new EtcdMetrics(meters, observations, clientName, convention, true);
     }
 
-    /** Builds a client with all metrics. Use a builder only once, because this calls {@link #configure}. */
+    /**
+     * Builds a fully instrumented client. Pass each builder only once, because this calls {@link #configure} on it, and
+     * a second call would record everything twice.
+     */
     public <C extends ClusterClient> C build(ClientBuilder<?, C> builder) {
         configure(builder);
         C client = builder.build();
@@ -97,7 +100,7 @@ public final class EtcdMetrics {
         }
     }
 
-    /** Adds an observer of calls and a listener to a builder. Pass its client to {@link #bind} afterwards. */
+    /** Adds a call observer and a listener to the builder. After building the client, pass it to {@link #bind}. */
     public void configure(ClientBuilder<?, ?> builder) {
         builder.observer(
                 observations == null
@@ -107,8 +110,8 @@ public final class EtcdMetrics {
     }
 
     /**
-     * Registers the gauges of a client. They replace those of an earlier client with the same name, and have the value
-     * NaN after the client is closed.
+     * Registers the client's gauges, replacing those of any earlier client with the same name. They report NaN once the
+     * client is closed.
      */
     public void bind(ClusterClient client) {
         new StateGauges(meters, clientName, requireNonNull(client, "client")).register();
@@ -116,8 +119,11 @@ public final class EtcdMetrics {
     }
 
     /**
-     * Returns a filter that gives the timer of calls nine buckets from 1 ms to 10 s, unless it has others. Only
-     * {@link #withObservations} needs it: add it to the meter registry before the first meter is registered.
+     * Returns a filter that adds nine histogram buckets from 1 ms to 10 s to call timers, unless they already have
+     * service level objectives. You only need it with {@link #withObservations}. Add it to the meter registry before
+     * any meter is registered.
+     *
+     * <p>The filter matches timers by the tag {@code db.system.name=etcd}, so a custom convention must keep that tag.
      */
     public static MeterFilter histogramBuckets() {
         return new HistogramBuckets();

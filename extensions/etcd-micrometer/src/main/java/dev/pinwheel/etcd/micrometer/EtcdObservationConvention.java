@@ -8,9 +8,10 @@ import io.micrometer.observation.ObservationConvention;
 import java.util.stream.Collectors;
 
 /**
- * The names and tags of calls. The defaults follow OpenTelemetry's conventions for databases.
+ * Names and tags the timers and spans of calls. The defaults follow OpenTelemetry's database conventions.
  *
- * <p>Waits for locks have the same tags and {@code outcome}. Their timer is always {@code etcd.client.lock.acquire}.
+ * <p>Lock acquisitions get the same tags plus {@code outcome}. Their timer is always named
+ * {@code etcd.client.lock.acquire}.
  */
 public interface EtcdObservationConvention extends ObservationConvention<EtcdCallContext> {
 
@@ -31,7 +32,7 @@ public interface EtcdObservationConvention extends ObservationConvention<EtcdCal
         return context.call().operation();
     }
 
-    /** Returns the tags of the timer, which the span has, too. Prometheus needs the same keys for every call. */
+    /** Returns the tags for both the timer and the span. Prometheus requires the same tag keys for every call. */
     @Override
     default KeyValues getLowCardinalityKeyValues(EtcdCallContext context) {
         return KeyValues.of(
@@ -52,7 +53,8 @@ public interface EtcdObservationConvention extends ObservationConvention<EtcdCal
                 .orElse(KeyValues.empty());
     }
 
-    // Not events: Micrometer would create a counter for them, and give all of them the time of the call's end.
+    // Use an attribute rather than observation events. Micrometer would create a counter for events, and timestamp them
+    // all at the end of the call.
     private static KeyValues failedAttempts(Result result) {
         if (result.failedAttempts().isEmpty()) {
             return KeyValues.empty();
@@ -64,7 +66,10 @@ public interface EtcdObservationConvention extends ObservationConvention<EtcdCal
                         .collect(Collectors.joining("; ")));
     }
 
-    /** Not the description: it can quote a server, and so a key. */
+    /**
+     * Names the kind of failure. Avoids the failure's description, which may quote a server message that contains a
+     * key.
+     */
     private static String kindOf(EndpointFailure attempt) {
         String type = attempt.getClass().getSimpleName();
         if (attempt instanceof EndpointFailure.NotSent notSent) {

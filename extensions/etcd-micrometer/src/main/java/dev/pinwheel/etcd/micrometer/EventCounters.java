@@ -10,7 +10,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Counts a client's events. All counters exist from the start: Prometheus sees no increase in a first value. */
+/**
+ * Counts a client's events. All counters are registered up front at zero, because Prometheus does not count a series'
+ * first sample as an increase.
+ */
 final class EventCounters implements ClientListener {
     private static final String FAILED_ATTEMPTS = "etcd.client.attempts.failed";
 
@@ -70,7 +73,10 @@ final class EventCounters implements ClientListener {
         gaps(reason).increment();
     }
 
-    /** Names the endpoint twice, because the Prometheus Operator overwrites the label {@code endpoint}. */
+    /**
+     * Tags the counter with {@code server.address} and {@code server.port} as well as {@code endpoint}, because the
+     * Prometheus Operator overwrites the {@code endpoint} label.
+     */
     private Counter failedAttempts(URI endpoint) {
         String[] tags = ServerTags.of(endpoint).and("endpoint", endpoint.getAuthority()).stream()
                 .flatMap(tag -> Stream.of(tag.getKey(), tag.getValue()))

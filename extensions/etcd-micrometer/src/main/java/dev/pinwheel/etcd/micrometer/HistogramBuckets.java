@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/** Gives the timer of calls the buckets that OpenTelemetry advises for databases. */
+/** Gives call timers the histogram buckets that OpenTelemetry recommends for databases. */
 final class HistogramBuckets implements MeterFilter {
 
     static Duration[] limits() {

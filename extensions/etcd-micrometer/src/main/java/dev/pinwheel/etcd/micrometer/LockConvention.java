@@ -4,7 +4,7 @@ import dev.pinwheel.etcd.CallObserver.Call;
 import dev.pinwheel.etcd.CallObserver.Result;
 import io.micrometer.common.KeyValues;
 
-/** Gives waits for locks a timer of their own, because they would distort the percentiles of other calls. */
+/** Records lock acquisitions in a separate timer, because their waits would distort the percentiles of other calls. */
 record LockConvention(EtcdObservationConvention general) implements EtcdObservationConvention {
     static final String NAME = "etcd.client.lock.acquire";
 

@@ -3,12 +3,15 @@ package dev.pinwheel.etcd.micrometer;
 import io.micrometer.common.KeyValues;
 import java.net.URI;
 
-/** Names an endpoint as OpenTelemetry does, in spans and in meters. */
+/**
+ * Converts an endpoint to OpenTelemetry's {@code server.address} and {@code server.port} tags, for spans and meters.
+ */
 final class ServerTags {
     private ServerTags() {}
 
     static KeyValues of(URI endpoint) {
-        // URI.getHost() is null for names with an underscore, which containers often have.
+        // Parse the authority, because URI.getHost() is null for host names with an underscore, which containers often
+        // have.
         String authority = endpoint.getAuthority();
         int colon = authority.lastIndexOf(':');
         boolean hasPort = colon > authority.lastIndexOf(']');

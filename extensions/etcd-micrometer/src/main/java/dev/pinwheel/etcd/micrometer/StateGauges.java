@@ -36,7 +36,9 @@ record StateGauges(MeterRegistry registry, String clientName, ClusterClient clie
                 .register(registry);
     }
 
-    /** Makes room for the new gauges, which Micrometer would ignore. */
+    /**
+     * Removes the gauges of an earlier client with the same name, because Micrometer ignores duplicate registrations.
+     */
     private void removeEarlierGauges() {
         Collection<Gauge> earlier = Search.in(registry)
                 .name(name -> name.startsWith(PREFIX) && !name.startsWith(LockConvention.NAME))
