@@ -6,34 +6,39 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * A lock between processes for many readers or one writer. Go's {@code RWMutex} takes part in the same queue.
+ * A distributed lock for many readers or one writer. It shares its queue with the Go client's {@code RWMutex}.
  *
- * <p>Contenders get it in the order in which they asked, so readers wait behind a waiting writer. It is not reentrant,
- * and a reader cannot become a writer: a holder that asks again can wait for itself. The methods wait and fail as those
- * of {@link dev.pinwheel.etcd.v3.lock.Locks} do. Thread-safe.
+ * <p>The lock is fair: contenders acquire it in FIFO order, so new readers wait behind a waiting writer. It is not
+ * reentrant, and a read lock cannot be upgraded: a holder that acquires it again can deadlock. The methods wait and
+ * fail like those of {@link dev.pinwheel.etcd.v3.lock.Locks}. Thread-safe.
  */
 public interface EtcdReadWriteLock {
 
-    /** Waits until no earlier writer is left. The token is above those of earlier writers. */
+    /**
+     * Acquires a read lock, waiting for all earlier writers. Its fencing token is greater than any earlier writer's.
+     */
     @CheckReturnValue
     Lock acquireRead();
 
-    /** Waits until no earlier reader or writer is left. The token is above those of all earlier holders. */
+    /**
+     * Acquires the write lock, waiting for all earlier readers and writers. Its fencing token is greater than any
+     * earlier holder's.
+     */
     @CheckReturnValue
     Lock acquireWrite();
 
     /**
-     * Waits as {@link #acquireRead} does, and returns empty when the time is up.
+     * Like {@link #acquireRead}, but returns empty if the timeout expires.
      *
-     * @param atMost zero to try once
+     * @param atMost how long to wait, or zero to try once
      */
     @CheckReturnValue
     Optional<Lock> tryAcquireRead(Duration atMost);
 
     /**
-     * Waits as {@link #acquireWrite} does, and returns empty when the time is up.
+     * Like {@link #acquireWrite}, but returns empty if the timeout expires.
      *
-     * @param atMost zero to try once
+     * @param atMost how long to wait, or zero to try once
      */
     @CheckReturnValue
     Optional<Lock> tryAcquireWrite(Duration atMost);

@@ -5,22 +5,23 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * A fixed number of permits that processes share. No contender takes a permit that an earlier one needs. The methods
- * wait and fail as those of {@link dev.pinwheel.etcd.v3.lock.Locks} do. Thread-safe.
+ * A distributed semaphore with a fixed number of permits. It is fair: a contender only gets a permit if enough remain
+ * for all earlier waiters. The methods wait and fail like those of {@link dev.pinwheel.etcd.v3.lock.Locks}.
+ * Thread-safe.
  *
  * <p>If a waiter crashes, the waiters behind it may have to wait until its key expires, even if there are enough
  * permits for them.
  */
 public interface EtcdSemaphore {
 
-    /** Waits for a permit as long as it takes, also while the cluster is not available. */
+    /** Waits indefinitely for a permit, even through a cluster outage. See {@link Recipes} for the exceptions. */
     @CheckReturnValue
     Permit acquire();
 
     /**
-     * Waits for a permit, and returns empty when the time is up.
+     * Waits for a permit, and returns empty if the timeout expires.
      *
-     * @param atMost zero to try once
+     * @param atMost how long to wait, or zero to try once
      */
     @CheckReturnValue
     Optional<Permit> tryAcquire(Duration atMost);

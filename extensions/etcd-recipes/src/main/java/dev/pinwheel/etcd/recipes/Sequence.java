@@ -1,18 +1,19 @@
 package dev.pinwheel.etcd.recipes;
 
 /**
- * Unique numbers from 1 on. They have gaps, and grow only within one such object. Thread-safe.
+ * Generates unique numbers, starting at 1. The numbers can have gaps, and are only increasing within one
+ * {@code Sequence} instance. Thread-safe.
  *
- * <p>A sequence hands out numbers a second time if someone deletes its key, or if the cluster is restored from a
- * backup. Before you use it again, set its key to a number above all numbers that were reserved.
+ * <p>A sequence hands out duplicates if someone deletes its key, or if the cluster is restored from a backup. Before
+ * you use it again, set its key to a number above all numbers that were reserved.
  */
 public interface Sequence {
 
     /**
-     * Returns a number that no process has had before. Sends requests only when a block is used up.
+     * Returns a number that no process has received before. Sends requests only when a block is used up.
      *
-     * @throws dev.pinwheel.etcd.EtcdException if no block could be reserved. Calling again is safe, whatever its
-     *     outcome
+     * @throws dev.pinwheel.etcd.EtcdException if no block could be reserved. Retrying is safe, even if the write may
+     *     have been applied
      */
     long next();
 }

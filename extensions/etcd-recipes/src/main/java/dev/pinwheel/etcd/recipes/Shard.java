@@ -2,36 +2,36 @@ package dev.pinwheel.etcd.recipes;
 
 import dev.pinwheel.etcd.v3.lock.Lock;
 
-/** A shard that this worker owns. Its fencing token grows with every owner of the same number. */
+/** A shard that this worker owns. Its fencing token increases with each owner of the same shard. */
 public interface Shard extends Lock {
 
-    /** Returns a number from 0 to one less than the count. */
+    /** Returns the shard's number, from 0 to {@code count - 1}. */
     int number();
 
     /**
-     * Gives the shard up, and interrupts its job if another thread calls this. Jobs need not call it. After the job has
-     * ended, the shard gets a new owner, which may be this worker again.
+     * Releases the shard, and interrupts its job if called from another thread. Jobs do not have to call this. After
+     * the job has ended, the shard gets a new owner, which may be this worker again.
      */
     @Override
     void close();
 
-    /** The work on one shard. */
+    /** Processes one shard. */
     @FunctionalInterface
     interface Job {
 
         /**
-         * Works until the thread is interrupted, which means that the shard has to move or is lost.
+         * Runs until the thread is interrupted, which means that the shard is being handed over or has been lost.
          *
-         * <p>A shard that has to move stays held until this returns. So the job can still save its state, after it has
-         * cleared the interrupt. A job that ends by itself starts again after a second; what it throws goes to
-         * {@link dev.pinwheel.etcd.ClientListener#callbackFailed}.
+         * <p>During a handover, the shard stays held until this method returns, so the job can clear the interrupt flag
+         * and save its state. A job that returns or throws on its own is restarted after one second, and any exception
+         * is reported to {@link dev.pinwheel.etcd.ClientListener#callbackFailed}.
          *
-         * <p>A job that ignores the interrupt keeps its shard from moving. If its worker is closing, that job holds up
-         * all shards of the worker.
+         * <p>A job that ignores the interrupt blocks its shard's handover. If the worker is closing, it blocks the
+         * handover of all the worker's shards.
          *
-         * <p>Each start gets the same shard, which keeps the {@link Shard#onLost} actions of earlier starts. So a job
-         * that often ends by itself should clean up in a {@code finally} block instead. After a loss, the actions run
-         * even if the job has returned before they begin.
+         * <p>A restarted job receives the same {@code Shard}, so {@link Shard#onLost} actions accumulate across
+         * restarts. A job that restarts often should clean up in a {@code finally} block instead. If the shard is lost,
+         * the actions run even if the job returns first.
          */
         void run(Shard shard) throws InterruptedException;
     }

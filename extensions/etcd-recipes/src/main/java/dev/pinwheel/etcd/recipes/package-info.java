@@ -1,4 +1,4 @@
-/** Coordination between processes. Start with {@link dev.pinwheel.etcd.recipes.Recipes}. */
+/** Distributed coordination recipes. Start with {@link dev.pinwheel.etcd.recipes.Recipes}. */
 @NullMarked
 package dev.pinwheel.etcd.recipes;
 

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Hands out numbers from blocks. The key {@code NAME} has the first number that is not reserved. A block whose write
- * has failed is never used, so an unknown outcome is only a gap. Thread-safe.
+ * Hands out numbers from reserved blocks. The key {@code NAME} holds the first unreserved number. A block is never used
+ * if its write failed, so an unknown outcome can only cause a gap. Thread-safe.
  */
 final class BlockSequence implements Sequence {
     private final Context context;
@@ -23,7 +23,10 @@ final class BlockSequence implements Sequence {
     private long next;
     private long end;
 
-    /** One thread reserves a block. The others share its failure, so that an outage takes one deadline for all. */
+    /**
+     * The latest block reservation. One thread makes it while the others wait and share its failure, so that during an
+     * outage they fail after one deadline rather than one deadline each.
+     */
     private CompletableFuture<Optional<EtcdException>> reservation =
             CompletableFuture.completedFuture(Optional.empty());
 
@@ -96,7 +99,7 @@ final class BlockSequence implements Sequence {
         try {
             return Long.parseLong(value);
         } catch (NumberFormatException noNumber) {
-            return 0; // Its message has the value, which may be a secret.
+            return 0; // Discard the exception, because it quotes the value, which may be a secret.
         }
     }
 

@@ -17,7 +17,10 @@ import java.time.Duration;
 public final class ClientRecipes implements Recipes {
     private static final Duration DEFAULT_TTL = Duration.ofSeconds(15);
 
-    /** Each recheck of a contender reads all permits, and each worker copies all shards. */
+    /**
+     * Limits permits and shards, because a waiter reads all permits on every recheck, and each worker mirrors all
+     * shards.
+     */
     private static final int MAX_COUNT = 1024;
 
     private final Context context;
@@ -26,7 +29,7 @@ public final class ClientRecipes implements Recipes {
         this.context = context;
     }
 
-    /** Returns the recipes with the usual time to live. */
+    /** Returns the recipes with the default TTL. */
     public static Recipes of(EtcdClient etcd) {
         VersionCheck.requireMatchingClient();
         return new ClientRecipes(new Context(etcd, RecipeSupport.forClient(etcd), DEFAULT_TTL));
@@ -34,7 +37,7 @@ public final class ClientRecipes implements Recipes {
 
     @Override
     public Recipes withTtl(Duration ttl) {
-        var unused = context.etcd().locks().withTtl(ttl); // Checks it.
+        var unused = context.etcd().locks().withTtl(ttl); // Validates the TTL.
         Duration seconds = Duration.ofSeconds(ttl.plusNanos(999_999_999).toSeconds());
         return new ClientRecipes(new Context(context.etcd(), context.support(), seconds));
     }

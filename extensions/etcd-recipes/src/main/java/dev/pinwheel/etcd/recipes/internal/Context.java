@@ -12,24 +12,25 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 
-/** A view of a client, and the time to live of its leases. */
+/** The client view and lease TTL that a recipe uses. */
 record Context(EtcdClient etcd, RecipeSupport support, Duration ttl) {
 
     /**
-     * Returns a context whose calls ignore {@code waitForReady}, for work with pauses of its own. Its support stays, so
-     * that the option still decides which failures that work outlasts.
+     * Returns a context whose calls ignore {@code waitForReady}, for work that has its own retry loop. It keeps the
+     * original {@code support}, so {@code waitForReady} still determines which failures that loop retries.
      */
     Context inBackground() {
         return new Context(BackgroundView.of(etcd), support, ttl);
     }
 
-    /** Waits until this process holds a key of a queue; see {@link RecipeSupport#acquire}. */
+    /** Acquires a lock or permit according to {@code rules}. See {@link RecipeSupport#acquire}. */
     <T> Optional<T> acquire(QueueRules rules, Optional<Duration> atMost, BiFunction<Lock, String, T> result) {
         return support.acquire(rules, ttl, atMost, result);
     }
 
     /**
-     * Waits until a future has ended, and returns false if the time is over before. Fails as calls do at an interrupt.
+     * Waits for the future to complete, and returns false on timeout. Like a client call, throws
+     * {@code CallCancelledException} if interrupted.
      */
     boolean await(CompletableFuture<?> future, long nanos, Object subject) {
         try {

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The threads of one client that own a reentrant lock or wait for it. A name without threads costs nothing.
+ * Queues the threads of one client that own or are waiting for each reentrant lock. Empty queues are removed.
  * Thread-safe.
  */
 final class LocalQueues {
@@ -20,7 +20,10 @@ final class LocalQueues {
 
     private LocalQueues() {}
 
-    /** Returns queues that hold no thread back once the client is closing, so that each gets the client's exception. */
+    /**
+     * Returns queues that wake all waiting threads when the client closes, so that each thread gets the closed client's
+     * exception.
+     */
     static LocalQueues until(CompletableFuture<?> closing) {
         LocalQueues queues = new LocalQueues();
         var unused = closing.thenRun(queues::close);
@@ -36,7 +39,7 @@ final class LocalQueues {
         all.forEach(place -> place.first.complete(null));
     }
 
-    /** The place of a thread in a queue. Only that thread uses the lock and the count. */
+    /** A thread's place in a queue. {@code lock} and {@code count} are confined to that thread. */
     static final class Place {
         final Thread thread = Thread.currentThread();
         final CompletableFuture<Void> first = new CompletableFuture<>();
@@ -47,7 +50,10 @@ final class LocalQueues {
         long count;
     }
 
-    /** Puts this thread at the end of a queue. It has to {@link #leave} it in any case. */
+    /**
+     * Appends the current thread to a queue. The caller must eventually call {@link #leave}, even if it does not get
+     * the lock.
+     */
     Place enter(String name) {
         Place place = new Place();
         Place first;

@@ -3,7 +3,7 @@ package dev.pinwheel.etcd.recipes.internal;
 import dev.pinwheel.etcd.provider.RecipeSupport;
 import dev.pinwheel.etcd.v3.lock.Lock;
 
-/** A lock of the client with the number of a permit or a shard. Thread-safe. */
+/** Adds a permit or shard number to a lock. Thread-safe. */
 abstract class NumberedLock implements Lock, RecipeSupport.Wrapper {
     private final Lock lock;
     private final int number;

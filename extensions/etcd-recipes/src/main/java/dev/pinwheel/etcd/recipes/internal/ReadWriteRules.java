@@ -15,18 +15,18 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
- * One side of a read-write lock, with the keys {@code NAME/read/LEASE} and {@code NAME/write/LEASE}. A contender holds
- * the lock when no blocker is older than its key. The {@code RWMutex} of etcd's Go client uses the same prefixes, but
- * orders the keys by their mod revision. So this class never writes a key twice, which would move it to the end of the
- * queue for a Go client.
+ * The read or write side of a read-write lock, with the keys {@code NAME/read/LEASE} and {@code NAME/write/LEASE}. A
+ * contender holds the lock when no blocker is older than its key. The {@code RWMutex} of etcd's Go client uses the same
+ * prefixes, but orders the keys by their mod revision. This class therefore never writes a key twice, which would move
+ * it to the end of the queue for a Go client.
  *
- * @param prefix of the keys of this side
+ * @param prefix this side's key prefix
  */
 record ReadWriteRules(String name, String prefix, List<KeyRange> blockers) implements QueueRules {
     /**
      * Matches the keys of contenders, after the lock's name. Ours end in a hexadecimal lease id, and those of Go's
-     * client in a decimal time. A key without {@code read/} or {@code write/} belongs to a plain lock of the same name,
-     * and counts as a writer.
+     * client in a decimal timestamp. A key without {@code read/} or {@code write/} belongs to a plain lock of the same
+     * name, and is treated as a writer.
      */
     private static final Pattern CONTENDER = Pattern.compile("(read/|write/)?[0-9a-f]+");
 
@@ -51,7 +51,7 @@ record ReadWriteRules(String name, String prefix, List<KeyRange> blockers) imple
     @Override
     public Send enter(long lease, RandomGenerator random) {
         String key = StoredKeys.of(prefix, lease);
-        Txn enter = Txn.when(Condition.missing(key)) // A restore can bring back the key of an earlier hold.
+        Txn enter = Txn.when(Condition.missing(key)) // A restored backup may contain this lease's old key.
                 .then(newestBlockers(Long.MAX_VALUE))
                 .then(StoredKeys.put(key, lease));
         return new Send(

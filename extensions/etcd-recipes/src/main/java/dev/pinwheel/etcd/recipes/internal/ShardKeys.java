@@ -16,8 +16,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The keys of a group of workers: {@code NAME/workers/LEASE} with the count, and {@code NAME/owners/NUMBER}. All keys
- * of a worker have its lease.
+ * The keys of a group of workers: {@code NAME/workers/LEASE}, which holds the shard count, and
+ * {@code NAME/owners/NUMBER}. All of a worker's keys are attached to its lease.
  */
 record ShardKeys(String name, int count) {
 
@@ -29,7 +29,10 @@ record ShardKeys(String name, int count) {
         return owners() + shard;
     }
 
-    /** Joins, unless the workers have another count. A comparison of values fails if there is no key. */
+    /**
+     * Returns a transaction that joins unless other workers use a different count. The nested transaction handles the
+     * first worker, because a value comparison fails on an empty range.
+     */
     Txn join(long lease) {
         KeyRange workers = KeyRange.prefix(workers());
         Put own =
@@ -39,7 +42,7 @@ record ShardKeys(String name, int count) {
                 .otherwise(Txn.when(Condition.missing(workers)).then(own).otherwise(Get.range(workers)));
     }
 
-    /** Throws if the response to {@link #join} says that it was refused. */
+    /** Throws if the result of {@link #join} shows that the worker did not join. */
     void requireJoined(Txn.Result result) {
         if (!result.succeeded() && result.results().get(0) instanceof Txn.Result first && !first.succeeded()) {
             List<KeyValue> workers = first.get(0).entries();
@@ -78,7 +81,7 @@ record ShardKeys(String name, int count) {
         return Txn.when(Condition.createRevision(owner(shard)).is(token)).then(Delete.key(owner(shard)));
     }
 
-    /** Returns what the entries of one revision mean. */
+    /** Builds the plan from the group's entries at one revision. */
     ShardPlan plan(List<KeyValue> entries) {
         String prefix = owners();
         Map<Integer, ShardPlan.Owner> owners = new HashMap<>();

@@ -8,12 +8,12 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
- * Decides who should own which shard. There is no leader: all workers compute the same from the same revision.
+ * Decides who should own which shard. There is no leader: all workers compute the same plan from the same revision.
  *
- * <p>No share grows when a worker joins, and none shrinks when one leaves. So only that worker's share moves.
+ * <p>No share grows when a worker joins, and none shrinks when one leaves, so only that worker's share moves.
  *
- * @param workers their leases, the oldest first
- * @param owners by shard
+ * @param workers the workers' lease IDs, oldest first
+ * @param owners the current owners, by shard number
  */
 record ShardPlan(int count, List<Long> workers, Map<Integer, Owner> owners) {
 
@@ -28,7 +28,7 @@ record ShardPlan(int count, List<Long> workers, Map<Integer, Owner> owners) {
         return count / workers.size() + (rank < count % workers.size() ? 1 : 0);
     }
 
-    /** Returns the tokens of a worker, by shard. */
+    /** Returns the fencing tokens of a worker's shards, by shard number. */
     SortedMap<Integer, Long> tokensOf(long worker) {
         SortedMap<Integer, Long> tokens = new TreeMap<>();
         owners.forEach((shard, owner) -> {
@@ -39,7 +39,9 @@ record ShardPlan(int count, List<Long> workers, Map<Integer, Owner> owners) {
         return tokens;
     }
 
-    /** Returns the free shards that a worker should claim: the next ones after those that older workers lack. */
+    /**
+     * Returns the free shards that a worker should claim, skipping those that older workers need to reach their shares.
+     */
     List<Integer> claimsOf(long worker) {
         Map<Long, Integer> owned = new HashMap<>();
         owners.values().forEach(owner -> owned.merge(owner.worker(), 1, Integer::sum));

@@ -11,9 +11,9 @@ import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.regex.Pattern;
 
-/** What the keys of all recipes have in common. */
+/** Key naming and parsing shared by all recipes. */
 final class StoredKeys {
-    /** Tells people who has a key. No recipe reads it. */
+    /** The value stored in keys, which shows operators who owns them. No recipe reads it. */
     private static final String PROCESS =
             ProcessHandle.current().pid() + "@" + Objects.requireNonNullElse(System.getenv("HOSTNAME"), "unknown");
 
@@ -35,7 +35,7 @@ final class StoredKeys {
         return entry.leaseId() != 0 && entry.keyBytes().equals(Bytes.utf8(of(prefix, entry.leaseId())));
     }
 
-    /** Returns the number of a permit or a shard; empty if the entry is none. */
+    /** Returns the entry's permit or shard number, or empty if it is not a leased, numbered key under the prefix. */
     static OptionalInt numberOf(String prefix, KeyValue entry) {
         String rest = after(prefix, entry);
         return entry.leaseId() != 0 && NUMBER.matcher(rest).matches()
@@ -43,13 +43,13 @@ final class StoredKeys {
                 : OptionalInt.empty();
     }
 
-    /** Returns what follows the prefix in a key; nothing if the key lacks the prefix. */
+    /** Returns what follows the prefix in a key, or an empty string if the key lacks the prefix. */
     static String after(String prefix, KeyValue entry) {
         String key = text(entry.keyBytes());
         return key.startsWith(prefix) ? key.substring(prefix.length()) : "";
     }
 
-    /** Decodes what another program may have written, which need not be text. */
+    /** Decodes leniently, because another application may have written bytes that are not valid UTF-8. */
     static String text(Bytes bytes) {
         return new String(bytes.toByteArray(), StandardCharsets.UTF_8);
     }
@@ -62,7 +62,10 @@ final class StoredKeys {
                 .limit(limit);
     }
 
-    /** Returns the exception for a key that may stay for ever. */
+    /**
+     * Returns the exception for an unrelated key under a recipe's prefix, which could otherwise block the recipe
+     * forever.
+     */
     static RefusedException foreign(Object recipe, KeyValue entry) {
         return new RefusedException(
                 RefusedException.Reason.ALREADY_EXISTS,

@@ -63,7 +63,7 @@ final class ThreadLock implements EtcdReentrantLock {
         return take(place -> acquire(place, nanos));
     }
 
-    /** The way from a place in the local queue to the lock. */
+    /** Acquires the lock in etcd once the thread has joined the local queue, and returns whether it succeeded. */
     private interface Way<E extends Exception> {
         boolean from(Place place) throws E;
     }

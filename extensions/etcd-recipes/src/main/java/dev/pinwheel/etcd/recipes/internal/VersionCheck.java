@@ -5,10 +5,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Refuses a client of another version, whose package {@code provider} may differ.
+ * Rejects a client with a different version, because the {@code provider} package may change between versions.
  *
- * <p>The versions come from Maven's descriptors in the jars. Unlike the manifests, they are still there in a shaded
- * jar. An unknown version passes, as in an IDE or a native image.
+ * <p>The versions come from the Maven descriptors in the jars, which survive shading, unlike manifests. The check
+ * passes if a version is unknown, as in an IDE or a native image.
  */
 final class VersionCheck {
     private static final Optional<String> MISMATCH = versionOf("etcd-recipes").flatMap(VersionCheck::findMismatch);
