@@ -23,7 +23,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 
-/** Deletes v2 nodes in parallel: a key on condition of its index, and a directory if it is empty. */
+/**
+ * Deletes v2 nodes in parallel. A key is only deleted if its modified index is unchanged, and a directory only if it is
+ * empty.
+ */
 final class Deleter implements AutoCloseable {
     private static final int THREADS = 16;
     private static final int NODES_PER_REPORT = 256;
@@ -83,7 +86,10 @@ final class Deleter implements AutoCloseable {
         executor.shutdownNow();
     }
 
-    /** An interrupt between a deletion and {@link #restore} would lose the key. */
+    /**
+     * Drops queued deletes, and gives running ones time to finish. Interrupting one between the delete and
+     * {@link #restore} would lose a key.
+     */
     private void finishRunning() {
         executor.getQueue().clear();
         executor.shutdown();
@@ -120,7 +126,10 @@ final class Deleter implements AutoCloseable {
         before.filter(found -> node.dir() && !found.dir()).ifPresent(this::restore);
     }
 
-    /** The deletion of a directory takes no condition, so it also deletes a key that has just replaced it. */
+    /**
+     * Recreates a key that was deleted by accident. A directory delete cannot be conditional, so it also deletes a key
+     * that has just replaced the directory.
+     */
     private void restore(Node key) {
         lost.add(key.key());
         if (!Source.isReadable(key)) {
@@ -133,7 +142,7 @@ final class Deleter implements AutoCloseable {
         try {
             retry.get(() -> keys.set(key.key(), key.value(), options));
         } catch (KeysException e) {
-            if (!e.isNodeExists()) { // Then an earlier attempt was applied, or the writer has a newer value.
+            if (!e.isNodeExists()) { // If it exists, an earlier attempt or the application has written it.
                 throw e;
             }
         }

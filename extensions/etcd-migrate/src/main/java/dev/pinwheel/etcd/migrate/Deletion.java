@@ -27,22 +27,25 @@ public final class Deletion {
         return deleted;
     }
 
-    /** Returns whether nothing is left. No client can find hidden keys directly in "/". */
+    /** Returns whether no visible node is left. Hidden keys directly under "/" cannot be detected. */
     public boolean isComplete() {
         return left.isEmpty();
     }
 
-    /** Returns the directories that look empty, but are not. etcd does not tell the names of their hidden keys. */
+    /** Returns the directories that look empty, but are not. etcd does not reveal the names of their hidden keys. */
     public List<String> withHiddenKeys() {
         return left(Reason.HIDDEN);
     }
 
-    /** Returns the keys and directories that expire. */
+    /** Returns the keys and directories that were kept because they have a TTL, or are in a directory that has one. */
     public List<String> withTtl() {
         return left(Reason.TTL);
     }
 
-    /** Returns the keys and directories that were written after the comparison. v3 may lack their values. */
+    /**
+     * Returns the keys and directories that the comparison did not cover, usually because they were written after it.
+     * v3 may lack their values.
+     */
     public List<String> writtenLater() {
         return left(Reason.WRITTEN_LATER);
     }

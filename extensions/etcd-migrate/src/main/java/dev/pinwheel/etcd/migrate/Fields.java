@@ -10,7 +10,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/** The text of a stored value: lines of {@code name=value}, with form-encoded values. A name may repeat. */
+/**
+ * The format of the migration's stored records: lines of {@code name=value}, with form-encoded values. A name may
+ * repeat.
+ */
 final class Fields {
     private static final String FORMAT = "format=1\n";
 

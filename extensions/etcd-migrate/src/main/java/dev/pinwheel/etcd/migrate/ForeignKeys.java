@@ -11,20 +11,21 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the v3 keys that the copy has not written, and so must not delete.
+ * Finds the v3 keys that the copy did not write, and therefore must not delete ("foreign" keys).
  *
- * <p>They are from before the migration. But if an owner has written the same value again, the key has a later revision
- * and the same hash, as if it were copied. So each guess must have the checksum that the copy has stored for these
- * keys.
+ * <p>These keys predate the migration, so their revision normally identifies them. But if an application rewrites one
+ * with the same value, it has a newer revision and an unchanged hash, and looks like a copied key. This class therefore
+ * tries several candidate sets against the checksum that the copy stored for the foreign keys.
  *
  * @param began the revision at which the state was created
  */
 record ForeignKeys(Map<Bytes, Entry> entries, long began) {
 
     /**
-     * Returns an empty value if the keys cannot be told from those that v2 has deleted.
+     * Returns the foreign keys, or empty if they cannot be distinguished from copied keys that have since been deleted
+     * in v2.
      *
-     * @param checksum empty in the states of the first release; then every key that v3 had before is kept
+     * @param checksum empty if the first release wrote the state, in which case every key that v3 had before is kept
      * @param inV2 the keys that the copy is about to write or keep
      */
     Optional<Set<Bytes>> find(OptionalLong checksum, Stream<Bytes> inV2) {

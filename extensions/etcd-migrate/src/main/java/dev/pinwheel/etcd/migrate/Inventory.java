@@ -11,12 +11,12 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * The keys below the v3 prefix, without their values. Their checksums show whether another program has written or
+ * The keys under the v3 prefix, without their values. Their checksums show whether another program has written or
  * deleted a key, even after a compaction.
  */
 record Inventory(NavigableMap<Bytes, Entry> entries, Map<Long, Long> checksums) {
 
-    /** One key. Its lease is 0 unless it is one of the copy. */
+    /** One key. {@code lease} is 0 unless the key is attached to one of the copy's leases. */
     record Entry(long hash, long lease, long created, long revision) {}
 
     static Inventory scan(Kv kv, State state) {

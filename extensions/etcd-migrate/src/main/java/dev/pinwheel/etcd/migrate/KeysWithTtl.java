@@ -1,17 +1,17 @@
 package dev.pinwheel.etcd.migrate;
 
-/** What a copy does with a key that has a time to live, or is below a directory with one. */
+/** How a copy treats keys that have a TTL, or are in a directory that has one. */
 public enum KeysWithTtl {
-    /** Does not copy the key, because its owner writes it again. The default. */
+    /** Skips the key, on the assumption that its owner will write it to v3. This is the default. */
     LEAVE_OUT,
 
     /**
-     * Copies the key with a lease, which the copy keeps alive. After the copy has stopped, the key lives about as long
-     * as it had left when it was last copied.
+     * Copies the key with a lease, which the copy keeps alive. After the copy has stopped, the key expires after
+     * roughly the TTL that it had left when it was last copied. Leases have a TTL of at least 10 s.
      *
-     * <p>The keys share a few leases, so give the v3 user the role "root". For any other user, etcd checks each key of
-     * the lease at each put, which can stall the cluster. The copy then logs a warning if it finds over 1,000 such
-     * keys.
+     * <p>The keys share a few leases, so give the v3 user the {@code root} role. For any other user, etcd checks the
+     * permissions for all of a lease's keys on every put, which can stall the cluster. The copy then logs a warning if
+     * it finds over 1,000 keys with a TTL.
      */
     LEASE
 }

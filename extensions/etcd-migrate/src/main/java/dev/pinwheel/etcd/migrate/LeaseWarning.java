@@ -7,8 +7,8 @@ import dev.pinwheel.etcd.v3.EtcdClient;
 import java.lang.System.Logger.Level;
 
 /**
- * Warns before a v3 user without the role root copies many keys to shared leases. At each put of such a user, etcd
- * checks the permission for every key of the lease, and applies no other write meanwhile. Not thread-safe.
+ * Warns before a v3 user without the root role copies many keys to shared leases. On every put by that user, etcd
+ * checks the permissions for all of the lease's keys, which blocks other writes. Not thread-safe.
  */
 final class LeaseWarning {
     private static final System.Logger LOG = System.getLogger(V2Migration.class.getName());
@@ -31,7 +31,7 @@ final class LeaseWarning {
         } catch (CallCancelledException cancelled) {
             throw cancelled;
         } catch (EtcdException failed) {
-            // The copy needs no Auth API, and a proxy may block it. So a failed check must not hold up the copy.
+            // Continue without the warning. A proxy may block the Auth API, which the copy does not otherwise need.
             LOG.log(Level.DEBUG, "cannot tell whether the v3 user is root", failed);
             return;
         }
@@ -45,7 +45,10 @@ final class LeaseWarning {
         }
     }
 
-    /** Only root may list the users. While authentication is off, every client may. */
+    /**
+     * Tests for the root role by listing users, which only root may do. Also returns true if authentication is
+     * disabled.
+     */
     private boolean isRoot() {
         try {
             client.auth().users().list();

@@ -8,11 +8,11 @@ import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
-/** A step of a migration cannot go on, or would put data at risk. The message says what to do. */
+/** Thrown when a migration step cannot continue, or would put data at risk. The message explains what to do. */
 public final class MigrationException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    /** Takes names as they are, and escapes them. */
+    /** Escapes the message, so callers must pass key names unescaped. */
     MigrationException(String message) {
         super(Text.escaped(message));
     }
@@ -21,7 +21,7 @@ public final class MigrationException extends RuntimeException {
         super(Text.escaped(message), cause);
     }
 
-    /** Adds the message of another exception, which has escaped its names and may have several lines. */
+    /** Appends another exception's message verbatim, because it is already escaped and may span several lines. */
     private MigrationException(String start, String explanation, @Nullable Throwable cause) {
         super(start + explanation, cause);
     }

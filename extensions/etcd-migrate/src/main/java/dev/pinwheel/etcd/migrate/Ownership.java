@@ -10,7 +10,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** The right of one run of the copy to write below the v3 prefix. The run that started last has it. */
+/** Ensures that only one run of the copy writes under the v3 prefix. The most recently started run is the owner. */
 record Ownership(EtcdClient client, StateStore store, String owner) {
 
     /** The state, and the keys that belong to it. */
@@ -41,7 +41,7 @@ record Ownership(EtcdClient client, StateStore store, String owner) {
         }));
     }
 
-    /** Reads v3 again, after it turned out to be different from what this run knew. */
+    /** Reloads the state and keys from v3 after this run's view of them has become stale. */
     Claim reload() {
         return load(store.update(state -> {
             requireOwner(state);

@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.migrate;
 
 import java.util.Optional;
 
-/** How far a copy has come since it was started. Immutable. */
+/** A copy's progress since it was started. Immutable. */
 public final class Progress {
     static final Progress START = new Progress(new Counts(0, 0, 0, 0), false, 1, Optional.empty());
 
@@ -20,12 +20,12 @@ public final class Progress {
         this.problem = problem;
     }
 
-    /** Returns how often the copy has written a key to v3. */
+    /** Returns how many times the copy has written a key to v3. */
     public long keysCopied() {
         return counts.copied();
     }
 
-    /** Returns how often the copy has deleted a key from v3. */
+    /** Returns how many times the copy has deleted a key from v3. */
     public long keysDeleted() {
         return counts.deleted();
     }
@@ -35,26 +35,31 @@ public final class Progress {
         return counts.leftOut();
     }
 
-    /** Returns how often the copy has gone through the whole tree, as it does at its start and after a gap. */
+    /**
+     * Returns how many full snapshots have been copied. The copy takes one at startup and, for example, after a watch
+     * gap.
+     */
     public long snapshots() {
         return counts.snapshots();
     }
 
-    /** Returns whether the copy applies single changes now, rather than a snapshot. */
+    /** Returns whether the copy is currently following individual changes, rather than copying a snapshot. */
     public boolean isFollowing() {
         return isFollowing;
     }
 
     /**
-     * Returns an estimate of the changes that v3 lacks, without those of the last second. During a snapshot, returns
-     * its remaining keys. At least 1 while the copy cannot tell. For some seconds after a v2 member has stopped, the
-     * estimate can be too low: only a {@link Comparison} proves that v3 has everything.
+     * Estimates how many changes v3 is missing, excluding those from the last second. During a snapshot, returns the
+     * number of keys remaining. Returns at least 1 while the lag is unknown.
+     *
+     * <p>The estimate can be too low for a few seconds after a v2 member stops. Only a {@link Comparison} proves that
+     * v3 is complete.
      */
     public long changesBehind() {
         return Math.max(behind, problem.isPresent() ? 1 : 0);
     }
 
-    /** Returns the last failure while the copy waits for a cluster. */
+    /** Returns the latest error message while the copy is retrying a request, and empty otherwise. */
     public Optional<String> problem() {
         return problem;
     }

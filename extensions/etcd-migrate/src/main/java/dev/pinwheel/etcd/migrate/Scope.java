@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 /**
  * Which keys a migration covers, and their names in v3.
  *
- * @param from the v2 directory, as etcd writes it
+ * @param from the v2 directory, in canonical form
  * @param prefix replaces {@code from} and the slash after it in v3
  * @param hidden the hidden nodes to copy too
  * @param copiesTtl whether to copy keys with a time to live
@@ -48,7 +48,7 @@ record Scope(String from, String prefix, List<String> hidden, boolean copiesTtl)
                 copiesTtl || other.copiesTtl);
     }
 
-    /** Returns a path as etcd writes it. */
+    /** Returns the path in etcd's canonical form, with a leading slash and no repeated or trailing slashes. */
     static String clean(String path) {
         List<String> names =
                 Stream.of(path.split("/", -1)).filter(name -> !name.isEmpty()).toList();
@@ -58,7 +58,7 @@ record Scope(String from, String prefix, List<String> hidden, boolean copiesTtl)
         return "/" + String.join("/", names);
     }
 
-    /** Returns how the paths in a directory begin. */
+    /** Returns the prefix shared by all paths in a directory. */
     static String below(String directory) {
         return directory.equals("/") ? directory : directory + "/";
     }

@@ -13,14 +13,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * The leases of copied keys. Keys with a similar time to live share one. Thread-safe.
+ * Manages the leases of copied keys. Keys with similar TTLs share a lease. Thread-safe.
  *
- * <p>A watch does not see the refresh of a v2 key, so the leases stay alive while the copy runs. They are renewed here,
- * because the client revokes the leases that it keeps alive when it closes.
+ * <p>The leases are kept alive while the copy runs, because v2 watches do not report TTL refreshes. This class renews
+ * them itself, because the client's keep-alive would revoke them when the client closes.
  */
 final class SharedLeases {
     private static final long MIN_SECONDS = 10;
-    private static final long MAX_SECONDS = 9_000_000_000L; // The limit of etcd.
+    private static final long MAX_SECONDS = 9_000_000_000L; // etcd's maximum lease TTL.
     private static final Duration RENEWAL = Duration.ofSeconds(2);
 
     private final EtcdClient client;
@@ -32,7 +32,10 @@ final class SharedLeases {
         this.client = client;
     }
 
-    /** Rounds up by at most an eighth, so that there are few leases however many keys there are. */
+    /**
+     * Returns the lease TTL for a key's TTL. Applies the minimum and then rounds up by at most an eighth, so that any
+     * number of keys needs only a few leases.
+     */
     static long seconds(Duration ttl) {
         long seconds = Math.max(MIN_SECONDS, ttl.toSeconds());
         long step = Long.highestOneBit(seconds) / 8;
@@ -85,7 +88,7 @@ final class SharedLeases {
         problem = failure;
     }
 
-    /** Returns the time that any lease has left, which is zero after its end. */
+    /** Returns a lease's remaining TTL, or zero if the lease no longer exists. */
     static Duration remaining(Leases leases, long id) {
         try {
             return leases.times(id).remaining();

@@ -21,15 +21,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Reads the v2 side. All reads go through the quorum, because a member that is behind would bring old values back. */
+/** Reads the v2 side. Nodes are read with quorum reads, because a lagging member would return stale values. */
 record Source(EtcdV2Client client, Scope scope, Retry retry) {
 
     /**
-     * The nodes of a scope, with each root as it was at one index.
+     * The nodes in a scope. Each root is read atomically, at its own index.
      *
      * @param nodes keys and directories, by path
      * @param indexes the index of each root
-     * @param lastIndex the index of the last read, which may be that of a parent's TTL
+     * @param lastIndex the index of the last read, which may have been a read of a parent directory's TTL
      */
     record Snapshot(NavigableMap<String, Node> nodes, Map<String, Long> indexes, Ttls ttls, long lastIndex) {
 
@@ -49,7 +49,7 @@ record Source(EtcdV2Client client, Scope scope, Retry retry) {
 
     /** Returns the id of the cluster and its current index. */
     WatchPosition position() {
-        // Only the raw response has the id of the cluster if the key is missing.
+        // Use a raw request, because the exception for a missing key does not include the cluster ID.
         String path = Text.urlPath(missingKey());
         String cluster = retry.get(() -> client.call(RawRequest.get("/v2/keys" + path)))
                 .headers()
@@ -77,7 +77,9 @@ record Source(EtcdV2Client client, Scope scope, Retry retry) {
         }
     }
 
-    /** Reads all nodes, and checks that they are from the cluster of the state, and not older than it. */
+    /**
+     * Reads all nodes, and checks that the cluster ID matches {@code state} and that the index has not gone backwards.
+     */
     Snapshot snapshot(State state) {
         NavigableMap<String, Node> nodes = new TreeMap<>();
         Map<String, Long> indexes = new TreeMap<>();

@@ -17,7 +17,7 @@ import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Deletes the compared keys from v2, each on condition of its index, and then the empty directories. */
+/** Deletes the verified keys from v2 if their index is unchanged, and then deletes the empty directories. */
 final class SourceDeletion {
     private final Verified verified;
     private final Predicate<Node> isInV3;
@@ -38,7 +38,7 @@ final class SourceDeletion {
         stored.state().requireSource(source.position());
         store.requireNoOverlap(stored.state().cluster());
         requireKeysInV3(store, stored.state());
-        // This comes first, so that no copy can carry a deletion over to v3.
+        // Mark the migration as finished first, so that a running copy cannot replicate the deletes to v3.
         State finished = store.update(state -> state.ownedBy(State.FINISHED, state.scope()))
                 .state();
         try (Deleter deleter = new Deleter(v2.keys(), store.retry(), progress)) {
@@ -49,7 +49,10 @@ final class SourceDeletion {
         }
     }
 
-    /** Applications may change v3 after the comparison, but an empty prefix is more likely a mistake. */
+    /**
+     * Fails if all copied keys are gone from v3. Applications may change v3 after the comparison, but an empty prefix
+     * is probably a mistake.
+     */
     private static void requireKeysInV3(StateStore store, State state) {
         Get count = Get.prefix(store.scope().prefix()).countOnly();
         if (state.checksums().containsKey(0L)
@@ -60,8 +63,9 @@ final class SourceDeletion {
     }
 
     /**
-     * A copy that went on after the comparison has deleted or leased the keys of a directory that got a TTL. v2 has no
-     * trace of that once the TTL is removed, so only v3 can tell.
+     * Returns a test for whether v3 still has a permanent copy of a key. If a v2 directory was given a TTL after the
+     * comparison, a running copy has deleted its keys from v3 or attached them to a lease. Once that TTL is removed,
+     * only v3 shows that this happened.
      */
     private static Predicate<Node> keptInV3(StateStore store, State state, Verified verified) {
         if (state.index() <= verified.firstIndex()) {

@@ -21,19 +21,22 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
-/** Writes to v3 in batches, each key on condition that it is as the copy left it. Not thread-safe. */
+/**
+ * Writes to v3 in batches. Each write is conditional on the key being unchanged since the copy last saw it. Not
+ * thread-safe.
+ */
 final class Target {
     /** etcd allows 128 operations by default, and the state takes one. */
     private static final int BATCH_KEYS = 127;
 
     private static final int BATCH_BYTES = 512 * 1024;
 
-    /** v3 is not as this target knew it, so the target is of no more use. */
+    /** Thrown when v3 no longer matches this target's cached view. The caller must create a new {@code Target}. */
     static final class StaleException extends RuntimeException {
         private static final long serialVersionUID = 1;
     }
 
-    /** A put, or a deletion, whose hash is 0. */
+    /** A put or a delete. For a delete, {@code hash} is 0. */
     private record Write(Bytes key, Operation operation, long hash, long lease) {}
 
     private final StateStore store;
@@ -59,9 +62,9 @@ final class Target {
     }
 
     /**
-     * Finds the keys of other programs, once. Call this before any write.
+     * Finds the keys that the copy did not write, on the first call only. Call this before any write.
      *
-     * @param wanted the keys that the snapshot has for v3
+     * @param wanted the v3 names of the snapshot's keys to be copied
      */
     void findForeignKeys(Stream<String> wanted) {
         if (!knowsForeignKeys) {
@@ -73,7 +76,7 @@ final class Target {
         }
     }
 
-    /** Notes the v2 index from which the next writes come. */
+    /** Records the v2 index that subsequent writes reflect. */
     void advanceTo(long newIndex) {
         index = Math.max(index, newIndex);
     }
@@ -92,7 +95,7 @@ final class Target {
         return entries.keySet().stream().flatMap(key -> copied(key).stream()).anyMatch(entry -> entry.lease() == 0);
     }
 
-    /** Writes a key, unless the copy has written the same before. */
+    /** Writes a key, unless the copy has already written it with the same value and lease. */
     void put(String name, String text, long lease) {
         Bytes key = Bytes.utf8(name);
         Bytes value = Bytes.utf8(text);
@@ -125,7 +128,7 @@ final class Target {
     }
 
     private void add(Write write, int valueBytes) {
-        long bytes = 2L * write.key().length() + valueBytes; // The condition has the key too.
+        long bytes = 2L * write.key().length() + valueBytes; // The key is also sent in the condition.
         if (batch.containsKey(write.key()) || batch.size() == BATCH_KEYS || batchBytes + bytes > BATCH_BYTES) {
             flush();
         }

@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** The times to live of v2 directories, which hold for all keys below them. Not thread-safe. */
+/** Tracks the TTLs of v2 directories, which apply to all keys under them. Not thread-safe. */
 final class Ttls {
     private final NavigableMap<String, Duration> directories = new TreeMap<>();
 

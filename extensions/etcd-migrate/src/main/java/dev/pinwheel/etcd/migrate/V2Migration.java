@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * A running copy of a v2 directory to the v3 API. It follows the changes until it is closed, and waits while a cluster
- * fails. Thread-safe.
+ * A running copy of a v2 directory to the v3 API. It follows changes until it is closed, and keeps retrying while a
+ * cluster is unavailable. Thread-safe.
  *
  * <pre>{@code
  * MigrationPlan plan = V2Migration.from(v2Client, "/app").to(v3Client);
@@ -26,8 +26,8 @@ import java.util.concurrent.TimeoutException;
  * }
  * }</pre>
  *
- * <p>The copy stores its state in v3, below {@code pinwheel/migrate-v2/}. It ends with a {@link MigrationException}
- * rather than undo what another program has written to v3.
+ * <p>The copy stores its state in v3, under {@code pinwheel/migrate-v2/}. It fails with a {@link MigrationException}
+ * rather than undo what another application has written to v3.
  */
 public final class V2Migration implements AutoCloseable {
     private final MigrationPlan plan;
@@ -41,7 +41,7 @@ public final class V2Migration implements AutoCloseable {
 
     /** The v2 side of a migration. */
     public interface From {
-        /** Returns the plan to copy to this client's cluster, which may be the same one. */
+        /** Returns a plan for copying to this client's cluster, which may be the v2 cluster itself. */
         MigrationPlan to(EtcdClient v3);
     }
 
@@ -52,10 +52,11 @@ public final class V2Migration implements AutoCloseable {
     }
 
     /**
-     * Begins the plan of a migration. The caller closes both clients afterwards.
+     * Starts building a migration plan. The caller remains responsible for closing both clients.
      *
-     * @param v2 its {@code bodyLimit} and {@code responseTimeout} must allow for the whole tree in one response. If it
-     *     has a password, also set {@code maxConcurrentCalls(8)}, because a deletion makes 16 calls at a time.
+     * @param v2 the source client. Its {@code bodyLimit} and {@code responseTimeout} must allow for the whole tree in
+     *     one response. If it has a password, also set {@code maxConcurrentCalls(8)}, because
+     *     {@link MigrationPlan#deleteSource()} makes 16 concurrent calls and etcd hashes the password for each one.
      * @param directory such as "/app", or "/" for all keys
      */
     public static From from(EtcdV2Client v2, String directory) {
@@ -71,15 +72,15 @@ public final class V2Migration implements AutoCloseable {
         return migration;
     }
 
-    /** Returns how far the copy has come, also after it has ended. */
+    /** Returns the copy's progress, even after the copy has ended. */
     public Progress progress() {
         return copy.progress();
     }
 
     /**
-     * Waits until the copy has written all changes from before this call. For that it reads the whole tree again.
+     * Waits until all changes made before this call have been copied. This reads the whole tree again.
      *
-     * @throws MigrationException if the time has passed, or the copy has ended
+     * @throws MigrationException if the timeout expires or the copy has ended
      */
     public void awaitCaughtUp(Duration timeout) {
         if (!await(CompletableFuture.anyOf(failure, copy.catchUp()), timeout)) {
@@ -88,9 +89,9 @@ public final class V2Migration implements AutoCloseable {
     }
 
     /**
-     * Waits for this time while the copy runs.
+     * Blocks for the given time while the copy runs.
      *
-     * @throws MigrationException as soon as the copy has ended, with the reason
+     * @throws MigrationException as soon as the copy fails or is closed
      */
     public void followFor(Duration time) {
         await(failure, time);
@@ -133,7 +134,7 @@ public final class V2Migration implements AutoCloseable {
             copy.run();
             copy.ended(!isClosed);
         } catch (RuntimeException | Error e) {
-            copy.ended(!isClosed); // The interrupt of close() is no failure.
+            copy.ended(!isClosed); // An interrupt from close() is not a failure.
             failure.completeExceptionally(e);
         } finally {
             ended.countDown();
@@ -145,7 +146,7 @@ public final class V2Migration implements AutoCloseable {
             leases.keepAlive(ended);
         } catch (InterruptedException | RuntimeException | Error e) {
             failure.completeExceptionally(e);
-            copyThread.interrupt(); // Without renewals, it would write keys that vanish.
+            copyThread.interrupt(); // Stop the copy, because its keys would expire without renewals.
         }
     }
 

@@ -9,10 +9,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The stored record of the last comparison that found the keys of v2 in v3. Every later version must read it.
+ * The stored record of the last comparison that found the v2 keys in v3. Every later version must read it.
  *
  * @param indexes the v2 index at which each root was compared
- * @param expiring the directories that had a TTL. Removing one changes no index, so its keys would look compared
+ * @param expiring the directories that had a TTL. Removing a directory's TTL does not change its keys' indexes, so they
+ *     would otherwise appear to be verified
  */
 record Verified(Map<String, Long> indexes, Set<String> expiring) {
 
@@ -32,7 +33,7 @@ record Verified(Map<String, Long> indexes, Set<String> expiring) {
         return indexes.values().stream().min(Long::compare).orElse(0L);
     }
 
-    /** Returns whether a node is still as it was compared. */
+    /** Returns whether the comparison included this node, and the node has not changed since. */
     boolean covers(Node node) {
         String root = indexes.keySet().stream()
                 .filter(path -> (node.key() + "/").startsWith(Scope.below(path)))

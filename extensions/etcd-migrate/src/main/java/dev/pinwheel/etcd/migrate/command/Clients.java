@@ -20,15 +20,17 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Builds the clients of both sides. The options of a side begin with "--" or "--to-". */
+/** Builds the v2 and v3 clients. The {@code side} parameters are option prefixes: "--" for v2 and "--to-" for v3. */
 final class Clients {
     private static final String V2 = "--";
     private static final String V3 = "--to-";
 
-    /** The v2 API has no pages, so one response has the whole tree. */
+    /** Large because the v2 API has no pagination, so the whole tree arrives in one response. */
     private static final int BODY_LIMIT = 1 << 30;
 
-    /** etcd hashes a v2 password for each request, so more calls at a time would slow down the applications. */
+    /**
+     * Limits concurrency, because etcd hashes the v2 password on every request, which can slow down other applications.
+     */
     private static final int MAX_CALLS_WITH_PASSWORD = 8;
 
     private final Arguments arguments;
@@ -105,7 +107,10 @@ final class Clients {
         }
     }
 
-    /** Reads UTF-8, and UTF-16 with a byte-order mark, as Windows writes it. The mark is not a part of the line. */
+    /**
+     * Returns the first line without any byte-order mark. Accepts UTF-8, and UTF-16 with a byte-order mark, which
+     * Windows tools write.
+     */
     static String firstLineOf(Path file) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
         int start = bytes.length < 2 ? 0 : ByteBuffer.wrap(bytes).getChar();

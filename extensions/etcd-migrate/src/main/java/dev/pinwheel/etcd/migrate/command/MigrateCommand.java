@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
-/** The command {@code migrate-v2}. */
+/** The {@code migrate-v2} command. */
 public final class MigrateCommand {
     private static final int DONE = 0;
     private static final int KEYS_DIFFER = 1;
@@ -34,7 +34,10 @@ public final class MigrateCommand {
 
     private MigrateCommand() {}
 
-    /** Runs the command. A signal is the normal end of a copy: it prints its summary, and the status is 0. */
+    /**
+     * Runs the command. A signal such as Ctrl-C is the normal way to stop a copy, which then prints its summary and
+     * exits with status 0.
+     */
     public static void main(String[] args) {
         CLIENT_LOG.setLevel(Level.SEVERE); // The copy handles failovers and gaps, and reports outages itself.
         Thread main = Thread.currentThread();
@@ -135,7 +138,7 @@ public final class MigrateCommand {
         }
     }
 
-    /** Returns a line that says what the user of the command can do about a failure, or nothing. */
+    /** Returns a line of advice for the failure, or an empty string if there is none. */
     private static String advice(Throwable failure) {
         if (failure instanceof OutOfMemoryError) {
             return "\nGive Java more memory, as with JDK_JAVA_OPTIONS=-Xmx2g, and repeat this step.";

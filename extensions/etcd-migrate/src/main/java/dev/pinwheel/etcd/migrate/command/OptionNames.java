@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.migrate.command;
 
-/** Rewrites the advice in the client's messages, which names methods of its builder, for users of the command. */
+/** Replaces builder method names in the client's error messages with the equivalent command-line options. */
 final class OptionNames {
     private OptionNames() {}
 

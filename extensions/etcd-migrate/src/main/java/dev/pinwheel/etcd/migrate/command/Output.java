@@ -17,19 +17,19 @@ import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
 
-/** Prints progress and results, for people or as JSON. It prints names of keys, and never their values. */
+/** Prints progress and results as plain text or JSON. Prints key names, but never values. */
 final class Output {
     private static final int FIRST_NAMES = 10;
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
     private static final JsonFactory JSON = new JsonFactory();
 
-    /** A list of names, and how the text for people shows each. */
+    /** A list of key names. {@code shown} formats each name for plain-text output. */
     private record Names(String field, String heading, List<String> all, UnaryOperator<String> shown) {
         Names(String field, String heading, List<String> all) {
             this(field, heading, all, Text::escaped);
         }
 
-        /** Returns names that the reader may delete with curl. */
+        /** Shows the names URL-encoded, so that the user can paste them into a curl command to delete them. */
         static Names forUrl(String field, String heading, List<String> all) {
             return new Names(field, heading, all, Text::urlPath);
         }

@@ -11,10 +11,10 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The keys in v2 that would stop etcd 3.6.
+ * The keys in v2 that would block an upgrade to etcd 3.6.
  *
- * <p>No request lists hidden keys. But while any key has a TTL, the leader proposes a v2 request "SYNC" twice a second,
- * at which 3.6 panics. The metrics of 3.5 count these requests.
+ * <p>Hidden keys cannot be listed, so TTLs are detected indirectly. While any key has a TTL, the leader proposes a v2
+ * SYNC request twice a second, which makes 3.6 panic. etcd 3.5 counts these requests in its metrics.
  *
  * @param left the visible keys and directories in "/"
  */
@@ -28,11 +28,11 @@ record UpgradeCheck(List<String> left, boolean hasKeysWithTtl) {
     private record Sample(List<String> syncs, long time) {}
 
     static UpgradeCheck run(EtcdV2Client v2) throws InterruptedException {
-        // Behind a balancer, each response can be from another member.
+        // Compare samples per process, because behind a load balancer each response may come from a different member.
         Map<List<String>, Sample> firstByProcess = new HashMap<>();
         for (int i = 0; i < MAX_SAMPLES; i++) {
             long start = System.nanoTime();
-            List<String> left = listRoot(v2); // A quorum read is applied after all that was proposed before.
+            List<String> left = listRoot(v2); // This quorum read makes the member apply earlier proposals.
             String metrics = v2.call(RawRequest.get("/metrics")).text();
             if (lines(metrics, APPLIED).isEmpty()) {
                 throw cannotTell("/metrics does not count applied requests, as that of etcd 3.5 does");

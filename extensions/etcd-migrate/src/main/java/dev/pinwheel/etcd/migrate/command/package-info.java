@@ -1,4 +1,4 @@
-/** The command {@code migrate-v2}. */
+/** The {@code migrate-v2} command. */
 @NullMarked
 package dev.pinwheel.etcd.migrate.command;
 

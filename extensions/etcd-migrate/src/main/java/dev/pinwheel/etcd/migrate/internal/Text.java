@@ -7,14 +7,20 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Keeps the names of keys from breaking a line, steering a display, or changing a command. */
+/**
+ * Escapes key names for terminals, JSON and URLs, so that a name cannot inject line breaks, control sequences or shell
+ * syntax.
+ */
 public final class Text {
-    /** Some characters of the category Cf reverse the direction of the text that follows. */
+    /** Includes format characters (Cf), because bidirectional overrides can reverse the text that follows. */
     private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Cs}\\p{Zl}\\p{Zp}]");
 
     private Text() {}
 
-    /** Returns text with names on one line. Backslashes are doubled, so that a name cannot pose as an escape. */
+    /**
+     * Escapes unprintable characters, including line breaks. Also doubles backslashes, so that a name cannot imitate an
+     * escape sequence.
+     */
     public static String escaped(String text) {
         return printable(text.replace("\\", "\\\\"));
     }
@@ -28,7 +34,7 @@ public final class Text {
         });
     }
 
-    /** Returns one line of JSON with the same meaning, and only printable characters. */
+    /** Escapes the unprintable characters in a line of JSON, without changing its meaning. */
     public static String printableJson(String json) {
         return UNPRINTABLE
                 .matcher(json)
@@ -38,7 +44,7 @@ public final class Text {
                         .collect(Collectors.joining()));
     }
 
-    /** Returns a path for a URL. The result has nothing that a shell or curl would expand. */
+    /** Percent-encodes a path, including all characters that a shell or curl would expand. */
     public static String urlPath(String path) {
         return URLEncoder.encode(path, UTF_8)
                 .replace("+", "%20")

@@ -1,4 +1,4 @@
-/** What the library and the command share. Not for applications. */
+/** Code shared by the library and the command. Not public API. */
 @NullMarked
 package dev.pinwheel.etcd.migrate.internal;
 
