@@ -20,7 +20,7 @@
  * <ul>
  *   <li>If no profile is active, Boot's default profiles apply. If the etcd user has no permission to read a default
  *       profile's prefix, or a profile-specific variant of an imported file, the starter skips those keys.
- *   <li>Files not named {@code application} apply to all profiles, in key order. For example, {@code application.yml}
+ *   <li>Files not named {@code application} are always loaded, in key order. For example, {@code application.yml}
  *       overrides {@code all.yml}, and {@code db-pool.yml} overrides both.
  *   <li>Values are in UTF-8, or in UTF-16 with a byte-order mark. A {@code .properties} file may also be in Latin-1.
  *       The starter strips the trailing newline from a single-line value, but keeps its spaces.
