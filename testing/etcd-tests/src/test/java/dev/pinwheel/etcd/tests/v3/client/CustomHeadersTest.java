@@ -79,7 +79,30 @@ class CustomHeadersTest {
         }
 
         assertThat(cluster.endpoints())
-                .allSatisfy(member -> assertThat(sentTo(member)).first().matches(CustomHeadersTest::hasKey));
+                .allSatisfy(member -> assertThat(sentTo(member)).isNotEmpty().allMatch(CustomHeadersTest::hasKey));
+    }
+
+    @Test
+    void namedMemberIsSlow_itsProbesCarryTheHeaders() {
+        URI member = cluster.endpoints().get(1);
+        cluster.members().get(1).pause();
+        try (EtcdClient etcd = builder.build()) {
+            var unused = CompletableFuture.runAsync(() -> etcd.maintenance().defragment(member));
+            awaitProbeOf(member);
+
+            assertThat(sentTo(member)).allMatch(CustomHeadersTest::hasKey);
+        }
+    }
+
+    @Test
+    void healthOfAnotherServer_omitsTheHeaders_evenIfAnEarlierCallTrustedIt() {
+        URI other = cluster.endpoints().get(1);
+        try (EtcdClient etcd = builder.build()) {
+            etcd.maintenance().status(other);
+            etcd.health(other);
+
+            assertThat(sentTo(other)).anyMatch(request -> !hasKey(request));
+        }
     }
 
     @Test
@@ -93,9 +116,7 @@ class CustomHeadersTest {
             // A slow call makes the client probe its server.
             other.members().get(0).pause();
             var unused = CompletableFuture.runAsync(() -> etcd.maintenance().defragment(stranger));
-            await().until(() -> sentTo(stranger).stream()
-                    .anyMatch(
-                            request -> request.headers().first("pinwheel-probe").isPresent()));
+            awaitProbeOf(stranger);
 
             assertThat(sentTo(stranger)).noneMatch(CustomHeadersTest::hasKey);
         }
@@ -132,6 +153,23 @@ class CustomHeadersTest {
     }
 
     @Test
+    void shortValue_isNotMaskedInsideOtherWords() {
+        cluster.faults()
+                .always()
+                .matching(Requests.path("/etcdserverpb.KV/Put"))
+                .inject(Fault.status(5, "Key%20long-hush gives 404: canary=no not found"));
+        builder.header("x-canary", "no").header("x-shard", "0").header("x-key", "Key long-hush");
+        try (EtcdClient etcd = builder.build()) {
+            assertThatThrownBy(() -> etcd.kv().put("a", "1"))
+                    .hasMessageContaining("404: canary=*** not found")
+                    .hasMessageNotContaining("hush")
+                    .isInstanceOfSatisfying(
+                            RefusedException.class,
+                            refused -> assertThat(refused.reason()).isEqualTo(RefusedException.Reason.NOT_FOUND));
+        }
+    }
+
+    @Test
     void valueThatOccursInAnEtcdError_doesNotChangeItsReason() {
         cluster.faults()
                 .always()
@@ -151,6 +189,13 @@ class CustomHeadersTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> builder.header(name, value))
                 .withMessageNotContaining("hush");
+    }
+
+    private void awaitProbeOf(URI endpoint) {
+        await().atMost(Duration.ofSeconds(30))
+                .until(() -> sentTo(endpoint).stream()
+                        .anyMatch(request ->
+                                request.headers().first("pinwheel-probe").isPresent()));
     }
 
     private List<HttpRequest> sentTo(URI endpoint) {
