@@ -15,9 +15,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongFunction;
 
-/** The result of {@link MigrationPlan#verify()}. Lists have sorted v2 paths, except for {@link #extra()}. Immutable. */
+/**
+ * The result of {@link MigrationPlan#verify()}. The lists contain sorted v2 paths, except for {@link #extra()}, which
+ * contains v3 keys. Immutable.
+ */
 public final class Comparison {
-    /** Allows for the rounding of both times, and for the pause between two renewals. */
+    /**
+     * How much shorter a v3 lease may be than the v2 TTL. Allows for rounding on both sides, and for the interval
+     * between lease renewals.
+     */
     private static final Duration TOLERANCE = Duration.ofSeconds(10);
 
     private final List<String> missing = new ArrayList<>();
@@ -97,22 +103,27 @@ public final class Comparison {
         return List.copyOf(missing);
     }
 
-    /** Returns the keys that have another value in v3, expire on one side only, or expire over 10 s earlier in v3. */
+    /**
+     * Returns the keys that have a different value in v3, expire on one side only, or expire over 10 s earlier in v3.
+     */
     public List<String> different() {
         return List.copyOf(different);
     }
 
-    /** Returns the v3 keys below the prefix that a copy would not write. */
+    /** Returns the v3 keys under the prefix that a copy would not write. */
     public List<String> extra() {
         return List.copyOf(extra);
     }
 
-    /** Returns the keys that are not copied because name or value has U+FFFD, which v2 sends for binary data. */
+    /**
+     * Returns the keys that are not copied because their name or value contains U+FFFD, which v2 substitutes for binary
+     * data.
+     */
     public List<String> unreadable() {
         return List.copyOf(unreadable);
     }
 
-    /** Returns the keys that are left out because they expire. They are not differences. */
+    /** Returns the keys that are skipped because they have a TTL. They are not differences. */
     public List<String> withTtl() {
         return List.copyOf(withTtl);
     }
@@ -122,7 +133,7 @@ public final class Comparison {
         return List.copyOf(emptyDirectories);
     }
 
-    /** Returns the hidden paths of the plan that v2 does not have. They are not differences, but may be misspelled. */
+    /** Returns the plan's hidden paths that do not exist in v2. They are not differences, but may be misspelled. */
     public List<String> hiddenNotFound() {
         return hiddenNotFound;
     }
@@ -157,7 +168,10 @@ public final class Comparison {
         }
     }
 
-    /** No watch sees a refresh, so a key can have a far longer time to live than when it was copied. */
+    /**
+     * Returns whether both keys are permanent, or both expire and the v3 key does not expire much sooner. Watches do
+     * not report TTL refreshes, so the v2 TTL may have grown since the key was copied.
+     */
     private static boolean expiresAlike(Optional<Duration> ttl, long lease, LongFunction<Duration> leaseTimes) {
         if (ttl.isEmpty() || lease == 0) {
             return ttl.isEmpty() && lease == 0;

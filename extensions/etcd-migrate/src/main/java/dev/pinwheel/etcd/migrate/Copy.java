@@ -16,8 +16,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
 /**
- * The loop of a copy: reads a snapshot, writes what differs, and follows the changes. After a gap or any other doubt it
- * begins again with a snapshot, as it does after a restart.
+ * The copy loop: reads a snapshot, writes the differences, and then follows changes. After a watch gap, or whenever it
+ * cannot be sure that v3 is in sync, it starts over from a new snapshot, as it does after a restart.
  */
 final class Copy {
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
@@ -41,7 +41,7 @@ final class Copy {
     private long nextSnapshot = System.nanoTime();
     private volatile long lastCheck;
 
-    /** Takes the ownership of the prefix, or throws why that is not safe. */
+    /** Takes ownership of the prefix, or throws if that is not safe. */
     Copy(Source first, EtcdClient v3, boolean overwrite, SharedLeases leases) {
         String owner = UUID.randomUUID().toString();
         Ownership.Claim claim = new Ownership(v3, new StateStore(v3.kv(), first.scope(), first.retry()), owner)
@@ -57,7 +57,8 @@ final class Copy {
     Progress progress() {
         Progress copied = requireNonNull(progress.get());
         Progress now = copied.withProblem(copied.problem().or(leases::problem));
-        // A call to a silent cluster fails only after its timeout. Meanwhile "0 changes behind" would be wrong.
+        // Report at least one change behind if the last check is old. A call to an unresponsive cluster only fails
+        // after its timeout, and "0 changes behind" would be misleading until then.
         boolean isOld = System.nanoTime() - lastCheck > MAX_SILENCE.toNanos();
         return isOld ? now.behind(now.isFollowing(), Math.max(1, now.changesBehind())) : now;
     }
@@ -69,7 +70,7 @@ final class Copy {
         return request;
     }
 
-    /** Runs until the thread is interrupted, or the copy cannot go on. */
+    /** Runs until the thread is interrupted, or the copy cannot continue. */
     void run() {
         try (Watches watches = new Watches()) {
             while (!Thread.currentThread().isInterrupted()) {
@@ -85,7 +86,9 @@ final class Copy {
         }
     }
 
-    /** Notes that the copy has ended. After a failure, it cannot tell what v3 lacks. */
+    /**
+     * Records that the copy has ended. After a failure the lag is unknown, so it reports at least one change behind.
+     */
     void ended(boolean hasFailed) {
         progress.updateAndGet(now -> now.behind(false, Math.max(hasFailed ? 1 : 0, now.changesBehind())));
     }
@@ -139,7 +142,10 @@ final class Copy {
         }
     }
 
-    /** A read of the whole tree delays the applications' writes, so the next one waits four times as long. */
+    /**
+     * Reads a snapshot, and delays the next one by four times the read's duration, up to {@link #MAX_PAUSE}. Reading
+     * the whole tree delays the applications' writes.
+     */
     private Source.Snapshot readSnapshot() {
         long start = System.nanoTime();
         Source.Snapshot snapshot = source.snapshot(target.state());

@@ -13,7 +13,7 @@ import java.util.function.LongConsumer;
  * Immutable.
  *
  * <p>It is safe to repeat a step after any failure. A step throws a {@link MigrationException} if it would put data at
- * risk, and an {@link dev.pinwheel.etcd.EtcdException} if a cluster refuses or does not answer.
+ * risk, and an {@link dev.pinwheel.etcd.EtcdException} if a cluster rejects a request or does not respond.
  */
 public final class MigrationPlan {
     private final EtcdV2Client v2;
@@ -29,9 +29,11 @@ public final class MigrationPlan {
     }
 
     /**
-     * Replaces the directory in the names: with "x/", {@code /app/a} becomes {@code x/a}. By default names stay.
+     * Sets the v3 prefix that replaces the source directory in key names. For example, with the directory {@code /app}
+     * and the prefix "x/", {@code /app/a} becomes {@code x/a}. By default, keys keep their names.
      *
-     * @throws IllegalArgumentException if the prefix does not end with a slash
+     * @throws IllegalArgumentException if the prefix does not end with a slash, or overlaps
+     *     {@code pinwheel/migrate-v2/}
      */
     @CheckReturnValue
     public MigrationPlan toPrefix(String prefix) {
@@ -50,7 +52,8 @@ public final class MigrationPlan {
      * include it.
      *
      * @param path such as "/app/_x"
-     * @throws IllegalArgumentException if the path is outside the directory, or its last name is not hidden
+     * @throws IllegalArgumentException if the path is outside the directory, or its last segment does not start with an
+     *     underscore
      */
     @CheckReturnValue
     public MigrationPlan hidden(String path) {
@@ -58,13 +61,19 @@ public final class MigrationPlan {
                 new Scope(scope.from(), scope.prefix(), List.of(Scope.clean(requireNonNull(path, "path"))), false)));
     }
 
-    /** Lets the copy replace keys that v3 had before its first start. Keys that only v3 has stay. */
+    /**
+     * Allows the first copy to start even if the v3 prefix already has keys, and to overwrite them. Keys that exist
+     * only in v3 are kept, and appear in {@link Comparison#extra()}.
+     */
     @CheckReturnValue
     public MigrationPlan overwrite() {
         return new MigrationPlan(v2, v3, scope, true);
     }
 
-    /** Starts the copy, or continues an earlier one. If that one still runs, it ends. */
+    /**
+     * Starts the copy, or resumes an earlier one. If the earlier copy is still running, this one takes over and the
+     * earlier one fails.
+     */
     @CheckReturnValue
     public V2Migration start() {
         connect();
@@ -73,7 +82,7 @@ public final class MigrationPlan {
     }
 
     /**
-     * Compares all keys; stop the writers first. If none is missing or different in v3, records that for
+     * Compares all keys. Stop the v2 writers first. If no key is missing or different in v3, records that for
      * {@link #deleteSource()}.
      *
      * <p>Keys that expire during the comparison are not differences. With {@link KeysWithTtl#LEASE}, keep the copy
@@ -84,20 +93,23 @@ public final class MigrationPlan {
     }
 
     /**
-     * Ends the copy for good. Then deletes the v2 keys that {@link #verify()} has found in v3 and that have not changed
-     * in v2 since, and the directories that are empty. Applications may already write to v3.
+     * Ends the copy permanently, and then deletes the v2 keys that {@link #verify()} found in v3 and that have not
+     * changed in v2 since. Also deletes empty directories. Keys and directories with a TTL are kept, even if they were
+     * copied. Applications may already be writing to v3.
      */
     public Deletion deleteSource() {
         return deleteSource(deleted -> {});
     }
 
-    /** Like {@link #deleteSource()}, and reports the number of deleted keys now and then, on the caller's thread. */
+    /**
+     * Like {@link #deleteSource()}, but periodically reports the number of keys deleted so far, on the calling thread.
+     */
     public Deletion deleteSource(LongConsumer progress) {
         requireNonNull(progress, "progress");
         return SourceDeletion.run(v2, connect(), progress);
     }
 
-    /** Fails soon if a side does not answer at all. */
+    /** Checks that both clusters are reachable, with a short retry period so that a wrong address fails fast. */
     private StateStore connect() {
         new Source(v2, scope, Retry.FIRST_CALL).index();
         new StateStore(v3.kv(), scope, Retry.FIRST_CALL).read();

@@ -9,13 +9,13 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Retries calls while a cluster fails. Only for calls that do no harm if they take effect twice, or late.
+ * Retries calls while a cluster is unavailable. Only for calls that do no harm if they take effect twice, or late.
  *
- * @param timeout how long to go on after the first failure
+ * @param timeout how long to keep retrying after the first failure
  * @param problems receives each failure, and an empty value after a success
  */
 record Retry(Duration timeout, Consumer<Optional<String>> problems) {
-    /** Outlasts an election, but reports a wrong address or certificate soon. */
+    /** Long enough to survive a leader election, but short enough to report a wrong address or certificate quickly. */
     static final Retry FIRST_CALL = new Retry(Duration.ofSeconds(3), problem -> {});
 
     static final Retry LIMITED = new Retry(Duration.ofSeconds(30), problem -> {});
@@ -66,9 +66,9 @@ record Retry(Duration timeout, Consumer<Optional<String>> problems) {
         }
     }
 
-    /** Returns whether it is of no use to retry the call. */
+    /** Returns whether retrying cannot help. */
     static boolean isFinal(EtcdException failed) {
-        // A compaction ends a scan, but the next scan reads a newer revision.
+        // COMPACTED is retryable, because the next scan reads a newer revision.
         return failed instanceof CallCancelledException
                 || (failed instanceof RefusedException refused
                         && refused.reason() != RefusedException.Reason.COMPACTED);

@@ -35,7 +35,7 @@ record Rules(Scope scope, Ttls ttls, Target target, Function<Duration, Long> lea
         target.flush();
     }
 
-    /** Applies a change. Returns false if only a new snapshot can tell what it means for the keys. */
+    /** Applies a change. Returns false if a new snapshot is needed to determine its effect. */
     boolean apply(WatchEvent.Change change) {
         Node node = change.node();
         String path = node.key();
@@ -51,7 +51,7 @@ record Rules(Scope scope, Ttls ttls, Target target, Function<Duration, Long> lea
             return hadTtl == node.expiration().isPresent();
         }
         if (scope.hidden().stream().anyMatch(root -> root.startsWith(path + "/"))) {
-            return false; // The watch of the hidden node may be ahead of this one, or behind.
+            return false; // A hidden path under this node has its own watch, which may be ahead or behind.
         }
         if (wasDirectory) {
             ttls.forget(path);

@@ -12,13 +12,14 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
- * What a copy stores with each of its transactions. Every later version must read this format: see
+ * The state that a copy stores with each of its transactions. Every later version must read this format: see
  * docs/protocol/migration-state.md.
  *
  * @param cluster the id of the v2 cluster
  * @param index the highest v2 index from which v3 may have data
  * @param owner the id of the one run that may write, or {@link #FINISHED}
- * @param checksums the sums of the hashes of the v3 keys: one for each lease of the copy, and one under 0 for the rest
+ * @param checksums the sums of the hashes of the v3 keys: one for each of the copy's leases, and one under 0 for the
+ *     rest
  * @param foreign the sum of the hashes of the keys that the copy has not written; empty if it was not stored
  */
 record State(Scope scope, String cluster, long index, String owner, Map<Long, Long> checksums, OptionalLong foreign) {
@@ -62,7 +63,7 @@ record State(Scope scope, String cluster, long index, String owner, Map<Long, Lo
         return fields;
     }
 
-    /** Returns the part that one v3 key has in a checksum. */
+    /** Returns one v3 key's contribution to a checksum. */
     static long hash(Bytes key, Bytes value, long lease) {
         try {
             MessageDigest digest = MessageDigest.getInstance("SHA-256");
@@ -104,7 +105,10 @@ record State(Scope scope, String cluster, long index, String owner, Map<Long, Lo
         }
     }
 
-    /** Checks a position that was read after this state. */
+    /**
+     * Throws if v2 is a different cluster or was restored from a backup. {@code now} must have been read after this
+     * state.
+     */
     void requireSource(WatchPosition now) {
         if (!now.clusterId().equals(cluster)) {
             throw new MigrationException("the keys were copied from cluster " + cluster

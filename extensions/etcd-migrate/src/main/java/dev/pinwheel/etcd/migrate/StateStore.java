@@ -17,14 +17,14 @@ import java.util.stream.Stream;
 /**
  * Reads and writes the state of a migration in v3.
  *
- * <p>Every write to v3 changes the state, on condition of the state's last revision. So a transaction has no effect if
- * it arrives twice, late, or from a copy that another one has replaced.
+ * <p>Every write to v3 also updates the state, and is conditional on the state's mod revision. A transaction therefore
+ * has no effect if it arrives twice, late, or from a copy that another one has replaced.
  */
 record StateStore(Kv kv, Scope scope, Retry retry) {
     static final String PREFIX = "pinwheel/migrate-v2/";
     private static final String STATES = PREFIX + "state:";
 
-    /** A state with the v3 revisions of its first and its last write, which are 0 before the first. */
+    /** A state with its key's create and mod revisions, which are 0 until it is first written. */
     record Stored(State state, long created, long revision) {}
 
     static String stateKey(Scope scope) {
@@ -55,7 +55,9 @@ record StateStore(Kv kv, Scope scope, Retry retry) {
                 .map(Verified::parse);
     }
 
-    /** Refuses to share keys with another migration: one would copy the deletions of the other. */
+    /**
+     * Throws if an unfinished migration covers some of the same keys, because one would replicate the other's deletes.
+     */
     void requireNoOverlap(String cluster) {
         for (KeyValue found : retry.get(() -> kv.get(Get.prefix(STATES))).entries()) {
             State other = State.parse(found);
@@ -90,10 +92,13 @@ record StateStore(Kv kv, Scope scope, Retry retry) {
         }
     }
 
-    /** Writes the next state with the operations. Empty if a condition failed, or another writer changed the state. */
+    /**
+     * Atomically writes the next state and applies the operations. Returns empty if a condition failed or another
+     * writer changed the state.
+     */
     Optional<Stored> commit(Stored last, State next, List<Condition> conditions, List<Operation> operations) {
         String key = stateKey(scope);
-        // By this id a repeated transaction sees that an earlier attempt was applied.
+        // Add a unique write ID, so that a retry can detect that an earlier attempt was applied.
         Bytes value = Bytes.utf8(next.fields().add("write", UUID.randomUUID()).toString());
         Condition unchanged = Condition.modRevision(key).is(last.revision());
         Txn txn = Txn.when(

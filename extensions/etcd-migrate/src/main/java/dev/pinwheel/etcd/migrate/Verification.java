@@ -51,7 +51,10 @@ record Verification(EtcdV2Client v2, Leases leases, StateStore store) {
                 "the copy wrote to v3 during each comparison; stop the writers of v2, and verify again");
     }
 
-    /** The result does not reference the snapshot, so reading v2 again does not need a larger heap. */
+    /**
+     * Runs one pass. The result does not reference the snapshot, so that a second read of v2 does not need a larger
+     * heap.
+     */
     private Pass compare(Source source, State state) {
         LongFunction<Duration> leaseTimes = leaseTimesFromNow();
         Source.Snapshot snapshot = source.snapshot(state);
@@ -66,7 +69,9 @@ record Verification(EtcdV2Client v2, Leases leases, StateStore store) {
         });
     }
 
-    /** Returns when each lease ends, counted from this call. It asks etcd later, and once for each lease. */
+    /**
+     * Returns a function that gives a lease's remaining TTL as of this call. It queries etcd lazily, once per lease.
+     */
     private LongFunction<Duration> leaseTimesFromNow() {
         long start = System.nanoTime();
         Map<Long, Duration> known = new HashMap<>();
@@ -114,7 +119,8 @@ record Verification(EtcdV2Client v2, Leases leases, StateStore store) {
         }
         Put put = Put.of(store.verifiedKey(), pass.verified().fields().toString());
         for (Stored now = pass.stored(); isSameExceptForLeasedKeys(pass.stored(), now); now = store.require()) {
-            // A higher index in the state then shows that the copy has written what a root may not have had yet.
+            // Advance the state to the oldest compared index. If SourceDeletion finds a higher index, the copy may have
+            // applied changes that the comparison did not see.
             State next =
                     now.state().at(pass.verified().firstIndex(), now.state().checksums());
             if (store.commit(now, next, List.of(), List.of(put)).isPresent()) {

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** The watches of the directory and of each hidden path, as one source of changes. Not thread-safe. */
+/** Merges the watches on the directory and on each hidden path into one stream of changes. Not thread-safe. */
 final class Watches implements AutoCloseable {
     private final List<Watcher> watchers = new ArrayList<>();
     private final Set<Watcher> busy = new HashSet<>();
@@ -20,7 +20,10 @@ final class Watches implements AutoCloseable {
         watchers.add(watcher);
     }
 
-    /** Takes the watches in turn. Waits only for the one that had the last change, so idle ones cost no time. */
+    /**
+     * Polls the watches round-robin. Only blocks on the watch that delivered the last change, so that idle watches do
+     * not add latency.
+     */
     Optional<WatchEvent.Change> next(Duration atMost) {
         for (int i = 1; i <= watchers.size(); i++) {
             Optional<WatchEvent.Change> ready = take((last + i) % watchers.size(), Duration.ZERO);
@@ -32,8 +35,8 @@ final class Watches implements AutoCloseable {
     }
 
     /**
-     * Returns how far the slowest watch is from this index. The index also counts changes of other trees, so only a
-     * watch that had changes since the last call can be behind.
+     * Returns how far the slowest watch is behind {@code index}. Only considers watches that delivered a change since
+     * the last call, because the index also advances for changes in other directories.
      */
     long takeLag(long index) {
         long reached = busy.stream()

@@ -15,15 +15,15 @@ import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 
 /**
- * Registers the application in etcd, and gives Spring Cloud the instances of all services. Needs
+ * Registers the application in etcd, and lets Spring Cloud discover the services registered there. Requires
  * {@code pinwheel.etcd.discovery.enabled=true}.
  *
  * <h2>Registration</h2>
  *
- * <p>Each time that the instance becomes ready and has registered, the starter publishes an
- * {@code InstanceRegisteredEvent}. Its listeners run on a thread of their own, and a slow listener gets only the latest
- * event. If etcd does not answer at a shutdown, the starter waits 5 s for the deletion of the key, and the client tries
- * for up to 3 more seconds when Spring closes it.
+ * <p>Whenever the instance becomes ready and has registered, the starter publishes an {@code InstanceRegisteredEvent}.
+ * Its listeners run on a dedicated thread, and a slow listener gets only the latest event. If etcd does not respond
+ * during shutdown, the starter waits up to 5 s for the key to be deleted, and the client tries for up to 3 more seconds
+ * when Spring closes it.
  *
  * <p>The starter has no {@code ServiceRegistry} or {@code Registration} bean, and does not publish an
  * {@code InstancePreRegisteredEvent}. Spring Cloud's {@code auto-registration.fail-fast} does not wait for etcd, so the
@@ -31,21 +31,22 @@ import org.springframework.context.annotation.Lazy;
  *
  * <h2>Discovery</h2>
  *
- * <p>A lookup waits only if it comes before the first read of etcd. After each change, the starter publishes a
- * {@code HeartbeatEvent}. A slow listener does not delay discovery, but it may get only one event for several changes.
- * Callers skip an instance whose value cannot be read, with one warning. After an outage of etcd, they keep an instance
- * whose key disappears for {@code outage-grace}, unless the starter has shut that instance down in good order.
+ * <p>Lookups are served from memory, and only wait for the first attempt to read etcd. After each change, the starter
+ * publishes a {@code HeartbeatEvent}. A slow listener does not delay discovery, but it may get only one event for
+ * several changes. An instance whose value cannot be parsed is skipped, with one warning. For {@code outage-grace}
+ * after an etcd outage, lookups still return an instance whose key has disappeared, unless the instance has written its
+ * key since the outage, as the starter does during a graceful shutdown.
  *
- * <p>With Spring Cloud's default {@code LoadBalancerCacheManager}, instances from etcd bypass the cache. A manager of
- * your own caches them, and so may offer an instance that has left.
+ * <p>With Spring Cloud's default {@code LoadBalancerCacheManager}, instances from etcd bypass the cache. A custom cache
+ * manager caches them, so it may return an instance that has left.
  *
  * <p>Once the application has looked up the instances of a service, {@code getServices()} and {@code probe()} throw
- * while etcd refuses the first read. In an application that has registered, that turns Spring Cloud's health indicator
- * {@code discoveryComposite} {@code DOWN}. An outage of etcd does not. An application that only registers needs no
- * right to read the other services: it logs one warning, and stays healthy.
+ * while etcd rejects the first read. In an application that has registered, that turns Spring Cloud's
+ * {@code discoveryComposite} health indicator {@code DOWN}. An etcd outage does not. An application that only registers
+ * does not need permission to read the other services: it logs one warning, and stays healthy.
  *
- * <p>Escapes in the JSON of an instance's metadata need Jackson or Gson, because Boot's simple parser does not decode
- * them.
+ * <p>JSON escape sequences in an instance's metadata require Jackson or Gson, because Boot's simple parser does not
+ * decode them.
  *
  * <h2>Other registries</h2>
  *
@@ -82,7 +83,7 @@ public final class EtcdDiscoveryAutoConfiguration {
     @Bean
     @Lazy(false)
     @ConditionalOnMissingClass("org.springframework.cloud.client.discovery.DiscoveryClient")
-    @SuppressWarnings("DoNotCallSuggester") // Spring calls it to fail the start.
+    @SuppressWarnings("DoNotCallSuggester") // Spring calls it to fail startup.
     InitializingBean etcdDiscoveryWithoutSpringCloud() {
         throw new SetupException(
                 DiscoveryProperties.PREFIX + ".enabled is true, but Spring Cloud is not on the class path.",

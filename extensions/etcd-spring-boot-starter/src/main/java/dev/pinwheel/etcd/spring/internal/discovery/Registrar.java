@@ -23,8 +23,9 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Keeps this instance in etcd while it accepts traffic. A thread does that, so an outage delays neither the start nor a
- * change of the readiness. In the default phase, Spring stops this bean before the web server's graceful shutdown.
+ * Keeps this instance registered in etcd while it accepts traffic. Registration runs on a background thread, so that an
+ * outage cannot delay startup or a readiness change. In the default phase, Spring stops this bean before the web
+ * server's graceful shutdown.
  */
 final class Registrar implements SmartLifecycle, ApplicationListener<AvailabilityChangeEvent<ReadinessState>> {
     private static final Log LOG = LogFactory.getLog(Registrar.class);
@@ -33,7 +34,7 @@ final class Registrar implements SmartLifecycle, ApplicationListener<Availabilit
     /** Limits how long an outage delays the shutdown. */
     private static final Duration DEADLINE = Duration.ofSeconds(5);
 
-    /** Leaves most of that time for the deletion, which matters more than the read before it. */
+    /** Limits the read in {@code writeAgain}, to leave most of {@link #DEADLINE} for the more important delete. */
     private static final Duration READ_DEADLINE = Duration.ofSeconds(1);
 
     private final EtcdClient etcd;
@@ -89,7 +90,7 @@ final class Registrar implements SmartLifecycle, ApplicationListener<Availabilit
         return worker != null;
     }
 
-    /** The work from one start to the next stop. */
+    /** Maintains the registration from one {@code start()} to the next {@code stop()}. */
     private final class Worker {
         private final Instance instance;
         private final Put put;
@@ -147,8 +148,9 @@ final class Registrar implements SmartLifecycle, ApplicationListener<Availabilit
         }
 
         /**
-         * Shows callers that the following deletion is no expiry, for which they would keep this instance after an
-         * outage. Leaves the key alone if a newer process with the same address has written it.
+         * Rewrites the key just before it is deleted, so that {@link KnownInstances} in other applications does not
+         * mistake the delete for a lease expiry and keep this instance after an outage. Leaves the key alone if a newer
+         * process with the same address has written it.
          */
         private void writeAgain(Registration registration) {
             try {
@@ -163,7 +165,7 @@ final class Registrar implements SmartLifecycle, ApplicationListener<Availabilit
             }
         }
 
-        /** Deletes the key, and gives the callers time to learn of that. */
+        /** Deletes the key, and then waits for the shutdown delay so that callers can notice. */
         void stop() {
             isStopped = true;
             changes.release();

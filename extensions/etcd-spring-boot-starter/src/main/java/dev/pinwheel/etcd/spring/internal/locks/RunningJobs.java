@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Map;
 import net.javacrumbs.shedlock.core.ClockProvider;
 
-/** The owners of the locks that one provider is taking or holds. Thread-safe. */
+/** Tracks the owner IDs of the locks that one provider holds or is acquiring. Thread-safe. */
 public final class RunningJobs {
-    /** The latest time at which the lock of each owner can end. */
+    /** The latest possible expiry time of each owner's lock. */
     private final Map<String, Instant> ends = new HashMap<>();
 
     private int addsUntilSweep;
@@ -27,7 +27,7 @@ public final class RunningJobs {
         return !isClosed;
     }
 
-    /** Notes that the lock of an owner may now last until this time. */
+    /** Records that the owner's lock may now last until {@code end}. */
     public synchronized void extend(String owner, Instant end) {
         ends.computeIfPresent(owner, (same, old) -> old.isAfter(end) ? old : end);
     }
@@ -62,7 +62,7 @@ public final class RunningJobs {
         return locks.size();
     }
 
-    /** Some applications let their locks expire instead of releasing them. Takes amortized constant time. */
+    /** Removes expired locks in amortized constant time, because some applications never release their locks. */
     private void forgetExpired() {
         if (--addsUntilSweep < 0) {
             ends.values().removeIf(ClockProvider.now()::isAfter);
