@@ -24,7 +24,7 @@ public final class WatchesV2Example {
      */
     public static void follow(EtcdV2Client etcd, Path stored) throws IOException {
         // watches.md begins
-        // WatchOptions, Watcher and WatchEvent are from the package dev.pinwheel.etcd.v2.keys.
+        // Import the watch types from dev.pinwheel.etcd.v2.keys.
         WatchOptions options = WatchOptions.recursive().withOnGap(OnGap.RESYNC);
         if (Files.exists(stored)) {
             options = options.withFrom(WatchPosition.parse(Files.readString(stored)));
@@ -36,7 +36,7 @@ public final class WatchesV2Example {
                 } else if (event instanceof WatchEvent.Gap gap) {
                     System.out.println("changes may be missing; now there is " + gap.snapshot());
                 }
-                // Replaces the file in one step, so that a stop cannot leave it empty.
+                // Replace the file atomically, so that killing the process cannot leave it empty.
                 Path next = Path.of(stored + ".new");
                 Files.writeString(next, event.position().toString());
                 Files.move(next, stored, StandardCopyOption.ATOMIC_MOVE);
