@@ -65,8 +65,8 @@ public interface ClusterClient extends AutoCloseable {
 
     /**
      * Checks the health of every endpoint. An unresponsive endpoint is reported in the result rather than as an
-     * exception, and the method returns before the deadline. For a probe that must respond within a second, call
-     * {@code withDeadline(Duration.ofSeconds(1)).health()}.
+     * exception, and can delay the result until shortly before the deadline. For a probe that must respond within a
+     * second, call {@code withDeadline(Duration.ofSeconds(1)).health()}.
      *
      * @throws EtcdException if the thread is interrupted, or the client is closed during the call
      * @throws IllegalStateException if the client is closed

@@ -327,7 +327,7 @@ public final class Get implements Operation {
      * @param hasMore whether the limit truncated the entries
      * @param revision the revision requested with {@link Get#atRevision}, or else the header's revision. In a
      *     transaction, the header has the revision after all of its writes, although the entries do not reflect writes
-     *     that follow this read.
+     *     that follow this read. A watch from {@link #position()} does not deliver those writes either.
      */
     public record Result(Header header, List<KeyValue> entries, long count, boolean hasMore, long revision)
             implements OperationResult {

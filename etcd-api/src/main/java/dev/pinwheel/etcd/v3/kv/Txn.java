@@ -21,7 +21,8 @@ import java.util.stream.Stream;
  *
  * <p>By default, etcd accepts at most 128 conditions, and 128 operations per branch; see the server's
  * {@code --max-txn-ops} flag. A nested transaction can use whatever the outer one leaves of that limit. A branch must
- * not put a key twice, or both put and delete it. {@link Kv#transact} is easier to use for read-modify-write changes.
+ * not put a key twice, or both put and delete it, although etcd does not check this for open-ended delete ranges.
+ * {@link Kv#transact} is easier to use for read-modify-write changes.
  */
 public final class Txn implements Operation {
     private final List<Condition> conditions;

@@ -114,7 +114,8 @@ public interface Leases {
     /**
      * Returns a lease's granted and remaining TTL, and its keys.
      *
-     * <p>etcd rejects this call unless the user can read all of the keys. {@link #times} has no such restriction.
+     * <p>Recent etcd releases reject this call unless the user can read all of the keys. {@link #times} has no such
+     * restriction.
      *
      * @throws dev.pinwheel.etcd.RefusedException if the lease does not exist
      */
@@ -130,7 +131,10 @@ public interface Leases {
         return new Times(all.granted(), all.remaining());
     }
 
-    /** Returns the IDs of all leases in the cluster. */
+    /**
+     * Returns the IDs of all leases in the cluster. Recent etcd releases reject this call if any lease has a key that
+     * the user cannot access.
+     */
     List<Long> list();
 
     /**

@@ -23,8 +23,8 @@ import java.util.function.Consumer;
  *
  * <p>The copy always reflects a single revision, so transactions appear atomically. While no endpoint responds, the
  * copy stays unchanged and {@link #age()} grows. If the watch ends, for example because read permission was revoked,
- * reads throw the exception that ended it, so that you cannot mistake a dead copy for a current one. The client also
- * calls {@link dev.pinwheel.etcd.ClientListener#mirrorEnded}.
+ * every method except {@link #close} throws the exception that ended it, so that you cannot mistake a dead copy for a
+ * current one. The client also calls {@link dev.pinwheel.etcd.ClientListener#mirrorEnded}.
  *
  * <p>A mirror sends a small read every five seconds, to confirm that the copy is current. If the member does not report
  * the watch's progress in time, the mirror also asks etcd to compare the range with the copy, for which etcd reads all
