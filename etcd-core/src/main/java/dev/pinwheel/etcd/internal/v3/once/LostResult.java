@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.once;
 
+import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.v3.kv.KvOperations;
 import dev.pinwheel.etcd.internal.v3.once.WriteTask.Applied;
@@ -15,8 +16,10 @@ import dev.pinwheel.etcd.v3.kv.Txn;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.TreeMap;
 
 /**
  * Rebuilds the result of a write whose response was lost, by reading etcd's history before and after the write.
@@ -107,20 +110,43 @@ record LostResult(List<Operation> branch, Header header, boolean succeeded) {
     }
 
     private OperationResult result(Operation operation, List<Operation> earlier, Optional<Get.Result> read) {
-        if (operation instanceof Put) {
-            return new Put.Result(header, read.flatMap(Get.Result::first));
+        if (operation instanceof Put put) {
+            return new Put.Result(
+                    header,
+                    read.flatMap(Get.Result::first).filter(entry -> !isWritten(KeyRange.key(put.keyBytes()), earlier)));
         }
         Get.Result found = read.orElseThrow();
         if (operation instanceof Delete delete) {
-            // If two deletions overlap, a key counts only for the first.
-            List<KeyValue> own = found.entries().stream()
-                    .filter(entry -> !isWritten(KeyRange.key(entry.keyBytes()), earlier))
-                    .toList();
+            List<KeyValue> own = replay(earlier, delete.range(), found.entries());
             long count = found.count() - (found.entries().size() - own.size());
             return new Delete.Result(header, count, delete.returnsPrevious() ? own : List.of());
         }
         boolean isPast = ((Get) operation).revision() > 0;
         return new Get.Result(
                 header, found.entries(), found.count(), found.hasMore(), isPast ? found.revision() : header.revision());
+    }
+
+    /**
+     * Applies the branch's earlier writes to the entries of a range. Deletions can overlap each other, and etcd also
+     * lets an open-ended deletion overlap a put.
+     */
+    private List<KeyValue> replay(List<Operation> earlier, KeyRange range, List<KeyValue> before) {
+        Map<Bytes, KeyValue> entries = new TreeMap<>();
+        before.forEach(entry -> entries.put(entry.keyBytes(), entry));
+        for (Operation operation : earlier) {
+            if (operation instanceof Delete delete) {
+                entries.keySet().removeIf(delete.range()::contains);
+            } else if (operation instanceof Put put && range.contains(put.keyBytes())) {
+                Bytes key = put.keyBytes();
+                KeyValue old =
+                        entries.getOrDefault(key, new KeyValue(key, put.valueBytes(), header.revision(), 0, 0, 0));
+                Bytes value = put.keepsValue() ? old.valueBytes() : put.valueBytes();
+                long lease = put.keepsLease() ? old.leaseId() : put.leaseId();
+                entries.put(
+                        key,
+                        new KeyValue(key, value, old.createRevision(), header.revision(), old.version() + 1, lease));
+            }
+        }
+        return List.copyOf(entries.values());
     }
 }

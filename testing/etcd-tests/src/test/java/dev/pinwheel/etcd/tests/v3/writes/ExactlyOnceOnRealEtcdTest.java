@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.ClusterException;
 import dev.pinwheel.etcd.LockLostException;
 import dev.pinwheel.etcd.Outcome;
@@ -29,6 +30,7 @@ import dev.pinwheel.etcd.v3.watch.Watcher;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -36,6 +38,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Exactly-once writes on a real etcd, together with everything that they can be combined with. */
 @Tag("real-etcd")
@@ -76,6 +80,35 @@ class ExactlyOnceOnRealEtcdTest {
                 .contains("1");
         assertThat(client.kv().get("before").orElseThrow().version()).isEqualTo(2);
         once.put("before", "3");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void putsInAnOpenEndedDeletion_haveTheSameResultIfTheResponseIsLost(boolean isLost) {
+        long created = once.put("y", "old").header().revision();
+        once.put("z", "old");
+        KeyValue z = once.get("z").orElseThrow();
+        Delete fromX = Delete.range(new KeyRange(Bytes.utf8("x"), Bytes.utf8("")));
+        if (isLost) {
+            transport.loseResponse(() -> {});
+        }
+
+        Txn.Result result = once.commit(Txn.when()
+                .then(
+                        Put.of("x", "new"),
+                        Put.keepValue("y"),
+                        fromX.returnPrevious(),
+                        Put.of("z", "new").returnPrevious(),
+                        fromX));
+
+        long now = result.header().revision();
+        KeyValue x = new KeyValue(Bytes.utf8("x"), Bytes.utf8("new"), now, now, 1, 0);
+        KeyValue y = new KeyValue(Bytes.utf8("y"), Bytes.utf8("old"), created, now, 2, 0);
+        assertThat(result.results())
+                .endsWith(
+                        new Delete.Result(result.header(), 3, List.of(x, y, z)),
+                        new Put.Result(result.header(), Optional.empty()),
+                        new Delete.Result(result.header(), 1, List.of()));
     }
 
     @Test
