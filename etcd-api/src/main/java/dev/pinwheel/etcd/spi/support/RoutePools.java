@@ -18,7 +18,8 @@ import java.util.function.Function;
 
 /**
  * Keeps one connection pool per origin and {@link Route}. When a request uses a newer {@link Route#generation()}, the
- * older pools' idle connections are closed, and each of those pools is discarded after its last exchange. Thread-safe.
+ * older pools for the same origin and address close their idle connections, and each of those pools is discarded after
+ * its last exchange. Thread-safe.
  *
  * @param <P> the adapter's pool
  */

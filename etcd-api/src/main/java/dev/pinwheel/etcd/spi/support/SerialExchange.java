@@ -161,7 +161,7 @@ public final class SerialExchange implements Exchange {
      * failure was already reported.
      *
      * @param failure what happened. Its {@link TransportException#provesUnprocessed()} is passed on even if the
-     *     listener has already cancelled the exchange
+     *     listener has already ended the exchange by cancelling or throwing
      */
     public void fail(TransportException failure) {
         end(failure);

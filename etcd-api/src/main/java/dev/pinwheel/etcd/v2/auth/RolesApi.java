@@ -75,7 +75,8 @@ public interface RolesApi {
      *
      * @param permissions at least one pattern, each exactly as it was granted
      * @throws AuthException if the role does not exist ({@link AuthException#isRoleNotFound()}), or has none of the
-     *     permissions (status 400)
+     *     permissions (status 400). In the latter case, the call can also succeed, because etcd sorts the role's
+     *     patterns and treats a new order as a change
      */
     Role revoke(String name, Permissions permissions);
 }

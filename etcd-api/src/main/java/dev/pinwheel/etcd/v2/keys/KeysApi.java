@@ -81,8 +81,8 @@ public interface KeysApi {
     }
 
     /**
-     * Resets a key's TTL without changing its value or notifying watches. The key's {@code modifiedIndex} does change,
-     * unless it is a directory.
+     * Resets a key's TTL without changing its value or notifying watches. The key's {@code modifiedIndex} does change;
+     * for a directory, the new index appears only in the response, not in later reads.
      */
     default KeysResponse refresh(String key, Duration ttl) {
         return set(key, "", SetOptions.refresh(ttl));

@@ -98,7 +98,8 @@ public record SetOptions(
 
     /**
      * Resets the TTL of an existing key without changing its value or notifying watches. The key's
-     * {@code modifiedIndex} does change, unless it is a directory. Pass an empty value to {@code set}.
+     * {@code modifiedIndex} does change; for a directory, the new index appears only in the response, not in later
+     * reads. Pass an empty value to {@code set}.
      *
      * @throws IllegalArgumentException if the TTL is not positive, or longer than 200 years
      */

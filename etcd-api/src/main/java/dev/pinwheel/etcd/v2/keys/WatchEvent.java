@@ -109,7 +109,8 @@ public sealed interface WatchEvent {
      * difference.
      *
      * <p>A watch that started from a past position knows only the nodes that it has seen change. If any other node was
-     * deleted during the gap, the differences do not include it.
+     * deleted during the gap, the differences do not include it. If one was written or refreshed, they report it as
+     * new.
      *
      * @param key the key of the node
      * @param before the node as the watch last saw it, without children; empty if it did not know the node

@@ -166,8 +166,9 @@ public final class EmbeddedEtcd implements AutoCloseable {
          * Sets the clock that TTLs are measured with, so that a test can advance time instead of waiting. By default,
          * the cluster uses the system clock.
          *
-         * <p>An expired v2 node is removed by the next request. The cluster also removes expired nodes and v3 leases
-         * every half second of real time, and when you call {@link EmbeddedEtcd#expireDue()}.
+         * <p>An expired v2 node or v3 lease is removed by the next key request to that API. The cluster also removes
+         * expired nodes and v3 leases every half second of real time, and when you call
+         * {@link EmbeddedEtcd#expireDue()}.
          *
          * @param source must be thread-safe
          */
@@ -202,8 +203,8 @@ public final class EmbeddedEtcd implements AutoCloseable {
          * Sets how long followers keep returning the old value after a write.
          *
          * <p>The leader and the member that received the write apply it before they respond. The others apply it after
-         * this time, or after twice this time if they are already lagging. Until then, plain reads there return the old
-         * value, and watches there get no event. Quorum reads return the new value everywhere.
+         * this time, or within twice this time if they are already lagging. Until then, plain reads there return the
+         * old value, and watches there get no event. Quorum reads return the new value everywhere.
          *
          * <p>Real clusters also lag, even on one machine. In our measurements, one in five plain reads was stale
          * immediately after a write through another member, for a median of 1.4 ms. With a lag of zero, every member
@@ -384,7 +385,8 @@ public final class EmbeddedEtcd implements AutoCloseable {
      * etcd.heal();
      * }</pre>
      *
-     * @param side the members on one side of the partition; members that were isolated before join them
+     * @param side the members on one side of the partition. Any of them that is already isolated moves to this side;
+     *     other isolated members stay separate
      * @throws IllegalArgumentException if a member belongs to another cluster
      */
     public void isolate(EmbeddedMember... side) {

@@ -261,7 +261,8 @@ public final class EmbeddedMember {
      * <p><strong>Its open v2 watches miss the events in between.</strong> They stay open and get the next event, as on
      * real servers. Its v3 watches receive all events, unless a compaction has removed some; then they end.
      *
-     * @throws IllegalStateException if this member is not running, is the leader, or could not reach a leader
+     * @throws IllegalStateException if this member is paused, killed or closed, is the leader, or could not reach a
+     *     leader
      */
     public void catchUpFromSnapshot() {
         if (!control.catchUpFromSnapshot()) {
@@ -273,7 +274,7 @@ public final class EmbeddedMember {
     /**
      * Makes this member the leader immediately. Does nothing if it already is the leader.
      *
-     * @throws IllegalStateException if this member is not running or has no quorum
+     * @throws IllegalStateException if this member is paused, killed or closed, or has no quorum
      */
     public void becomeLeader() {
         if (!control.becomeLeader()) {

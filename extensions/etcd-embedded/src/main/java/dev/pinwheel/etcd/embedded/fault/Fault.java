@@ -207,25 +207,29 @@ public sealed interface Fault {
         return new StallAfterApplying();
     }
 
-    /** Executes the request, and sends the response only up to the middle of a header. The connection stays open. */
+    /**
+     * Executes the request, and sends the response only up to the middle of a header. The connection stays open. A gRPC
+     * call receives all of its response headers, but no message.
+     */
     static Fault stallInHead() {
         return new StallInHead();
     }
 
     /**
-     * Executes the request, and closes the connection (FIN) after the first half of the body. A watch receives only the
-     * response headers. Responses without a body are complete.
+     * Executes the request, and closes the connection (FIN) after the first half of the body. A v2 watch receives only
+     * the response headers, and v2 responses without a body are complete. A gRPC call receives half of its next
+     * message.
      *
-     * @param framing whether the body is shorter than its Content-Length, or lacks the final chunk; a watch is always
-     *     chunked
+     * @param framing whether the body is shorter than its Content-Length, or lacks the final chunk; a v2 watch is
+     *     always chunked. Does not apply to gRPC
      */
     static Fault truncateBody(BodyFraming framing) {
         return new TruncateBody(framing);
     }
 
     /**
-     * Executes the request, and sends the headers and body a few bytes at a time. The next response on the connection
-     * is sent at normal speed.
+     * Executes the request, and sends the headers and body a few bytes at a time. The whole connection is throttled
+     * until the next HTTP request or gRPC call starts on it.
      *
      * @param bytes at least 1; with TLS, the size of each record
      * @param interval at least 1 ms
@@ -239,7 +243,8 @@ public sealed interface Fault {
      * Sends this response instead of executing the request. The connection stays open.
      *
      * @param status from 200 to 999
-     * @param headers the member adds {@code Date} and the length of the body, unless they are given
+     * @param headers the member adds {@code Date} and the length of the body, unless they are given or the request is a
+     *     gRPC call
      * @throws IllegalArgumentException if {@code status} is out of range
      */
     static Fault answer(int status, Headers headers, byte[] body) {
@@ -281,8 +286,8 @@ public sealed interface Fault {
     }
 
     /**
-     * Sends a very long body instead of executing the request: JSON with one long string. The member sends it as fast
-     * as the client reads, without keeping it in memory. The connection stays open.
+     * Sends a very long body instead of executing the request: JSON with one long string, or a single gRPC message. The
+     * member sends it as fast as the client reads, without keeping it in memory. The connection stays open.
      *
      * @param bytes at least 1
      * @throws IllegalArgumentException if {@code bytes} is less than 1

@@ -12,8 +12,9 @@ import java.util.OptionalLong;
  * @param number 1 for the first request to the cluster; clearing the journal does not reset it
  * @param appliedIndex present if the request changed keys. In v3, this is the revision. In v2, it is the node's
  *     {@code modifiedIndex}, which equals the response's {@code X-Etcd-Index}
- * @param status the HTTP status in v2, or the gRPC status in v3, where 0 means success. Empty if there was no response
- *     or a fault changed it. For a v2 watch, this is the status sent with the response headers
+ * @param status the HTTP status in v2, or the gRPC status in v3, where 0 means success. Empty if there was no response,
+ *     or a fault dropped or corrupted it. If a fault replaces the response, v2 records the injected status and v3
+ *     records none. For a v2 watch, this is the status sent with the response headers
  * @param fault the fault that applied to the request, see {@link dev.pinwheel.etcd.embedded.Faults}
  */
 public record Entry(

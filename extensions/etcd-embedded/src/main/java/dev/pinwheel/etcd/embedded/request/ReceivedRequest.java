@@ -13,7 +13,8 @@ import java.util.regex.Pattern;
  *
  * <p>Each message from a v3 client is also a request, with the {@code POST} method and a path such as
  * {@code /etcdserverpb.KV/Put}. Its parameters are {@code key}, {@code rangeEnd}, {@code value}, {@code lease} and
- * {@code ttl}, where present. For a transaction, {@code key} is a comma-separated list of the keys that it can change.
+ * {@code ttl}, where present. For a transaction, {@code key} is a comma-separated list of the keys that it can change,
+ * in which a range deletion appears only as its start key.
  *
  * @param member the name of the member, such as {@code m1}
  * @param path decoded, such as {@code /v2/keys/foo}; unchanged if it is malformed
