@@ -140,7 +140,7 @@ final class Call {
 
     void send(Content message) {
         record.changedNothing();
-        record.answered(GrpcStatus.OK.code());
+        recordStatus(GrpcStatus.OK);
         responses.send(ProtoWriter.encode(message));
     }
 
@@ -159,7 +159,7 @@ final class Call {
         if (Failures.isRefusal(status)) {
             record.refused();
         }
-        record.answered(status.code());
+        recordStatus(status);
         end(status);
     }
 
@@ -173,6 +173,12 @@ final class Call {
         if (!ended) {
             ended = true;
             onEnd.forEach(Runnable::run);
+        }
+    }
+
+    private void recordStatus(GrpcStatus status) {
+        if (!responses.losesResponses()) {
+            record.answered(status.code());
         }
     }
 

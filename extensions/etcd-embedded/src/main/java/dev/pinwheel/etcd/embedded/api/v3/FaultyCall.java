@@ -18,6 +18,7 @@ final class FaultyCall {
     private Optional<FaultHit> responseFault = Optional.empty();
     private Duration delay = Duration.ZERO;
     private Runnable onEnd = () -> {};
+    private boolean losesResponses;
 
     FaultyCall(GrpcCall call, V3Member member, ActiveFaults faults) {
         this.call = call;
@@ -35,11 +36,17 @@ final class FaultyCall {
         record.hitBy(hit.get().fault());
         if (hit.get().fault() instanceof Fault.AfterRequest) {
             responseFault = hit;
+            losesResponses |= !deliversResponse(hit.get().fault());
             return false;
         }
         record.changedNothing();
         respondInstead(hit.get(), message);
         return true;
+    }
+
+    /** Returns whether a fault drops or truncates this call's remaining responses. */
+    boolean losesResponses() {
+        return losesResponses;
     }
 
     /** Forgets a stalled call that the client has ended. */
@@ -110,6 +117,10 @@ final class FaultyCall {
             stall(hit.get());
         }
         return true;
+    }
+
+    private static boolean deliversResponse(Fault fault) {
+        return fault instanceof Fault.Delay || fault instanceof Fault.GoAway || fault instanceof Fault.SlowDrip;
     }
 
     private void stall(FaultHit hit) {

@@ -49,6 +49,7 @@ final class V3FaultsTest {
         Entry entry = etcd.journal().applied(PUTS).get(0);
         assertThat(entry.appliedIndex()).hasValue(2);
         assertThat(entry.fault()).contains(Fault.resetAfterApplying());
+        assertThat(entry.isAnswered()).isFalse();
     }
 
     @Test
@@ -67,6 +68,7 @@ final class V3FaultsTest {
             await().until(() -> !etcd.journal().applied(PUTS).isEmpty());
             assertThat(call.next(SHORT)).isEmpty();
             assertThat(client.get("k")).isEqualTo("1");
+            assertThat(etcd.journal().applied(PUTS).get(0).isAnswered()).isFalse();
             stall.cancel();
             assertThat(call.next(V3Client.LONG).orElseThrow().status()).isPresent();
         }
