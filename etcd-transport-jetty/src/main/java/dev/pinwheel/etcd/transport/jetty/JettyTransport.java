@@ -29,7 +29,8 @@ final class JettyTransport implements Transport {
 
     JettyTransport(HttpClient client, TransportThreads threads, Duration idleTimeout) {
         // Ignore routes' addresses if a customizer has set its own resolver, which may resolve hosts differently.
-        boolean takesAddresses = client.getSocketAddressResolver() instanceof SocketAddressResolver.Async;
+        // That includes a subclass of Async. Async itself uses the system resolver, whoever created the instance.
+        boolean takesAddresses = client.getSocketAddressResolver().getClass() == SocketAddressResolver.Async.class;
         this.routes = new RoutePools<>(
                 idleTimeout,
                 client.getExecutor(),
