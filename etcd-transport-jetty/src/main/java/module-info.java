@@ -3,7 +3,7 @@ import dev.pinwheel.etcd.transport.jetty.JettyTransportFactory;
 
 /**
  * A Pinwheel transport that uses Jetty's asynchronous HTTP client. The v3 API always uses HTTP/2. The v2 API uses
- * HTTP/1.1 unless you enable HTTP/2.
+ * HTTP/1.1 unless you enable HTTP/2 and the server supports it.
  */
 module dev.pinwheel.etcd.transport.jetty {
     requires transitive dev.pinwheel.etcd.api;

@@ -3,7 +3,7 @@ import dev.pinwheel.etcd.transport.okhttp.OkHttpTransportFactory;
 
 /**
  * A Pinwheel transport that uses OkHttp. The v3 API always uses HTTP/2. The v2 API uses HTTP/1.1 unless you enable
- * HTTP/2.
+ * HTTP/2 and the server supports it.
  *
  * <p>OkHttp's module also requires Okio and the Kotlin standard library.
  */

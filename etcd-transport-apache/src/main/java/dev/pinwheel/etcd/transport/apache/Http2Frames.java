@@ -47,7 +47,10 @@ final class Http2Frames implements H2StreamListener {
         return maxStreams;
     }
 
-    /** Returns the last stream ID from the server's GOAWAY, or empty if the server still accepts new streams. */
+    /**
+     * Returns the last stream ID from the server's GOAWAY, or empty if none has arrived. After a GOAWAY, the server
+     * does not accept new streams.
+     */
     OptionalInt lastStream() {
         return lastStream;
     }

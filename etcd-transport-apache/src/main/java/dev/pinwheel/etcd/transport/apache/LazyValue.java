@@ -4,8 +4,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lazily creates an expensive value, such as the JDK's default TLS context. Thread-safe, but racing threads may each
- * create the value.
+ * Lazily creates an expensive value that is often not needed, such as the JDK's default TLS context. Thread-safe, but
+ * racing threads may each create the value.
  */
 final class LazyValue<T> implements Supplier<T> {
     private final Supplier<T> maker;

@@ -136,7 +136,7 @@ final class ConnectionPool {
 
     /**
      * Removes a closed connection. If it failed to connect, also fails the exchanges that were already queued when the
-     * attempt started.
+     * attempt started, or just the first of them if another connection is open.
      */
     void ended(Connection connection, Failure failure) {
         List<Stream> failed = new ArrayList<>();

@@ -10,7 +10,7 @@ import java.util.Set;
 
 /**
  * Encodes request headers with HPACK (RFC 7541). Adds fields to the dynamic table until it is full, and never evicts
- * them. After the first request, most fields take one byte. Not thread-safe.
+ * them to make room. After the first request, most fields take one byte. Not thread-safe.
  */
 final class HeaderEncoder {
     private static final Set<String> SECRET = Set.of("authorization", "proxy-authorization", "cookie", "token");

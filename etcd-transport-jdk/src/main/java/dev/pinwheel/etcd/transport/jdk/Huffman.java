@@ -11,7 +11,8 @@ final class Huffman {
 
     /**
      * The code length for each byte value: A for 5 bits, B for 6, and so on. HPACK uses a canonical Huffman code, so
-     * the codes can be derived from their lengths.
+     * the codes can be derived from their lengths: they are assigned consecutively, ordered by length and then by byte
+     * value.
      */
     private static final String LENGTHS = "ISXXXXXXXTZXXZXXXXXXXXZXXXXXXXXXBFFHIBDGFFDGDBBBAAABBBBBBBCDKBHF"
             + "IBCCCCCCCCCCCCCCCCCCCCCCDCDIOIJBKABABABBBACCBBBABCBAABCCCCCKGJIX"

@@ -98,7 +98,8 @@ final class ConnectionInput {
 
     /**
      * Whether a response that Jetty considers complete was actually truncated. Jetty does not require the empty line
-     * after the last chunk, and treats a TCP reset as the end of a body that has no Content-Length (T3.11).
+     * after the last chunk, and treats a TCP reset as the end of a body that has neither a Content-Length nor chunked
+     * encoding (T3.11).
      */
     boolean isCut(Response response) {
         return isReset || (hasEnded && response.getHeaders().contains(HttpHeader.TRANSFER_ENCODING));

@@ -6,8 +6,8 @@ import java.util.stream.Stream;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 
 /**
- * Uses the JVM's default TLS context, unless a customizer has configured this factory. Jetty's own default would ignore
- * the JVM's key store.
+ * Uses the JVM's default TLS context, unless a customizer has set a context, provider, protocol, key store, trust store
+ * or {@code trustAll} on this factory. Jetty's own default would ignore the JVM's key store.
  */
 final class DefaultTlsFactory extends SslContextFactory.Client {
 

@@ -109,8 +109,8 @@ record Failures(URI asked) {
     }
 
     /**
-     * Whether the server refused the stream with GOAWAY or RST_STREAM. For RST_STREAM, Jetty exposes the error code
-     * only as the exception's message.
+     * Whether the server refused the stream with GOAWAY or a REFUSED_STREAM reset. For RST_STREAM, Jetty exposes the
+     * error code only as the exception's message.
      */
     private static boolean isRefusedStream(Throwable failure) {
         return failure instanceof RetryableRequestException

@@ -31,7 +31,10 @@ import org.eclipse.jetty.client.HttpClient;
  * <p>Over HTTP/2, a call's response has a 1 MiB flow-control window. The window is enlarged while a request of 16 KiB
  * or more is in flight on the same connection, so that large ranges and puts do not block each other in a proxy.
  *
- * <p>The URI and headers of a v2 request are limited to 1 MiB, or to 64 KiB with {@code Http2.NEGOTIATE}.
+ * <p>The URI and headers of a v2 request are limited to 1 MiB, or to 64 KiB with {@code Http2.NEGOTIATE}. With
+ * {@code Http2.PRIOR_KNOWLEDGE}, which the v3 API always uses, the limit is 8 KiB, including the auth token. A request
+ * with larger headers fails, and its connection cannot be reused. To raise the limit, call
+ * {@code setMaxRequestHeadersSize} in a {@linkplain #customize customizer}.
  *
  * <p>This class is immutable and thread-safe.
  */
@@ -53,7 +56,8 @@ public final class JettyTransportFactory implements TransportFactory {
      *
      * <p>The {@code HttpClient} already has Pinwheel's settings, but has not been started. The transport's guarantees
      * do not cover your changes. With a custom resolver or proxy, the etcd client can no longer choose among a host's
-     * addresses. Customizers run in the order they were added.
+     * addresses. A plain {@code SocketAddressResolver.Async} is treated as Jetty's default resolver, so it is bypassed
+     * when the etcd client has chosen an address. Customizers run in the order they were added.
      *
      * <p>You can safely set one of Jetty's connection pools, a SOCKS proxy or, for the v2 API, an HTTP proxy. You can
      * also add listeners that observe traffic or add headers. If a listener throws, Jetty continues with the request.

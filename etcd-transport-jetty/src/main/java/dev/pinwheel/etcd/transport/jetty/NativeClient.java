@@ -91,8 +91,8 @@ final class NativeClient {
 
     /**
      * Creates the thread pool. With reserved threads, Jetty hands its selector to another thread on every HTTP/2 read,
-     * which doubles the system calls for a single request. The v3 API therefore reserves threads only if there is a
-     * customizer, whose listeners might block.
+     * which doubles the system calls when only one request is in flight. The v3 API therefore reserves threads only if
+     * there is a customizer, whose listeners might block.
      */
     private static QueuedThreadPool pool(TransportThreads threads, boolean reservesThreads) {
         int reserved = reservesThreads ? JETTY_CHOOSES : 0;
@@ -125,7 +125,8 @@ final class NativeClient {
         client.setMaxRequestsQueuedPerDestination(Integer.MAX_VALUE);
         client.setMaxResponseHeadersSize(MAX_RESPONSE_HEAD);
         // Raise Jetty's 8 KiB header limit for the v2 API, which puts keys and expected values in the URI. The v3 API
-        // (PRIOR_KNOWLEDGE) does not need this.
+        // (PRIOR_KNOWLEDGE) keeps the default, because only a huge auth token would exceed it, and a higher limit makes
+        // every request borrow a larger buffer.
         if (config.http2() == Http2.OFF) {
             client.setRequestBufferSize(HTTP1_REQUEST_BUFFER);
             client.setMaxRequestHeadersSize(MAX_HTTP1_REQUEST_HEAD);

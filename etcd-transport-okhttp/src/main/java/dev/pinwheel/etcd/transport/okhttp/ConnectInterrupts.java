@@ -11,7 +11,7 @@ import okhttp3.EventListener;
 
 /**
  * Cancels a call if its caller is interrupted while connecting. Polls the interrupt flag, because the plain sockets
- * used for HTTP/2 and SOCKS ignore interrupts. Each call has its own instance. Thread-safe.
+ * used for SOCKS and for HTTP/2 with prior knowledge ignore interrupts. Each call has its own instance. Thread-safe.
  */
 final class ConnectInterrupts extends EventListener {
     private static final int CHECK_MILLIS = 20;

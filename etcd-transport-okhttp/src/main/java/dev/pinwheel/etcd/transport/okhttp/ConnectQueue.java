@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Makes exchanges wait while another exchange is connecting, so that they can share its HTTP/2 connection. OkHttp would
- * otherwise open a connection for each of them. There is one instance per origin and route. Thread-safe.
+ * otherwise open a connection for each of them. Used only for HTTP/2 with prior knowledge, with one instance per origin
+ * and route. Thread-safe.
  */
 final class ConnectQueue extends EventListener {
     private record Connecting(Call call, CompletableFuture<Boolean> end) {}

@@ -9,8 +9,8 @@ import okhttp3.Response;
 
 /**
  * Prevents a customizer from sending a request twice, whether through {@code retryOnConnectionFailure} or an
- * interceptor. Retries are allowed for a GET, and for a request that was never written. An interceptor may also send
- * its own GET before a write, which does not mark the write as sent.
+ * interceptor. Retries are allowed for a GET, and for any other request if none of its bytes were written. An
+ * interceptor may also send its own GET before a write, which does not mark the write as sent.
  */
 final class SingleAttempt implements Interceptor {
 
