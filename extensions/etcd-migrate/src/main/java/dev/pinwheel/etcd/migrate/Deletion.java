@@ -27,7 +27,10 @@ public final class Deletion {
         return deleted;
     }
 
-    /** Returns whether no visible node is left. Hidden keys directly under "/" cannot be detected. */
+    /**
+     * Returns whether nothing is left, not even hidden keys. The exception is hidden keys directly under "/", which no
+     * client can discover.
+     */
     public boolean isComplete() {
         return left.isEmpty();
     }

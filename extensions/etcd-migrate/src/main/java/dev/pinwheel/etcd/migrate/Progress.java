@@ -59,7 +59,10 @@ public final class Progress {
         return Math.max(behind, problem.isPresent() ? 1 : 0);
     }
 
-    /** Returns the latest error message while the copy is retrying a request, and empty otherwise. */
+    /**
+     * Returns the latest error message while the copy is retrying a request. A successful retry clears it, but stopping
+     * the copy does not.
+     */
     public Optional<String> problem() {
         return problem;
     }

@@ -50,8 +50,8 @@ final class SourceDeletion {
     }
 
     /**
-     * Fails if all copied keys are gone from v3. Applications may change v3 after the comparison, but an empty prefix
-     * is probably a mistake.
+     * Fails if the v3 prefix is empty although the state records permanent keys. Applications may change v3 after the
+     * comparison, but an empty prefix is probably a mistake.
      */
     private static void requireKeysInV3(StateStore store, State state) {
         Get count = Get.prefix(store.scope().prefix()).countOnly();
@@ -65,7 +65,8 @@ final class SourceDeletion {
     /**
      * Returns a test for whether v3 still has a permanent copy of a key. If a v2 directory was given a TTL after the
      * comparison, a running copy has deleted its keys from v3 or attached them to a lease. Once that TTL is removed,
-     * only v3 shows that this happened.
+     * only v3 shows that this happened. If the copy has not advanced since the comparison, every key passes and v3 is
+     * not read.
      */
     private static Predicate<Node> keptInV3(StateStore store, State state, Verified verified) {
         if (state.index() <= verified.firstIndex()) {

@@ -91,7 +91,7 @@ public final class V2Migration implements AutoCloseable {
     /**
      * Blocks for the given time while the copy runs.
      *
-     * @throws MigrationException as soon as the copy fails or is closed
+     * @throws MigrationException with the reason, as soon as the copy fails or is closed
      */
     public void followFor(Duration time) {
         await(failure, time);

@@ -14,7 +14,10 @@ import java.util.Optional;
  */
 public interface EtcdSemaphore {
 
-    /** Waits indefinitely for a permit, even through a cluster outage. See {@link Recipes} for the exceptions. */
+    /**
+     * Waits indefinitely for a permit, even through a cluster outage. See {@link Recipes} for the cases in which it
+     * throws instead.
+     */
     @CheckReturnValue
     Permit acquire();
 

@@ -78,7 +78,8 @@
  * the starter cannot validate those beans on a copy. If the rejected change added a key, these beans may keep its
  * value, and the starter logs a warning.
  *
- * <p>The check calls the setters of a copy of each of the other affected beans. The copy is autowired, but does not
+ * <p>The check calls the setters of a copy of each of the other affected beans. It also tries to copy affected beans
+ * that Spring Cloud never rebinds, even if they come from {@code @Bean} methods. The copy is autowired, but does not
  * receive callbacks such as {@code EnvironmentAware} or {@code @PostConstruct}. Because setters may write to static
  * fields, the starter calls them again with the old values if the change is rejected. This cannot undo a property that
  * the change added.

@@ -24,8 +24,8 @@ public class RegistrationConfiguration {
     }
 
     /**
-     * A marker bean. With {@code fail-fast}, Spring Cloud fails startup unless it can inject an
-     * {@code AutoServiceRegistration}.
+     * A marker bean. With {@code fail-fast}, Spring Cloud fails startup unless it can choose exactly one
+     * {@code AutoServiceRegistration}. {@code @Fallback} lets another registry's bean win.
      */
     @Bean
     @Fallback
