@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.spring.internal.reload;
 
+import dev.pinwheel.etcd.spring.internal.client.DaemonThreads;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
@@ -17,7 +18,8 @@ final class ScheduleCheck extends ScheduledAnnotationBeanPostProcessor {
 
     /** Throws if the next start would fail because of this schedule. */
     static void run(Scheduled schedule, ConfigurableBeanFactory factory) {
-        ScheduledExecutorService executor = Executors.newSingleThreadScheduledExecutor();
+        ScheduledExecutorService executor = Executors.newSingleThreadScheduledExecutor(
+                work -> DaemonThreads.newThread("etcd-schedule-check", work));
         try {
             ScheduledTaskRegistrar registrar = new ScheduledTaskRegistrar();
             registrar.setScheduler(executor);
