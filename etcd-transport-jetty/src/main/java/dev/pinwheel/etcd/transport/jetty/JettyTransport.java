@@ -29,8 +29,7 @@ final class JettyTransport implements Transport {
 
     JettyTransport(HttpClient client, TransportThreads threads, Duration idleTimeout) {
         // Ignore routes' addresses if a customizer has set its own resolver, which may resolve hosts differently.
-        // That includes a subclass of Async. Async itself uses the system resolver, whoever created the instance.
-        boolean takesAddresses = client.getSocketAddressResolver().getClass() == SocketAddressResolver.Async.class;
+        boolean takesAddresses = client.getSocketAddressResolver() instanceof SocketAddressResolver.Async;
         this.routes = new RoutePools<>(
                 idleTimeout,
                 client.getExecutor(),

@@ -56,8 +56,9 @@ public final class JettyTransportFactory implements TransportFactory {
      *
      * <p>The {@code HttpClient} already has Pinwheel's settings, but has not been started. The transport's guarantees
      * do not cover your changes. With a custom resolver or proxy, the etcd client can no longer choose among a host's
-     * addresses. A plain {@code SocketAddressResolver.Async} is treated as Jetty's default resolver, so it is bypassed
-     * when the etcd client has chosen an address. Customizers run in the order they were added.
+     * addresses. A {@code SocketAddressResolver.Async} or a subclass is treated as Jetty's default resolver, so it is
+     * bypassed when the etcd client has chosen an address. Implement the interface directly to see every lookup.
+     * Customizers run in the order they were added.
      *
      * <p>You can safely set one of Jetty's connection pools, a SOCKS proxy or, for the v2 API, an HTTP proxy. You can
      * also add listeners that observe traffic or add headers. If a listener throws, Jetty continues with the request.

@@ -15,16 +15,10 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import org.eclipse.jetty.client.Destination;
 import org.eclipse.jetty.client.HttpClient;
-import org.eclipse.jetty.util.Promise;
-import org.eclipse.jetty.util.SocketAddressResolver;
-import org.eclipse.jetty.util.thread.ScheduledExecutorScheduler;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -67,50 +61,16 @@ class RoutesTest {
 
     @Test
     void customizersResolver_countsInsteadOfTheAddress() throws Exception {
-        assertReachesServer((host, port, context, found) -> found.succeeded(loopback(port)), "127.0.0.2");
-    }
-
-    @Test
-    void subclassOfDefaultResolver_overridesRouteAddress() throws Exception {
-        CompletableFuture<String> resolved = new CompletableFuture<>();
-        SocketAddressResolver subclass =
-                new SocketAddressResolver.Async(Runnable::run, new ScheduledExecutorScheduler(), 0) {
-                    @Override
-                    public void resolve(
-                            String host,
-                            int port,
-                            Map<String, Object> context,
-                            Promise<List<InetSocketAddress>> found) {
-                        resolved.complete(host);
-                        found.succeeded(loopback(port));
-                    }
-                };
-        assertReachesServer(subclass, InetAddress.getLoopbackAddress().getHostAddress());
-        assertThat(resolved).isCompletedWithValue("etcd.invalid");
-    }
-
-    @Test
-    void reconfiguredDefaultResolver_keepsRouteAddress() throws Exception {
-        Executor unused = lookup -> {
-            throw new RejectedExecutionException("unexpected DNS lookup");
-        };
-        assertReachesServer(
-                new SocketAddressResolver.Async(unused, new ScheduledExecutorScheduler(), 0),
-                InetAddress.getLoopbackAddress().getHostAddress());
-    }
-
-    private void assertReachesServer(SocketAddressResolver resolver, String routeAddress) throws Exception {
         RawServer server = fixture.plain(Scripts.answering(Scripts.ok("x")));
         Transport transport = fixture.closing(new JettyTransportFactory()
-                .customize(client -> client.setSocketAddressResolver(resolver))
+                .customize(client -> client.setSocketAddressResolver((host, port, context, found) ->
+                        found.succeeded(List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), port)))))
                 .create(Given.config().build()));
-        Route route = new Route(Optional.of(InetAddress.getByName(routeAddress)), 0);
+        Route elsewhere = new Route(Optional.of(InetAddress.getByName("127.0.0.2")), 0);
         URI uri = URI.create("http://etcd.invalid:" + server.uri("/").getPort() + "/");
-        fixture.execute(transport, HttpRequest.builder("GET", uri).route(route).build())
+        fixture.execute(
+                        transport,
+                        HttpRequest.builder("GET", uri).route(elsewhere).build())
                 .awaitBody("x");
-    }
-
-    private static List<InetSocketAddress> loopback(int port) {
-        return List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
     }
 }
