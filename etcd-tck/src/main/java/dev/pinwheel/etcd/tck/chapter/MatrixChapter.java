@@ -32,8 +32,14 @@ public abstract class MatrixChapter {
     @ParameterizedTest
     @MethodSource("cells")
     @Certifies({
+        Rule.T2_1,
+        Rule.T2_2,
+        Rule.T2_3,
         Rule.T2_4,
+        Rule.T2_5,
         Rule.T3_1,
+        Rule.T3_4,
+        Rule.T3_6,
         Rule.T3_7,
         Rule.T3_9,
         Rule.T3_11,
@@ -41,6 +47,7 @@ public abstract class MatrixChapter {
         Rule.T4_2,
         Rule.T4_3,
         Rule.T4_4,
+        Rule.T4_5,
         Rule.T4_6,
         Rule.T5_3,
         Rule.T5_8,
