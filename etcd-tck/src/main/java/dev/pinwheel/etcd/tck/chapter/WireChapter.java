@@ -78,6 +78,7 @@ public abstract class WireChapter {
         Transport transport = fixture.transport();
         if (reused) {
             fixture.execute(transport, get(server.uri("/warm"))).awaitBody();
+            fixture.timeouts().pauseForPool();
         }
         fixture.execute(transport, request(method, server.uri("/once"), method.startsWith("P") ? "value=1" : null))
                 .awaitFailure();

@@ -85,6 +85,9 @@ final class Scene {
     /** Sends the subject on a reused connection, where stacks tend to resend, and waits until its headers arrive. */
     Call sendSubject(Plan plan) throws InterruptedException {
         complete("warm-up", Rule.T7_1);
+        if (!cell.protocol().isHttp2()) { // Over HTTP/2, the subject shares the bystander's connection.
+            fixture.timeouts().pauseForPool();
+        }
         Call call = start("subject", plan);
         await(call.served()::hasArrived, Rule.T7_1, "the server sees " + call);
         return call;
