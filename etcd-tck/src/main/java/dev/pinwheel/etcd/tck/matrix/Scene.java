@@ -11,6 +11,7 @@ import dev.pinwheel.etcd.tck.rule.BrokenRuleError;
 import dev.pinwheel.etcd.tck.rule.Rule;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -62,7 +63,17 @@ final class Scene {
 
     /** The contract's only exception to T4.2: OkHttp cannot abort a blocked write on a shared connection. */
     boolean mayDelayCancel() {
-        return cell.blocksSharedSocket() && fixture.factory().name().equals("okhttp");
+        return cell.blocksSharedSocket() && isOkHttpConnected();
+    }
+
+    /**
+     * Looks for the reader thread that OkHttp runs for each HTTP/2 connection. The factory's name would not identify a
+     * wrapper, or another transport built on OkHttp.
+     */
+    private static boolean isOkHttpConnected() {
+        return Thread.getAllStackTraces().values().stream()
+                .flatMap(Arrays::stream)
+                .anyMatch(frame -> frame.getClassName().contains("okhttp3.internal.http2."));
     }
 
     Call start(String name, Plan plan) throws InterruptedException {
