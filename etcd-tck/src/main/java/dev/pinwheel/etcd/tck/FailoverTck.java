@@ -14,8 +14,8 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Tag;
 
 /**
- * Tests the whole client on your transport: random calls, while random faults hit an embedded cluster of three members.
- * Extend this class and return your factory:
+ * Tests the whole client on your transport, by making random calls while injecting random faults into a three-member
+ * embedded cluster. Extend this class and return your factory:
  *
  * <pre>{@code
  * class MyFailoverTest extends FailoverTck {
@@ -26,24 +26,25 @@ import net.jqwik.api.Tag;
  * }
  * }</pre>
  *
- * <p>One test uses the v3 API, if the transport declares {@code GRPC}. Another one uses the v2 API, if the transport
- * speaks HTTP/1.1. They check after each run:
+ * <p>The v3 test runs if your factory declares {@code GRPC}, and the v2 test if your transport supports HTTP/1.1. They
+ * check that:
  *
  * <ul>
- *   <li>A successful write was applied exactly once, and no write twice.
- *   <li>A write that failed as {@code NOT_APPLIED} was not applied.
- *   <li>Each call ended.
- *   <li>The closed client has no open threads or sockets. (Sockets are checked on Linux.)
- *   <li>v3: Reads saw the latest successful put, each watch delivered every change once and in order, and no lease
- *       ended early. The client recovered after the faults.
- *   <li>v2: No member received a write twice, and each call ended in time. So this test has the tag {@code real-time}.
- *   <li>v2: The next call starts at the endpoint that answered last. Probes can change that, so the test checks it only
- *       for the half of its clients that send none.
+ *   <li>Every successful write was applied exactly once, and no write was applied twice.
+ *   <li>No write reported as {@code NOT_APPLIED} was applied.
+ *   <li>Every call finished.
+ *   <li>Closing the client left no threads or sockets behind. Sockets are checked only on Linux.
+ *   <li>v3: Reads saw the latest successful put, each watch delivered every change once and in order, no lease ended
+ *       early, and the client recovered after the faults.
+ *   <li>v2: The cluster received each write at most once, and every call finished on time. Because of that time limit,
+ *       the v2 test is tagged {@code real-time}.
+ *   <li>v2: The next call starts at the endpoint that responded last. Probes can change that endpoint, so this is
+ *       checked only in samples that disable probes, which is about half of them.
  * </ul>
  *
- * <p>Both are jqwik properties. If one fails, jqwik prints the shortest failing list of steps that it finds, and runs
- * these steps first the next time. The report of {@link TransportTck} lists their results. Each plays 15 lists of
- * steps, or as many as the system property {@code etcd.tck.tries} says.
+ * <p>Both tests are jqwik properties, and their results appear in the {@link TransportTck} report. Each runs 15 random
+ * sequences of steps, unless the {@code etcd.tck.tries} system property sets a different number. After a failure, jqwik
+ * prints the shortest failing sequence it can find, and tries it first on the next run.
  */
 public abstract class FailoverTck {
 
@@ -52,21 +53,22 @@ public abstract class FailoverTck {
         // Nothing to set up.
     }
 
-    /** Creates the factory of the transport. */
+    /** Returns the factory for the transport to test. The suite calls this repeatedly. */
     protected abstract TransportFactory factory();
 
     /**
-     * Returns the factor that multiplies all timeouts. Increase it for slow machines.
+     * Returns the multiplier for the suite's time limits. Increase it on slow machines. Waits that only detect hangs
+     * stay at 30 s for factors from 1 to 3.
      *
-     * @return the system property {@code etcd.tck.timeFactor}, or 1 if it is not set
+     * @return the {@code etcd.tck.timeFactor} system property, or 1 if it is not set
      */
     protected double timeFactor() {
         return Double.parseDouble(System.getProperty("etcd.tck.timeFactor", "1"));
     }
 
     /**
-     * Returns whether the test checks that a closed client has no open threads and sockets. Override this only if your
-     * transport cannot keep rule T4.6.
+     * Returns whether to check that closing the client leaves no threads or sockets behind. Override this only if your
+     * transport cannot release them in {@code close}.
      *
      * @return true by default
      */
@@ -75,7 +77,7 @@ public abstract class FailoverTck {
     }
 
     /**
-     * Returns the directory of the report. It must be the one that your subclass of {@link TransportTck} uses.
+     * Returns the report directory. Use the same directory as in your {@link TransportTck} subclass.
      *
      * @return {@code target/etcd-tck} by default
      */

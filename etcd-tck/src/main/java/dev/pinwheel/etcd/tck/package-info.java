@@ -1,4 +1,4 @@
-/** Certifies transports: extend {@code TransportTck}. */
+/** The certification suite for transports. To run it, extend {@code TransportTck} and {@code FailoverTck}. */
 @NullMarked
 package dev.pinwheel.etcd.tck;
 
