@@ -162,27 +162,30 @@ public final class RealEtcd implements AutoCloseable {
     }
 
     /** Restarts the only member with the data of a snapshot. Its URLs stay, and so does the id of the cluster. */
-    public void restartFrom(String version, Path snapshot) throws IOException, InterruptedException {
+    public void restartFrom(String version, Path snapshot, String... restoreOptions)
+            throws IOException, InterruptedException {
         Member only = members.get(0);
         only.kill();
         delete(dir.resolve("m1"));
-        restoreData(version, snapshot, dir, only.peer());
+        restoreData(version, snapshot, dir, only.peer(), restoreOptions);
         only.restart();
         awaitReady();
     }
 
-    private static void restoreData(String version, Path snapshot, Path dir, URI peer)
+    private static void restoreData(String version, Path snapshot, Path dir, URI peer, String... options)
             throws IOException, InterruptedException {
         String tool = Programs.require(version.equals("3.4") ? "etcdctl" : "etcdutl", version);
-        Process restore = new ProcessBuilder(
-                        tool,
-                        "snapshot",
-                        "restore",
-                        snapshot.toString(),
-                        "--data-dir=" + dir.resolve("m1"),
-                        "--name=m1",
-                        "--initial-cluster=m1=" + peer,
-                        "--initial-advertise-peer-urls=" + peer)
+        List<String> command = new ArrayList<>(List.of(
+                tool,
+                "snapshot",
+                "restore",
+                snapshot.toString(),
+                "--data-dir=" + dir.resolve("m1"),
+                "--name=m1",
+                "--initial-cluster=m1=" + peer,
+                "--initial-advertise-peer-urls=" + peer));
+        command.addAll(List.of(options));
+        Process restore = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(dir.resolve("restore.log").toFile())
                 .start();

@@ -3,6 +3,8 @@ package dev.pinwheel.etcd.internal.v3.watch;
 import dev.pinwheel.etcd.GapReason;
 import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.internal.v3.wire.WatchedChange;
+import dev.pinwheel.etcd.v3.kv.KeyValue;
+import java.util.List;
 import java.util.Optional;
 
 /** What a watch has to do next. */
@@ -35,6 +37,19 @@ sealed interface WatchTask {
      * @param from the first revision whose changes may be lost
      */
     record Resync(long from, GapReason reason, boolean withEntries) implements Read {}
+
+    /**
+     * Reload a mirror that looks current, but whose next revision was compacted. This is a gap only if the range has
+     * changed.
+     *
+     * @param expected the mirror's entries
+     */
+    record Recheck(List<KeyValue> expected) implements Read {
+        @Override
+        public boolean withEntries() {
+            return true;
+        }
+    }
 
     /**
      * Receive changes from a member.

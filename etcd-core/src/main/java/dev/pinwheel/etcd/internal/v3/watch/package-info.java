@@ -26,15 +26,17 @@
  *   <li>A progress notification moves it past the notified revision, but only if the member had the watch when it
  *       computed the notification; see {@link ProgressNotifications}.
  *   <li>A mirror ({@link MirrorWatch}) moves it past a revision at which a read has found the range equal to its
- *       entries.
+ *       entries. It never skips a compacted revision, which may hide a restore, but reloads the range
+ *       ({@code Recheck}).
  * </ul>
  *
  * <p><b>Gaps.</b> A watch has a gap if etcd has compacted the revision {@code next}, if another cluster responds, or if
  * the cluster was restored from a backup. A restored cluster can keep its id, so two signs show it. Either its revision
  * has gone back, which {@code Verify} finds. Or it lacks a recently received put, which {@link RestoreDetector}
  * remembers and {@link HistoryCheck} reads at its revision for each new stream. Events do not wait for that read, so
- * some can precede the gap. Without either sign, or if that revision is compacted, a restore stays unnoticed. Old
- * releases of etcd can also lose events without a sign; see {@code docs/programming/guarantees.md}.
+ * some can precede the gap. Without either sign, or if that revision is compacted, a restore without a revision bump
+ * stays unnoticed. Old releases of etcd can also lose events without a sign; see
+ * {@code docs/programming/guarantees.md}.
  *
  * <p><b>Slow listeners.</b> A shared stream never waits for a listener. A watch whose backlog is full leaves the
  * stream, and resumes at {@code next} when the backlog is empty. It then gets a dedicated stream, which the client
