@@ -9,6 +9,7 @@ import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.examples.AdministrationExample;
 import dev.pinwheel.etcd.testing.Ports;
 import dev.pinwheel.etcd.testing.RealEtcd;
+import dev.pinwheel.etcd.tests.support.RunningApplication;
 import dev.pinwheel.etcd.tests.support.Timeouts;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.admin.Members.Member;
@@ -33,6 +34,7 @@ class FullDatabaseGuideTest {
     void moreThanHalfInUse_everyMemberShrinks() {
         try (RealEtcd cluster = start(3);
                 EtcdClient etcd = connect(cluster)) {
+            RunningApplication application = RunningApplication.start(etcd);
             fill(etcd, VALUES_IN_QUOTA * 6 / 10);
             cluster.members().forEach(FullDatabaseGuideTest::awaitCompaction);
             String leader = etcd.members().leader().id();
@@ -44,6 +46,7 @@ class FullDatabaseGuideTest {
                     .allSatisfy(size -> assertThat(size).isBetween(QUOTA * 5L / 10, QUOTA * 8L / 10));
             assertThat(etcd.members().leader().id()).isNotEqualTo(leader);
             assertAcceptsWrites(etcd);
+            application.assertUndisturbed();
         }
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pinwheel.etcd.testing.Programs;
 import dev.pinwheel.etcd.testing.Project;
 import dev.pinwheel.etcd.testing.RealEtcd;
+import dev.pinwheel.etcd.tests.support.RunningApplication;
 import dev.pinwheel.etcd.tests.support.Timeouts;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Get;
@@ -13,6 +14,7 @@ import dev.pinwheel.etcd.v3.kv.KeyValue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -40,12 +42,8 @@ class RestoreGuideTest {
                 etcd.maintenance().snapshot(dir.resolve("etcd.db"));
                 lastRevision = etcd.kv().put("keys/lost", "1").header().revision();
             }
-            cluster.members().forEach(RealEtcd.Member::kill);
 
-            for (int number = 1; number <= 3; number++) {
-                RealEtcd.delete(cluster.dataOf("m" + number));
-                run(commandFor(number, cluster));
-            }
+            stopAndRestore(cluster);
             cluster.members().forEach(RealEtcd.Member::restart);
             cluster.awaitReady();
 
@@ -57,6 +55,39 @@ class RestoreGuideTest {
             assertThat(cluster.members())
                     .map(RestoreGuideTest::readKeys)
                     .containsOnly(List.of("keys/saved", "keys/written"));
+        }
+    }
+
+    @Test // V5.11
+    @Tag("real-time")
+    void restore_underARunningApplication_leavesNoRolledBackData() throws Exception {
+        try (RealEtcd cluster = RealEtcd.startVersion(VERSION, 3, Timeouts.STABLE_LEADER);
+                EtcdClient etcd = connect(cluster.endpoints())) {
+            String key = RunningApplication.PREFIX + "color";
+            etcd.kv().put(key, "good");
+            RunningApplication application = RunningApplication.start(etcd, Duration.ofSeconds(5));
+            etcd.maintenance().snapshot(dir.resolve("etcd.db"));
+            application.mirror().await(etcd.kv().put(key, "bad").position());
+            assertThat(application.watcher().next(Duration.ofSeconds(30))).isPresent();
+
+            stopAndRestore(cluster);
+            Timeouts.await()
+                    .alias("the TTL has passed")
+                    .until(() -> !application.lock().isHeld());
+            cluster.members().forEach(RealEtcd.Member::restart);
+            cluster.awaitReady();
+
+            application.assertNoticesLostHistory();
+            assertThat(application.mirror().get(key).map(KeyValue::value)).contains("good");
+            assertThat(RunningApplication.start(etcd).lock().fencingToken()).isGreaterThan(1_000_000_000);
+        }
+    }
+
+    private void stopAndRestore(RealEtcd cluster) throws IOException, InterruptedException {
+        cluster.members().forEach(RealEtcd.Member::kill);
+        for (int number = 1; number <= 3; number++) {
+            RealEtcd.delete(cluster.dataOf("m" + number));
+            run(commandFor(number, cluster));
         }
     }
 

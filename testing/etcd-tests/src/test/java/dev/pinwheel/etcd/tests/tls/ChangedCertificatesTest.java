@@ -15,7 +15,9 @@ import dev.pinwheel.etcd.embedded.tls.Identity;
 import dev.pinwheel.etcd.embedded.tls.PemFiles;
 import dev.pinwheel.etcd.embedded.tls.ServerTls.ClientAuth;
 import dev.pinwheel.etcd.examples.transport.ExampleTransportFactory;
+import dev.pinwheel.etcd.testing.Relay;
 import dev.pinwheel.etcd.tests.support.EachTransport;
+import dev.pinwheel.etcd.tests.support.RunningApplication;
 import dev.pinwheel.etcd.tests.support.Timeouts;
 import dev.pinwheel.etcd.tests.support.Transports;
 import dev.pinwheel.etcd.tests.support.V3Clients;
@@ -59,6 +61,7 @@ class ChangedCertificatesTest {
                 etcd.auth().users().addWithoutPassword(user);
                 etcd.auth().roles().add(user);
                 etcd.auth().roles().grant(user, PermissionType.READ_WRITE, KeyRange.prefix(user));
+                etcd.auth().roles().grant(user, PermissionType.READ_WRITE, KeyRange.prefix("pinwheel/"));
                 etcd.auth().users().grant(user, user);
             }
             etcd.auth().users().addWithoutPassword("root");
@@ -86,6 +89,28 @@ class ChangedCertificatesTest {
             await().alias("after the idle connection was closed")
                     .pollInterval(Duration.ofMillis(500))
                     .until(() -> userSeenBy(idling).equals("bob"));
+        }
+    }
+
+    @ParameterizedTest
+    @EachTransport
+    void renewal_underARunningApplication_disturbsNothing(String transport) throws IOException {
+        PemFiles files = PemFiles.write(dir, AUTHORITY, ANN);
+        try (Relay relay = Relay.to(cluster.endpoint());
+                EtcdClient etcd = builder(transport, tls(files))
+                        .endpoints("https://127.0.0.1:" + relay.port())
+                        .build()) {
+            RunningApplication application = RunningApplication.start(etcd.withNamespace("ann/" + transport + "/"));
+            Identity renewed = AUTHORITY.issue(CertificateSpec.client("ann"));
+
+            replace(files.authority(), CertificateAuthority.create().certificatePem() + AUTHORITY.certificatePem());
+            replace(files.certificate(), renewed.certificatePem());
+            relay.switchTo(cluster.endpoint()); // The client reconnects while its key does not match its certificate.
+            application.assertUndisturbed();
+
+            replace(files.privateKey(), renewed.privateKeyPem());
+            relay.switchTo(cluster.endpoint());
+            application.assertUndisturbed();
         }
     }
 
