@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.pinwheel.etcd.InvalidResponseException;
+import dev.pinwheel.etcd.WatchPosition;
+import dev.pinwheel.etcd.testing.ClientLog;
 import dev.pinwheel.etcd.testing.EtcdVersions;
 import dev.pinwheel.etcd.tests.support.GrpcProxy;
 import dev.pinwheel.etcd.tests.support.SharedEtcd;
@@ -12,6 +14,7 @@ import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Delete;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
+import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.kv.Kv;
 import dev.pinwheel.etcd.v3.watch.Mirror;
 import dev.pinwheel.etcd.v3.watch.WatchEvent;
@@ -68,6 +71,26 @@ class WatchesThroughProxyTest {
 
     private static String value(Watcher watcher) {
         return ((WatchEvent.Put) watcher.next(SOON).orElseThrow()).entry().value();
+    }
+
+    @Test // V5.11
+    void quietMirror_afterACompaction_catchesUpWithoutAGap() {
+        Kv direct = SERVER.client().kv();
+        try (ClientLog log = new ClientLog();
+                Mirror mirror = client.kv().mirror(KeyRange.prefix("unchanged/"))) {
+            mirror.await(direct.put("unchanged/a", "1").position());
+            List<KeyValue> before = mirror.entries();
+            direct.put("elsewhere", "1");
+            WatchPosition compacted = direct.put("elsewhere", "2").position();
+            SERVER.client().maintenance().compact(compacted.revision());
+
+            mirror.await(compacted);
+
+            assertThat(mirror.entries()).isSameAs(before);
+            mirror.await(direct.put("unchanged/a", "2").position());
+            assertThat(mirror.entries()).map(KeyValue::value).containsExactly("2");
+            assertThat(log.lines()).noneMatch(line -> line.contains("unchanged/"));
+        }
     }
 
     @Test // V1, V4
