@@ -12,6 +12,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The bindings are package-private, but applications call the factories that Dagger names after them. */
 class ReleasedBindingsTest {
@@ -36,11 +38,12 @@ class ReleasedBindingsTest {
     }
 
     /** The program calls each factory, and checks its own results. */
-    @Test
-    void componentsOfReleasedVersion_run() throws Exception {
-        URL[] path = {RELEASED.resolve("programs-0.3.0.jar").toUri().toURL()};
+    @ParameterizedTest
+    @CsvSource({"programs-0.3.0.jar, Injected", "programs-0.10.0.jar, BothApis"})
+    void componentsOfReleasedVersion_run(String jar, String program) throws Exception {
+        URL[] path = {RELEASED.resolve(jar).toUri().toURL()};
         try (URLClassLoader loader = new URLClassLoader(path, EtcdModule.class.getClassLoader())) {
-            Method main = loader.loadClass("Injected").getMethod("main", String[].class);
+            Method main = loader.loadClass(program).getMethod("main", String[].class);
 
             assertThatCode(() -> main.invoke(null, (Object) new String[0])).doesNotThrowAnyException();
         }

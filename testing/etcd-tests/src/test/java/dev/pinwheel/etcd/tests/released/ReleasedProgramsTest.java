@@ -42,7 +42,8 @@ class ReleasedProgramsTest {
                 "programs-0.3.0.jar",
                 "programs-0.4.0.jar",
                 "programs-0.5.0.jar",
-                "programs-0.6.0.jar"
+                "programs-0.6.0.jar",
+                "programs-0.10.0.jar"
             })
     void sources_compile(String jar) throws IOException {
         assertCompiles(jar);
@@ -72,6 +73,11 @@ class ReleasedProgramsTest {
     @Test
     void classFilesOf2acc54f1_getTheResultsOfTheirVersion() throws Exception {
         run("programs-0.6.0.jar", "Waiting");
+    }
+
+    @Test
+    void classFilesOfAd3f58e7_getTheResultsOfTheirVersion() throws Exception {
+        run("programs-0.10.0.jar", "Gateways");
     }
 
     /** The class file is the same for 0.1.0-SNAPSHOT and 0.2.0-SNAPSHOT. Neither has {@code ContextException}. */
