@@ -12,9 +12,15 @@ import dev.pinwheel.etcd.v2.auth.Role;
 import dev.pinwheel.etcd.v2.auth.RolesApi;
 import dev.pinwheel.etcd.v2.auth.User;
 import dev.pinwheel.etcd.v2.auth.UsersApi;
+import dev.pinwheel.etcd.v2.keys.DeleteOptions;
 import dev.pinwheel.etcd.v2.keys.ErrorCode;
 import dev.pinwheel.etcd.v2.keys.GetOptions;
+import dev.pinwheel.etcd.v2.keys.KeysApi;
 import dev.pinwheel.etcd.v2.keys.KeysException;
+import dev.pinwheel.etcd.v2.keys.Node;
+import dev.pinwheel.etcd.v2.keys.WatchEvent;
+import dev.pinwheel.etcd.v2.keys.WatchOptions;
+import dev.pinwheel.etcd.v2.keys.Watcher;
 import dev.pinwheel.etcd.v2.members.MembersException;
 import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -268,6 +274,39 @@ class AuthMatrixTest {
             try (EtcdV2Client again = running.client("alice", "new")) {
                 assertThat(value(again)).isEqualTo("bobs");
             }
+        }
+    }
+
+    @Test
+    void namespaceRoot_withWildcardRole_canBeListedAndWatchedButNotDeleted() {
+        etcd.keys().set("/shop/a", "1");
+        roles.add("shop", Permissions.of(PermissionType.READ_WRITE, "/shop/*"));
+        users.add("alice", "pw", "shop");
+        enable();
+
+        try (EtcdV2Client alice = running.client("alice", "pw")) {
+            KeysApi shop = running.face().keys(alice).namespace("/shop");
+            assertThat(shop.get("/", GetOptions.recursive()).node().nodes())
+                    .extracting(Node::key)
+                    .containsExactly("/a");
+            try (Watcher watcher = alice.keys().namespace("/shop").watcher("/", WatchOptions.recursive())) {
+                shop.set("/b", "2");
+                assertThat(((WatchEvent.Change) watcher.next()).node().key()).isEqualTo("/b");
+            }
+            assertUnauthorized(() -> shop.delete("/", DeleteOptions.recursive()));
+        }
+    }
+
+    @Test
+    void namespaceRoot_withExactRole_allowsNonRecursiveCalls() {
+        roles.add("queue", Permissions.of(PermissionType.READ_WRITE, "/queue"));
+        users.add("alice", "pw", "queue");
+        enable();
+
+        try (EtcdV2Client alice = running.client("alice", "pw")) {
+            KeysApi queue = running.face().keys(alice).namespace("/queue");
+            queue.createInOrder("/", "job");
+            assertThat(queue.get("/").node().nodes()).extracting(Node::value).containsExactly("job");
         }
     }
 
