@@ -71,6 +71,7 @@ class PemFuzzTest {
     @FuzzTest
     void fuzzPem(byte[] input) {
         use(input, file -> assertThat(Certificates.names(Certificates.in(file))).doesNotContain("\n"));
+        use(input, TrustSettings::distrustedIn);
         use(input, file -> ClientKey.of(PrivateKeys.in(file), Certificates.in(PemFile.parse("", CERTIFICATE))));
     }
 

@@ -1,0 +1,71 @@
+package dev.pinwheel.etcd.pem;
+
+import java.net.Socket;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.Set;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.X509ExtendedTrustManager;
+
+/**
+ * Removes distrusted CAs from a server's chain before validating it. Leaving them out of the trust store is not enough,
+ * because an intermediate CA would still be trusted through its root. Thread-safe.
+ */
+final class DistrustFilter extends X509ExtendedTrustManager {
+    private final X509ExtendedTrustManager delegate;
+    private final Set<X509Certificate> distrusted;
+
+    DistrustFilter(X509ExtendedTrustManager delegate, Set<X509Certificate> distrusted) {
+        this.delegate = delegate;
+        this.distrusted = Set.copyOf(distrusted);
+    }
+
+    private X509Certificate[] withoutDistrusted(X509Certificate[] chain) throws CertificateException {
+        if (getAcceptedIssuers().length == 0) { // The JDK would throw a RuntimeException.
+            throw new CertificateException("the CA file marks all its certificates as not trusted for servers");
+        }
+        // Always keep the first certificate, because the handshake authenticates the server with its key.
+        Stream<X509Certificate> issuers = Stream.of(chain).skip(1).filter(issuer -> !distrusted.contains(issuer));
+        return Stream.concat(Stream.of(chain).limit(1), issuers).toArray(X509Certificate[]::new);
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
+        delegate.checkServerTrusted(withoutDistrusted(chain), authType);
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
+            throws CertificateException {
+        delegate.checkServerTrusted(withoutDistrusted(chain), authType, socket);
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
+            throws CertificateException {
+        delegate.checkServerTrusted(withoutDistrusted(chain), authType, engine);
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
+        delegate.checkClientTrusted(chain, authType);
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String authType, Socket socket)
+            throws CertificateException {
+        delegate.checkClientTrusted(chain, authType, socket);
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
+            throws CertificateException {
+        delegate.checkClientTrusted(chain, authType, engine);
+    }
+
+    @Override
+    public X509Certificate[] getAcceptedIssuers() {
+        return delegate.getAcceptedIssuers();
+    }
+}
