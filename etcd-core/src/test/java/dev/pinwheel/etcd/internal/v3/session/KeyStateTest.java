@@ -51,6 +51,25 @@ class KeyStateTest {
         assertThat(state.writtenAt()).isEqualTo(11);
     }
 
+    @ParameterizedTest // L7.1
+    @CsvSource({
+        "1024,    1, CURRENT",
+        "1024,  513, CURRENT",
+        "1024, 1025, TAKEN",
+        "1025,  513, TAKEN",
+        "2000,    1, CURRENT",
+        "2000,  512, CURRENT",
+        "2000, 1489, CURRENT",
+        "2000, 2000, CURRENT"
+    })
+    void manyFailedUpdates_areRememberedUpToALimit(int updates, int applied, Finding finding) {
+        KeyState state = WRITTEN;
+        for (int i = 1; i <= updates; i++) {
+            state = state.perhapsWritten(Bytes.utf8("offset " + i));
+        }
+        assertThat(state.found(entry("offset " + applied, 2, 11, 2)).finding()).isEqualTo(finding);
+    }
+
     private static Optional<KeyValue> entry(String value, long lease, long revision, long version) {
         return Optional.of(new KeyValue(KEY, Bytes.utf8(value), 1, revision, version, lease));
     }

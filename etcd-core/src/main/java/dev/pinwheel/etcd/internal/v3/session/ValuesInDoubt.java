@@ -1,0 +1,49 @@
+package dev.pinwheel.etcd.internal.v3.session;
+
+import dev.pinwheel.etcd.Bytes;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The values of a key's failed updates that may still be applied. Stores digests, because values can be large.
+ * Immutable.
+ *
+ * @param digests the SHA-256 digest of each value, oldest first
+ */
+record ValuesInDoubt(List<Bytes> digests) {
+    static final ValuesInDoubt NONE = new ValuesInDoubt(List.of());
+
+    /** Limits the digests to 32 KiB per key, however long an outage lasts. */
+    private static final int MAX_VALUES = 1024;
+
+    /**
+     * Adds a value. At the limit, drops one from the middle: a stalled member applies the earliest write that it
+     * received, while the latest writes are the ones that reach a cluster as it recovers.
+     */
+    ValuesInDoubt with(Bytes value) {
+        Bytes digest = digestOf(value);
+        if (digests.contains(digest)) {
+            return this;
+        }
+        List<Bytes> more = new ArrayList<>(digests);
+        if (more.size() == MAX_VALUES) {
+            more.remove(MAX_VALUES / 2);
+        }
+        more.add(digest);
+        return new ValuesInDoubt(List.copyOf(more));
+    }
+
+    boolean contains(Bytes value) {
+        return !digests.isEmpty() && digests.contains(digestOf(value));
+    }
+
+    private static Bytes digestOf(Bytes value) {
+        try {
+            return Bytes.of(MessageDigest.getInstance("SHA-256").digest(value.toByteArray()));
+        } catch (NoSuchAlgorithmException impossible) {
+            throw new IllegalStateException("SHA-256 is not available", impossible);
+        }
+    }
+}
