@@ -1,10 +1,12 @@
 package dev.pinwheel.etcd.internal.v3.lock;
 
+import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.v3.Refusals;
 import dev.pinwheel.etcd.internal.v3.kv.KvOperations;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
+import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -14,6 +16,11 @@ record Candidates(LockQueue queue, KvOperations operations) {
     /** Returns the leader among some entries. */
     static Optional<KeyValue> leaderOf(LockQueue queue, Stream<KeyValue> entries) {
         return entries.filter(queue::isContender).min(Comparator.comparingLong(KeyValue::createRevision));
+    }
+
+    /** Decodes a candidate's value with replacement characters, because other clients may use binary values. */
+    static String textOf(Bytes value) {
+        return new String(value.toByteArray(), StandardCharsets.UTF_8);
     }
 
     /** Finds the leader. Reads all pages at the same revision, and starts again if that revision is compacted. */

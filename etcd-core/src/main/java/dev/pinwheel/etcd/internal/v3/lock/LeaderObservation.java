@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.v3.lock;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.v3.Retries;
@@ -28,7 +29,7 @@ final class LeaderObservation implements Elections.Observation {
 
     // The fields below need no lock: only one mirror is open at a time, and its callbacks never overlap.
     private final Retries retries;
-    private Optional<String> last = Optional.empty();
+    private Optional<Bytes> last = Optional.empty(); // Different binary values can decode to the same text.
     private boolean isTold;
 
     private LeaderObservation(Queues queues, LockQueue queue, Consumer<Optional<String>> listener) {
@@ -78,13 +79,14 @@ final class LeaderObservation implements Elections.Observation {
         } catch (EtcdException | IllegalStateException ended) {
             return; // The mirror has ended, and follow() handles its failure.
         }
-        Optional<String> leader = Candidates.leaderOf(queue, entries.stream()).map(KeyValue::value);
+        Optional<Bytes> value = Candidates.leaderOf(queue, entries.stream()).map(KeyValue::valueBytes);
+        Optional<String> leader = value.map(Candidates::textOf);
         if (!isTold) {
             isTold = true;
-            last = leader;
+            last = value;
             listener.accept(leader);
-        } else if (!leader.equals(last)) {
-            last = leader;
+        } else if (!value.equals(last)) {
+            last = value;
             Futures.guard(() -> listener.accept(leader), queues.calls().events()::callbackFailed);
         }
     }

@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.tests.v3.locks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.tests.support.SharedEtcd;
 import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
@@ -10,6 +11,7 @@ import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.lock.Elections;
 import dev.pinwheel.etcd.v3.lock.Elections.Leadership;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -72,6 +74,32 @@ class ElectionDataTest {
                 Leadership ann =
                         client.async().elections().campaign("large", "ann").get(20, TimeUnit.SECONDS)) {
             assertThat(client.elections().leader("large")).contains("ann");
+        }
+    }
+
+    @Test
+    void leaderWithBinaryValue_isReportedWithReplacementCharacters() {
+        EtcdClient client = SERVER.client();
+        List<String> leaders = new CopyOnWriteArrayList<>();
+        long lease = client.leases().grantOnce(Duration.ofMinutes(5));
+        try (Leadership ann = client.elections().campaign("binary", "ann");
+                Elections.Observation observation =
+                        client.elections().observe("binary", leader -> leader.ifPresent(leaders::add))) {
+            String key = "binary/" + Long.toHexString(lease);
+            client.kv()
+                    .put(Put.of(key, Bytes.of(new byte[] {'g', 'o', (byte) 0x90}))
+                            .withLease(lease));
+            ann.close();
+
+            await().untilAsserted(() -> assertThat(leaders).containsExactly("ann", "go\ufffd"));
+            assertThat(client.elections().leader("binary")).contains("go\ufffd");
+
+            client.kv()
+                    .put(Put.of(key, Bytes.of(new byte[] {'g', 'o', (byte) 0x91}))
+                            .withLease(lease));
+            await().untilAsserted(() -> assertThat(leaders).containsExactly("ann", "go\ufffd", "go\ufffd"));
+        } finally {
+            client.leases().revoke(lease);
         }
     }
 
