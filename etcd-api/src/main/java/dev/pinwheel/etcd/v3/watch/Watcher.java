@@ -70,8 +70,11 @@ public interface Watcher extends Iterable<WatchEvent>, AutoCloseable {
     Optional<WatchEvent> next(Duration atMost);
 
     /**
-     * Returns the position from which to resume this watch. It advances even if the range does not change. With
-     * {@link WatchOptions#fromSnapshot()}, it is revision 0 until you have received the first snapshot.
+     * Returns the position from which to resume this watch. It normally advances even if the range does not change.
+     * With {@link WatchOptions#fromSnapshot()}, it is revision 0 until you have received the first snapshot.
+     *
+     * <p>On etcd releases before 3.4.25 and 3.5.8, whose progress notifications are unreliable, and behind etcd's gRPC
+     * proxy, the position does not advance while the range is idle.
      */
     WatchPosition position();
 
