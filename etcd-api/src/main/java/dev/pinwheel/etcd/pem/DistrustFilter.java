@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.pem;
 import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.Arrays;
 import java.util.Set;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
@@ -26,8 +27,17 @@ final class DistrustFilter extends X509ExtendedTrustManager {
             throw new CertificateException("the CA file marks all its certificates as not trusted for servers");
         }
         // Always keep the first certificate, because the handshake authenticates the server with its key.
-        Stream<X509Certificate> issuers = Stream.of(chain).skip(1).filter(issuer -> !distrusted.contains(issuer));
+        Stream<X509Certificate> issuers = Stream.of(chain).skip(1).filter(issuer -> !isDistrusted(issuer));
         return Stream.concat(Stream.of(chain).limit(1), issuers).toArray(X509Certificate[]::new);
+    }
+
+    /** Identifies a CA by its name and key, because a server may send a renewed or cross-signed certificate for it. */
+    private boolean isDistrusted(X509Certificate issuer) {
+        return distrusted.stream()
+                .anyMatch(ca -> ca.getSubjectX500Principal().equals(issuer.getSubjectX500Principal())
+                        && Arrays.equals(
+                                ca.getPublicKey().getEncoded(),
+                                issuer.getPublicKey().getEncoded()));
     }
 
     @Override

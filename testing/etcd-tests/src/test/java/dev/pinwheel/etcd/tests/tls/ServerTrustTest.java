@@ -44,6 +44,9 @@ class ServerTrustTest {
         issue("root", CA);
         issue("other", CA);
         issue("intermediate", CA + " -CA root -CAkey root.key");
+        assertThat(openssl("req -config req.conf -x509 -key intermediate.key -subj /CN=intermediate -out reissued " + CA
+                        + " -CA root -CAkey root.key"))
+                .isTrue();
         etcd = startServer("server", "digitalSignature");
     }
 
@@ -60,7 +63,9 @@ class ServerTrustTest {
         "root -addreject serverAuth,                           root marked,  true",
         "root -addreject serverAuth,                           other marked root, false",
         "other -addreject serverAuth,                          marked root,  true",
-        "intermediate -addreject serverAuth,                   root marked,  false"
+        "intermediate -addreject serverAuth,                   root marked,  false",
+        "reissued -addreject serverAuth,                       root marked,  false",
+        "reissued -addreject serverAuth,                       root intermediate marked, true"
     })
     void trustSettings_haveTheSameEffectAsInOpenSsl(String marking, String files, boolean isTrusted) throws Exception {
         assertThat(openssl("x509 -out marked -in " + marking)).isTrue();
