@@ -11,19 +11,27 @@ import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
  * Removes distrusted CAs from a server's chain before validating it. Leaving them out of the trust store is not enough,
- * because an intermediate CA would still be trusted through its root. Thread-safe.
+ * because an intermediate CA would still be trusted through its root. Client certificates are checked against all CAs
+ * in the file. Thread-safe.
  */
 final class DistrustFilter extends X509ExtendedTrustManager {
-    private final X509ExtendedTrustManager delegate;
+    private final X509ExtendedTrustManager servers;
+    private final X509ExtendedTrustManager clients;
     private final Set<X509Certificate> distrusted;
 
-    DistrustFilter(X509ExtendedTrustManager delegate, Set<X509Certificate> distrusted) {
-        this.delegate = delegate;
+    DistrustFilter(
+            X509ExtendedTrustManager servers, X509ExtendedTrustManager clients, Set<X509Certificate> distrusted) {
+        this.servers = servers;
+        this.clients = clients;
         this.distrusted = Set.copyOf(distrusted);
     }
 
+    boolean trustsNoServer() {
+        return servers.getAcceptedIssuers().length == 0;
+    }
+
     private X509Certificate[] withoutDistrusted(X509Certificate[] chain) throws CertificateException {
-        if (getAcceptedIssuers().length == 0) { // The JDK would throw a RuntimeException.
+        if (trustsNoServer()) { // The JDK would throw a RuntimeException.
             throw new CertificateException("the CA file marks all its certificates as not trusted for servers");
         }
         // Always keep the first certificate, because the handshake authenticates the server with its key.
@@ -42,40 +50,40 @@ final class DistrustFilter extends X509ExtendedTrustManager {
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
-        delegate.checkServerTrusted(withoutDistrusted(chain), authType);
+        servers.checkServerTrusted(withoutDistrusted(chain), authType);
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
             throws CertificateException {
-        delegate.checkServerTrusted(withoutDistrusted(chain), authType, socket);
+        servers.checkServerTrusted(withoutDistrusted(chain), authType, socket);
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
             throws CertificateException {
-        delegate.checkServerTrusted(withoutDistrusted(chain), authType, engine);
+        servers.checkServerTrusted(withoutDistrusted(chain), authType, engine);
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
-        delegate.checkClientTrusted(chain, authType);
+        clients.checkClientTrusted(chain, authType);
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType, Socket socket)
             throws CertificateException {
-        delegate.checkClientTrusted(chain, authType, socket);
+        clients.checkClientTrusted(chain, authType, socket);
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
             throws CertificateException {
-        delegate.checkClientTrusted(chain, authType, engine);
+        clients.checkClientTrusted(chain, authType, engine);
     }
 
     @Override
     public X509Certificate[] getAcceptedIssuers() {
-        return delegate.getAcceptedIssuers();
+        return clients.getAcceptedIssuers();
     }
 }

@@ -15,13 +15,17 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.X509TrustManager;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -78,6 +82,18 @@ class ServerTrustTest {
         } else {
             assertThatThrownBy(() -> read(etcd, V3Clients.TRANSPORT, tls)).hasMessageContaining("does not trust");
         }
+    }
+
+    @Test
+    void caTrustedOnlyForClients_stillVerifiesClients() throws Exception {
+        assertThat(openssl("x509 -in other -out marked -addtrust clientAuth")).isTrue();
+        X509Certificate[] chain =
+                Tls.trusting(dir.resolve("other")).trustManager().getAcceptedIssuers();
+        X509TrustManager manager = Tls.trusting(writeBundle("root marked")).trustManager();
+
+        manager.checkClientTrusted(chain, "EC");
+        assertThat(manager.getAcceptedIssuers()).contains(chain);
+        assertThatThrownBy(() -> manager.checkServerTrusted(chain, "UNKNOWN")).isInstanceOf(CertificateException.class);
     }
 
     @ParameterizedTest
