@@ -143,12 +143,14 @@ class CustomHeadersTest {
 
     @Test
     void gatewayRepeatsAValueToAWatch_exceptionMasksIt() {
+        // "not found" ends the watch immediately, whereas the client retries an unknown reason ten times.
         cluster.faults()
                 .always()
                 .matching(Requests.path("/etcdserverpb.Watch/Watch"))
-                .inject(Fault.status(7, "bad key hush+1"));
+                .inject(Fault.status(7, "key hush+1 not found"));
         try (EtcdClient etcd = builder.build()) {
-            assertThatThrownBy(() -> etcd.kv().watch(KeyRange.key("a")).next()).hasMessageContaining("bad key ***");
+            assertThatThrownBy(() -> etcd.kv().watch(KeyRange.key("a")).next())
+                    .hasMessageContaining("key *** not found");
         }
     }
 
