@@ -27,6 +27,7 @@ final class RangeTest {
     @ParameterizedTest
     @CsvSource({
         "KEY, NONE, 0, a b c",
+        "KEY, NONE, 9223372036854775807, a b c",
         "KEY, DESCENDING, 2, c b",
         "VALUE, ASCENDING, 0, b a c",
         "MOD_REVISION, DESCENDING, 1, c",
