@@ -20,6 +20,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 final class V3FaultsTest {
     private static final Requests PUTS = Requests.path("/" + V3Client.PUT).withParameter("key", "k");
@@ -71,6 +73,30 @@ final class V3FaultsTest {
             assertThat(etcd.journal().applied(PUTS).get(0).isAnswered()).isFalse();
             stall.cancel();
             assertThat(call.next(V3Client.LONG).orElseThrow().status()).isPresent();
+        }
+    }
+
+    static List<Fault> stalls() {
+        return List.of(Fault.stallInHead(), Fault.stallBeforeHead(), Fault.stallAfterApplying());
+    }
+
+    @ParameterizedTest
+    @MethodSource("stalls")
+    void stallInOpenStream_sendsNothingMore_andJournalHasNoResponses(Fault fault) throws IOException {
+        String method = "etcdserverpb.Lease/LeaseKeepAlive";
+        byte[] renewal = ProtoWriter.encode(request -> request.number(1, 7));
+        try (TestCall call = TestCall.open(client.server(), method, Map.of())) {
+            call.send(renewal);
+            assertThat(call.next(V3Client.LONG).orElseThrow().message()).isPresent();
+            etcd.faults().next(1).inject(fault);
+            call.send(renewal);
+            call.send(renewal);
+            await().untilAsserted(() -> assertThat(etcd.journal().entries())
+                    .extracting(Entry::effect)
+                    .containsExactly(Effect.NONE, Effect.NONE, Effect.NONE));
+
+            assertThat(call.next(SHORT)).isEmpty();
+            assertThat(etcd.journal().entries()).extracting(Entry::isAnswered).containsExactly(true, false, false);
         }
     }
 

@@ -45,6 +45,7 @@ public final class TestCall implements AutoCloseable {
     private final SendWindow window = new SendWindow();
     private final Queue<byte[]> messages = new ArrayDeque<>();
     private byte[] rest = {};
+    private boolean hasHead;
     private int unacknowledgedSettings = 1;
     private Optional<GrpcStatus> end = Optional.empty();
 
@@ -222,7 +223,10 @@ public final class TestCall implements AutoCloseable {
             String code = value(fields, "grpc-status").orElse("-1");
             String text = value(fields, "grpc-message").orElse("").replace("+", "%2B");
             end = Optional.of(new GrpcStatus(Integer.parseInt(code), URLDecoder.decode(text, StandardCharsets.UTF_8)));
+        } else if (hasHead) {
+            throw new AssertionError("the server sent response headers twice");
         }
+        hasHead = true;
     }
 
     private static Optional<String> value(List<Header> fields, String name) {
