@@ -66,7 +66,7 @@ final class ClusterService {
         }
         call.access().requireIdentity();
         return isLinearizable
-                ? changes.read(call, () -> response(Optional.empty()))
+                ? changes.readLinearizable(call, () -> response(Optional.empty()))
                 : CompletableFuture.completedFuture(response(Optional.empty()));
     }
 

@@ -1,5 +1,7 @@
 package dev.pinwheel.etcd.embedded.api.v3;
 
+import dev.pinwheel.etcd.embedded.state.Bytes;
+import dev.pinwheel.etcd.embedded.state.v3.Range;
 import dev.pinwheel.etcd.embedded.state.v3.RequestError;
 import dev.pinwheel.etcd.embedded.state.v3.RequestException;
 import java.util.Optional;
@@ -8,6 +10,8 @@ import java.util.function.Supplier;
 
 /** Applies changes of users, members and alarms, which take effect on all members at once. */
 final class SharedChanges {
+    private static final Range ANY_READ = Range.of(Bytes.utf8("any"));
+
     private final V3Member member;
 
     SharedChanges(V3Member member) {
@@ -20,6 +24,17 @@ final class SharedChanges {
             call.record().applied();
             return result;
         });
+    }
+
+    /**
+     * Like {@link #read}, for calls that etcd starts with a linearizable read: during an election, they fail as soon as
+     * there is a new leader. A member that is held back still responds, so that a test can log in and read its stale
+     * data.
+     */
+    <T> CompletableFuture<T> readLinearizable(Call call, Supplier<T> read) {
+        Optional<T> result = member.replica().change(internalChanges -> read.get());
+        return result.map(CompletableFuture::completedFuture)
+                .orElseGet(() -> member.store().execute(ANY_READ).thenCompose(current -> read(call, read)));
     }
 
     /** Reads the shared state, which needs a quorum, too. */
