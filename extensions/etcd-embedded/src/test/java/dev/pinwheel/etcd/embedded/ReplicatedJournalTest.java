@@ -88,6 +88,16 @@ final class ReplicatedJournalTest {
     }
 
     @Test
+    void writeAtHeldBackMember_isAppliedOnceTheOthersApplyIt() throws Exception {
+        follower.holdBack();
+        assertThat(http.put(follower.uri(), "/k", "value=x").statusCode()).isEqualTo(500);
+
+        assertThat(journal.entries(WRITES))
+                .extracting(Entry::effect, Entry::appliedIndex)
+                .containsExactly(tuple(Effect.APPLIED, OptionalLong.of(8)));
+    }
+
+    @Test
     void fault_appliesToLateResponse() throws Exception {
         etcd.faults().next(1).on(follower).inject(Fault.resetAfterApplying());
         follower.isolate();

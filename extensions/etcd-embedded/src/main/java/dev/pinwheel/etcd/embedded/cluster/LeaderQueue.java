@@ -12,22 +12,26 @@ final class LeaderQueue {
         this.view = view;
     }
 
+    /** Whether the leader changed while a request waited. */
+    enum LeaderChange {
+        NONE,
+        /** The old leader was already gone or unknown, so the member still has the request. */
+        BEFORE_FORWARDING,
+        /** The request was sent to the old leader, which did not respond. */
+        AFTER_FORWARDING
+    }
+
     /** A request that needs the leader. */
     @FunctionalInterface
     interface LeaderRequest {
 
-        /**
-         * Executes the request.
-         *
-         * @param hasChanged whether the member has lost the leader that it knew when the request began
-         */
-        void run(Peer leader, boolean hasChanged, Notifications notifications);
+        void run(Peer leader, LeaderChange change, Notifications notifications);
     }
 
-    private record Waiting(LeaderRequest request, long term, ReportedLeader known) {}
+    private record Waiting(LeaderRequest request, long term, ReportedLeader known, boolean isForwarded) {}
 
-    void add(LeaderRequest request) {
-        waiting.add(new Waiting(request, view.term(), view.reportedLeader()));
+    void add(LeaderRequest request, boolean isForwarded) {
+        waiting.add(new Waiting(request, view.term(), view.reportedLeader(), isForwarded));
     }
 
     /** Executes all requests. */
@@ -36,7 +40,8 @@ final class LeaderQueue {
         waiting.clear();
         for (Waiting one : all) {
             boolean isSame = one.term() == view.term() && one.known().equals(view.reportedLeader());
-            one.request().run(leader, !isSame, notifications);
+            LeaderChange change = one.isForwarded() ? LeaderChange.AFTER_FORWARDING : LeaderChange.BEFORE_FORWARDING;
+            one.request().run(leader, isSame ? LeaderChange.NONE : change, notifications);
         }
     }
 

@@ -3,11 +3,13 @@ package dev.pinwheel.etcd.embedded.cluster;
 import dev.pinwheel.etcd.embedded.state.v2.Counter;
 import dev.pinwheel.etcd.embedded.state.v2.Get;
 import dev.pinwheel.etcd.embedded.state.v2.Operation;
+import dev.pinwheel.etcd.embedded.state.v2.OperationResult;
 import dev.pinwheel.etcd.embedded.state.v2.WatchRequest;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 
 /** One member's access to the replicated state. Thread-safe. */
@@ -34,7 +36,12 @@ public final class Replica {
 
     /** Replicates an operation. The result completes when this member has applied it, or never if it is lost. */
     public CompletableFuture<AppliedResult> propose(Operation operation) {
-        return replication.propose(peer, operation);
+        return propose(operation, result -> {});
+    }
+
+    /** Also calls {@code onApplied} for each member that applies the operation, even if this member never does. */
+    public CompletableFuture<AppliedResult> propose(Operation operation, Consumer<OperationResult> onApplied) {
+        return replication.propose(peer, operation, onApplied);
     }
 
     /** Reads the state of this member, which may be old. */

@@ -48,10 +48,13 @@ public final class RequestRecord {
         return request.get();
     }
 
-    /** Records a change of keys, which has an index. */
+    /**
+     * Records a change of keys, which has an index. Keeps the highest index, because a lagging member can report a
+     * request's earlier change again.
+     */
     public synchronized void applied(long index) {
         effect = Effect.APPLIED;
-        appliedIndex = OptionalLong.of(index);
+        appliedIndex = OptionalLong.of(Math.max(index, appliedIndex.orElse(index)));
     }
 
     /** Records a change of users, roles or members. */

@@ -10,8 +10,7 @@ public enum Effect {
     NONE,
     /**
      * The effect is not known yet: the request is in progress, was interrupted, or got a 5xx status. It becomes
-     * {@link #APPLIED} if the member applies the change later. It stays pending if the member is killed or catches up
-     * from a snapshot instead, even if the other members have applied it.
+     * {@link #APPLIED} as soon as any member applies the change, even if the request has timed out by then.
      */
     PENDING
 }

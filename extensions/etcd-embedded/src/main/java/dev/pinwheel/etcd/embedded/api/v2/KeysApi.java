@@ -81,22 +81,18 @@ final class KeysApi {
         if (operation instanceof Get get && !get.quorum()) {
             return response(replica.read(get), parameters);
         }
-        // A separate stage, because the journal must also show changes that are applied after the timeout.
-        CompletableFuture<AppliedResult> recorded =
-                replica.propose(operation).thenApply(applied -> record(applied, record));
+        CompletableFuture<AppliedResult> proposed = replica.propose(operation, result -> record(result, record));
         KeysException timeout = new KeysException(KeysErrorCode.RAFT_INTERNAL, "etcdserver: request timed out");
         return PendingResponse.of(
-                recorded.thenApply(applied -> response(applied, parameters)),
+                proposed.thenApply(applied -> response(applied, parameters)),
                 cluster.requestTimeout(),
                 failure(timeout.at(0)));
     }
 
-    private static AppliedResult record(AppliedResult applied, RequestRecord record) {
-        if (applied.result() instanceof OperationResult.Done done
-                && done.event().action() != Action.GET) {
+    private static void record(OperationResult result, RequestRecord record) {
+        if (result instanceof OperationResult.Done done && done.event().action() != Action.GET) {
             record.applied(done.index());
         }
-        return applied;
     }
 
     private static Key key(String path) {
