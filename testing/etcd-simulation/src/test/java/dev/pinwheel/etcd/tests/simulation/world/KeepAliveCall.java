@@ -57,8 +57,12 @@ final class KeepAliveCall extends ServerCall {
                 }
             });
         }
-        // A renewal that was forwarded to a lost leader gets no answer.
-        if (reachesLeader || member.knownLeader.isEmpty()) {
+        // A renewal hangs if it is forwarded to a frozen leader or across a partition. A stopped or deposed leader
+        // rejects it, so etcd forwards it to the next one.
+        boolean hangs = member.knownLeader
+                .filter(known -> !member.isUp() || (known.isRunning() && !known.isUp()))
+                .isPresent();
+        if (reachesLeader || !hangs) {
             withLeader(() -> renew(request, id));
         }
     }
