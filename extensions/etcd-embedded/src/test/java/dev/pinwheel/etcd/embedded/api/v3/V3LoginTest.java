@@ -76,6 +76,22 @@ final class V3LoginTest {
     }
 
     @Test
+    void login_duringShortPartition_checksThePasswordOnceHealed() throws IOException {
+        Content wrongPassword = request -> request.text(1, "root").text(2, "wrong");
+        follower.isolate();
+        try (TestCall valid = start(follower, AUTH + "Authenticate", Map.of(), ROOT);
+                TestCall invalid = start(follower, AUTH + "Authenticate", Map.of(), wrongPassword)) {
+            valid.awaitServer();
+            invalid.awaitServer();
+            follower.heal();
+
+            assertThat(status(valid).code()).isZero();
+            assertThat(status(invalid))
+                    .isEqualTo(new GrpcStatus(3, "etcdserver: authentication failed, invalid user ID or password"));
+        }
+    }
+
+    @Test
     void login_atHeldBackMember_succeeds() throws IOException {
         follower.holdBack();
         etcd.members().get(2).becomeLeader(); // Adds a log entry that the follower does not apply.
