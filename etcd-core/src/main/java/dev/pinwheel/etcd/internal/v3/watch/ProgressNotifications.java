@@ -49,6 +49,9 @@ final class ProgressNotifications<W> {
     private long highestRevision;
 
     @GuardedBy("this")
+    private long firstRevision = NOT_CREATED;
+
+    @GuardedBy("this")
     private boolean hasCreated;
 
     @GuardedBy("this")
@@ -76,6 +79,7 @@ final class ProgressNotifications<W> {
     /** Records that the member has created a watch while its store was at {@code revision}. */
     synchronized void onCreated(W watch, long revision) {
         hasCreated = true;
+        firstRevision = Math.min(firstRevision, revision);
         onStoreRevision(revision);
         Known known = watches.get(watch);
         if (known != null) {
@@ -91,6 +95,15 @@ final class ProgressNotifications<W> {
     /** Records a revision that the member's store has reached. */
     synchronized void onStoreRevision(long revision) {
         highestRevision = Math.max(highestRevision, revision);
+    }
+
+    /**
+     * Returns the highest revision that is known to follow {@code revision} without a restore in between, or
+     * {@code revision} itself. A restore ends every stream to a member, so all revisions on one stream belong to the
+     * same history. A stream to a proxy can outlive a restore, but is never trusted.
+     */
+    synchronized long sameHistoryUntil(long revision) {
+        return isTrusted && firstRevision <= revision ? Math.max(revision, highestRevision) : revision;
     }
 
     /** Returns whether the notifications of this stream can be trusted. */

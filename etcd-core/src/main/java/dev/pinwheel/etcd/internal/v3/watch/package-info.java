@@ -26,8 +26,7 @@
  *   <li>A progress notification moves it past the notified revision, but only if the member had the watch when it
  *       computed the notification; see {@link ProgressNotifications}.
  *   <li>A mirror ({@link MirrorWatch}) moves it past a revision at which a read has found the range equal to its
- *       entries. It never skips a compacted revision, which may hide a restore, but reloads the range
- *       ({@code Recheck}).
+ *       entries. If a compacted revision may hide a restore, it reloads the range instead ({@code Recheck}).
  * </ul>
  *
  * <p><b>Gaps.</b> A watch has a gap if etcd has compacted the revision {@code next}, if another cluster responds, or if

@@ -24,6 +24,18 @@ class ProgressNotificationsTest {
         assertThat(notifications.onNotification(9, RECENT)).containsExactly("new");
     }
 
+    @Test // V5.11
+    void restore_isRuledOutOnlyBetweenTheRevisionsOfATrustedStream() {
+        create("old", 3, 5);
+        create("new", 10, 9);
+        assertThat(notifications.sameHistoryUntil(4)).isEqualTo(4);
+        assertThat(notifications.sameHistoryUntil(5)).isEqualTo(9);
+        assertThat(notifications.sameHistoryUntil(12)).isEqualTo(12);
+
+        notifications.distrust();
+        assertThat(notifications.sameHistoryUntil(5)).isEqualTo(5);
+    }
+
     @Test
     void higherRevision_settlesDroppedRequests() {
         create("old", 5, 9);
