@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,11 +54,13 @@ class SameAsAfterRestartTest extends ManualReloadFixture {
         CHANGE,
         REMOVE,
         SWAP,
+        MOVE,
         BREAK,
         REVERT
     }
 
-    private record Line(String name, String value) {}
+    /** A line in one of the two edited documents, 0 or 1. */
+    private record Line(String name, String value, int document) {}
 
     @Test
     void randomEdits_giveTheSameConfigurationAsARestart() {
@@ -79,6 +82,7 @@ class SameAsAfterRestartTest extends ManualReloadFixture {
                     reload(running, broken);
                     assertThat(states(running)).as(description).containsExactly("refused");
                 }
+                case MOVE -> lines = moveToOtherDocument(lines);
                 case REVERT -> lines = pick(history);
                 default -> lines = apply(edit, lines);
             }
@@ -91,6 +95,45 @@ class SameAsAfterRestartTest extends ManualReloadFixture {
                     .as("%s: %s", description, file)
                     .containsAllEntriesOf(afterRestart(running.getBean(LoggingSystem.class), file));
         }
+    }
+
+    @Test
+    void listMovedBetweenDocuments_isBoundFromTheLaterOne() {
+        sources.add(Scoped.class);
+        String first = "scoped.hosts[0]=a";
+        String last = "scoped.hosts[1]=b";
+        String whole = "scoped.hosts=c,d";
+        ApplicationContext context = startWith(List.of(first, "#---", first, last));
+        Scoped scoped = context.getBean(Scoped.class);
+
+        reload(context, List.of(first, last, "#---", first));
+        assertThat(scoped.getHosts()).containsExactly("a");
+
+        reload(context, List.of(first, "#---", first, last));
+        assertThat(scoped.getHosts()).containsExactly("a", "b");
+
+        reload(context, List.of(whole, "#---", first));
+        reload(context, List.of(first, "#---", whole));
+        assertThat(scoped.getHosts()).containsExactly("c", "d");
+    }
+
+    /**
+     * Moves a section's last line from the document with more of its lines, so that a list entry often keeps its index.
+     */
+    private List<Line> moveToOtherDocument(List<Line> before) {
+        List<String> section = random.nextBoolean() ? List.of(HOST) : pick(SECTIONS);
+        List<Line> candidates = before.stream()
+                .filter(line -> section.contains(line.name()))
+                .collect(Collectors.groupingBy(Line::document))
+                .values()
+                .stream()
+                .max(Comparator.comparingInt(List::size))
+                .orElseThrow();
+        Line last = candidates.get(candidates.size() - 1);
+        List<Line> lines = new ArrayList<>(before);
+        lines.remove(lines.lastIndexOf(last));
+        lines.add(new Line(last.name(), last.value(), 1 - last.document()));
+        return lines;
     }
 
     private List<Line> apply(Edit edit, List<Line> before) {
@@ -115,16 +158,21 @@ class SameAsAfterRestartTest extends ManualReloadFixture {
 
     private static List<String> render(List<Line> lines) {
         List<String> file = new ArrayList<>(List.of("logging.group.team=test.member"));
-        int index = 0;
-        for (Line line : lines) {
-            String name = line.name().equals(HOST) ? "scoped.hosts[" + index++ + "]" : line.name();
-            file.add(name + "=" + line.value());
+        for (int document = 0; document < 2; document++) {
+            file.add("#---");
+            int index = 0;
+            for (Line line : lines) {
+                if (line.document() == document) {
+                    String name = line.name().equals(HOST) ? "scoped.hosts[" + index++ + "]" : line.name();
+                    file.add(name + "=" + line.value());
+                }
+            }
         }
         return file;
     }
 
     private Line randomLine(String name) {
-        return new Line(name, pick(VALUES));
+        return new Line(name, pick(VALUES), random.nextInt(2));
     }
 
     private <T> T pick(List<T> options) {
