@@ -25,6 +25,11 @@ public final class SetupException extends RuntimeException {
         this.remedy = remedy;
     }
 
+    /** Returns a copy with more sentences after the remedy. */
+    public SetupException withAdvice(String advice) {
+        return new SetupException(problem, remedy + " " + advice, getCause());
+    }
+
     /** Reports a failed start without a stack trace. */
     @Order(Ordered.HIGHEST_PRECEDENCE)
     static final class Analyzer extends AbstractFailureAnalyzer<SetupException> {
