@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.spring.internal.config.ConfigStatus;
+import dev.pinwheel.etcd.spring.internal.reload.WaitingRefresh;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.List;
@@ -14,6 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.cloud.context.config.annotation.RefreshScope;
+import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
+import org.springframework.cloud.endpoint.RefreshEndpoint;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.Lifecycle;
 import org.springframework.test.util.ReflectionTestUtils;
@@ -68,6 +71,37 @@ class BlockedReloadTest extends ApplicationFixture {
 
         assertThat(stopped).succeedsWithin(LIMIT);
         assertThat(output).doesNotContain(WARNING);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void refreshRequest_returns503WhileTheBeanIsBusy(boolean hasChange) {
+        sources.addAll(List.of(Busy.class, RefreshEndpoint.class));
+        ConfigurableApplicationContext context = start(OPTIONAL_IMPORT, "pinwheel.etcd.config.watch=false");
+        if (hasChange) {
+            etcd.kv().put("app/shop/limit", "2");
+        }
+        Lifecycle watch = context.getBean("etcdConfigWatch", Lifecycle.class);
+        WaitingRefresh endpoint = context.getBean(WaitingRefresh.class);
+        CompletableFuture<Void> reachedBeans = new CompletableFuture<>();
+        context.addApplicationListener(event -> {
+            if (event instanceof EnvironmentChangeEvent) {
+                reachedBeans.complete(null);
+            }
+        });
+        CompletableFuture<Integer> firstStatus = new CompletableFuture<>();
+
+        context.getBean(Busy.class).during(() -> {
+            new Thread(() -> firstStatus.complete(endpoint.refresh().getStatus())).start();
+            assertThat(reachedBeans).succeedsWithin(LIMIT);
+            ReflectionTestUtils.setField(watch, "requestTimeout", Duration.ofMillis(200));
+
+            assertThat(CompletableFuture.supplyAsync(() -> endpoint.refresh().getStatus()))
+                    .succeedsWithin(LIMIT)
+                    .isEqualTo(503);
+        });
+
+        assertThat(firstStatus).succeedsWithin(LIMIT).isEqualTo(200);
     }
 
     private ConfigurableApplicationContext startAndAwaitFirstReload(CapturedOutput output) {

@@ -10,4 +10,7 @@ sealed interface Outcome {
     record Refused(String reason) implements Outcome {}
 
     record NotRead(String reason) implements Outcome {}
+
+    /** The request timed out while the application's beans held up the reload, which continues. */
+    record Blocked(String reason) implements Outcome {}
 }
