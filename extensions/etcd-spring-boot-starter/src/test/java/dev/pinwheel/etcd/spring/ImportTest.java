@@ -189,6 +189,7 @@ class ImportTest extends ApplicationFixture {
         "pinwheel.etcd.ssl.bundle=missing, no SSL bundle \"missing\"",
         "pinwheel.etcd.transport=missing, no etcd transport named",
         "pinwheel.etcd.deadline=0s, deadline",
+        "pinwheel.etcd.startup-timeout=0s, startupTimeout",
         "pinwheel.etcd.response-timeout=-1s, imeout"
     })
     @Tag("slow")
