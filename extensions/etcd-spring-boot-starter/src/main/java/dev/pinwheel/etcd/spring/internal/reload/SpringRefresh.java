@@ -1,9 +1,11 @@
 package dev.pinwheel.etcd.spring.internal.reload;
 
+import dev.pinwheel.etcd.spring.internal.config.BindFailures;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.commons.logging.LogFactory;
 import org.springframework.cloud.endpoint.RefreshEndpoint;
 
 /**
@@ -28,6 +30,18 @@ final class SpringRefresh implements Runnable {
                 names.completeExceptionally(e);
             }
         }
+    }
+
+    /** Logs the failure, if any, of a refresh whose request has timed out. */
+    @SuppressWarnings("FutureReturnValueIgnored") // The callback only logs.
+    void logOnFailure() {
+        names.whenComplete((changed, failure) -> {
+            if (failure != null) {
+                LogFactory.getLog(SpringRefresh.class)
+                        .warn("Spring Cloud's refresh failed for a request that timed out. "
+                                + BindFailures.describe(failure) + " Send the request again");
+            }
+        });
     }
 
     /** Runs the refresh unless the reload already has, and returns the changed properties or rethrows its failure. */
