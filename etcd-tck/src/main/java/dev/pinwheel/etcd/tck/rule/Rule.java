@@ -165,6 +165,11 @@ public enum Rule {
                     + " within 5 s it stops all threads",
             "keep a set of open exchanges and fail them; close idle and half-open connections; end pools and timers"),
 
+    T4_7(
+            REQUIRED,
+            "withdraw returns true only if no byte of the request has been sent, and none ever will be",
+            "decide between sending and withdrawing in one atomic step; when in doubt, return false and change nothing"),
+
     T5_1(REQUIRED, "a failure has the stack's exception as its cause", "pass the cause on"),
     T5_2(
             REQUIRED,
@@ -386,7 +391,7 @@ public enum Rule {
     /** Returns whether the hint can explain why an exchange has failed that had to succeed. */
     public boolean hintExplainsFailure() {
         return switch (this) {
-            case T1_3, T1_4, T1_8, T2_2, T2_7, T3_2, T4_1, T4_4, T4_5, T5_4, T5_8, T6_5, T7_1, T7_2, T7_4 -> true;
+            case T1_3, T1_4, T1_8, T2_2, T2_7, T3_2, T4_1, T4_4, T4_5, T4_7, T5_4, T5_8, T6_5, T7_1, T7_2, T7_4 -> true;
             case T8_1, T8_4, T8_5, T8_7, T8_10, T8_11, T8_12, T9_2 -> true;
             default -> false;
         };

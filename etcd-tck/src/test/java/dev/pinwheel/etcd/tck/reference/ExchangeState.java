@@ -25,6 +25,7 @@ final class ExchangeState {
     private boolean over;
     private boolean sparing;
     private boolean inBody;
+    private boolean isWithdrawn;
 
     ExchangeState(Flaws flaws) {
         this.flaws = flaws;
@@ -97,8 +98,20 @@ final class ExchangeState {
 
     /** The exchange has come so far. */
     synchronized void enter(Phase next) throws EndedEarly {
+        if (isWithdrawn) {
+            throw new EndedEarly();
+        }
         phase = next;
         check();
+    }
+
+    /** Ends the exchange if sending has not started (T4.7). */
+    synchronized boolean withdraw() {
+        if (phase.isNotSent()) {
+            isWithdrawn = true;
+            early(new TransportException(Kind.CANCELLED, true, "withdrawn", null));
+        }
+        return isWithdrawn;
     }
 
     /** From now on an early end closes this connection. */

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -68,6 +69,23 @@ final class ReferenceExchange implements Exchange {
     @Override
     public void cancel() {
         end(Kind.CANCELLED, "cancelled by the listener", null);
+    }
+
+    @Override
+    public boolean withdraw() {
+        boolean wasUnsent = state.phase().isNotSent();
+        if (flaws.has(Flaw.SENDS_A_WITHDRAWN_REQUEST)) {
+            return wasUnsent;
+        }
+        if (wasUnsent && flaws.has(Flaw.WITHDRAWS_IN_TWO_STEPS)) {
+            LockSupport.parkNanos(50_000);
+            state.withdraw();
+            return true;
+        }
+        if (!wasUnsent && flaws.has(Flaw.CANCELS_IF_TOO_LATE_TO_WITHDRAW)) {
+            cancel();
+        }
+        return state.withdraw();
     }
 
     void close() {
