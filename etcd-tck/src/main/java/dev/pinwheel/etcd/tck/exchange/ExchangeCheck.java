@@ -86,6 +86,7 @@ public final class ExchangeCheck {
     public void run(Sample sample) throws InterruptedException, ExecutionException {
         try (Fixture fixture = newFixture()) {
             new SampleRun(sample, fixture, clientTls, serverTls).run();
+            fixture.closeAndCheckLeaks();
         }
     }
 

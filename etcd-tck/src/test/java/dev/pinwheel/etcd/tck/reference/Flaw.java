@@ -94,6 +94,8 @@ enum Flaw {
     LEAKS_A_THREAD_ON_CLOSE(T4_6),
     KEEPS_IDLE_THREADS(T4_6),
     SENDS_AFTER_CLOSE(T4_6),
+    LEAKS_THE_SOCKET_OF_A_MALFORMED_RESPONSE(T4_6),
+    LEAKS_SOCKETS_THAT_THE_SERVER_CLOSED(T4_6),
     SENDS_A_WITHDRAWN_REQUEST(T4_7),
     WITHDRAWS_IN_TWO_STEPS(T4_7),
     CANCELS_IF_TOO_LATE_TO_WITHDRAW(T4_7),
@@ -229,6 +231,19 @@ enum Flaw {
         return breaks.stream()
                 .anyMatch(rule ->
                         rule.isAddedWithRoutes() || rule == T1_8 || rule.id().startsWith("T9."));
+    }
+
+    /** Whether only the check after each test finds the flaw. {@link LeakedSocketsTest} covers these. */
+    boolean needsLeakCheck() {
+        return this == LEAKS_THE_SOCKET_OF_A_MALFORMED_RESPONSE || this == LEAKS_SOCKETS_THAT_THE_SERVER_CLOSED;
+    }
+
+    /** Whether the flaw may also leak a socket, in addition to breaking its rules. */
+    boolean leaksAsSideEffect() {
+        return this == LEAKS_A_DRAINING_CONNECTION
+                || this == LOSES_A_CONNECTION_WHEN_A_LISTENER_THROWS
+                || this == LEAVES_THE_CONNECTION_OPEN_AFTER_CANCEL
+                || this == LEAVES_THE_HANDSHAKE_OPEN_AFTER_CANCEL;
     }
 
     boolean isAboutCalls() {

@@ -21,6 +21,9 @@ class FlawedTransportTck extends TransportTck {
     FlawedTransportTck(Flaw flaw, Timeouts timeouts) {
         this.flaw = flaw;
         this.timeouts = timeouts;
+        if (flaw.leaksAsSideEffect()) {
+            skip("T4.6", "whether a passing test leaks a socket depends on timing");
+        }
         for (Rule rule : Rule.values()) {
             boolean costly = rule.level() == Level.OPTIONAL || COSTLY.contains(rule);
             if (costly && !flaw.breaks().contains(rule)) {

@@ -71,6 +71,7 @@ class FlawedTransportsTest {
             flaws = EnumSet.copyOf(
                     Arrays.stream(wanted.split(",")).map(Flaw::valueOf).toList());
         }
+        flaws.removeIf(Flaw::needsLeakCheck);
         if (!Host.IPV6.isAvailable()) {
             flaws.remove(Flaw.DROPS_THE_BRACKETS_OF_IPV6);
         }

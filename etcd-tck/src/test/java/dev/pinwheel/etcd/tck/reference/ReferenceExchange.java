@@ -167,6 +167,14 @@ final class ReferenceExchange implements Exchange {
             boolean finished = exchange(connection);
             state.finish();
             canBeKept = finished;
+        } catch (IOException failed) {
+            if (flaws.has(
+                    failed instanceof MalformedResponse
+                            ? Flaw.LEAKS_THE_SOCKET_OF_A_MALFORMED_RESPONSE
+                            : Flaw.LEAKS_SOCKETS_THAT_THE_SERVER_CLOSED)) {
+                connection = null;
+            }
+            throw failed;
         } finally {
             if (isPooledEarly) {
                 // The pool has the connection already.

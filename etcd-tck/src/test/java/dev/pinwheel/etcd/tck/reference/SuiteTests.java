@@ -38,8 +38,12 @@ final class SuiteTests {
 
     /** Runs the tests on a transport with this flaw, and returns the failures in their order. */
     static List<BrokenRuleError> failures(Flaw flaw, EngineTestKit.Builder tests) {
+        return failures(flaw, tests, 1);
+    }
+
+    static List<BrokenRuleError> failures(Flaw flaw, EngineTestKit.Builder tests, double timeFactor) {
         return tests.configurationParameter(FlawParameters.FLAW, flaw.name())
-                .configurationParameter(FlawParameters.TIME_FACTOR, "1")
+                .configurationParameter(FlawParameters.TIME_FACTOR, String.valueOf(timeFactor))
                 .execute()
                 .testEvents()
                 .failed()
