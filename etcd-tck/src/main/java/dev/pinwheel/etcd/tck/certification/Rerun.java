@@ -1,6 +1,8 @@
 package dev.pinwheel.etcd.tck.certification;
 
+import dev.pinwheel.etcd.tck.matrix.Cell;
 import java.lang.reflect.Method;
+import java.util.List;
 import java.util.Optional;
 
 /** Says how to run one test again. */
@@ -27,6 +29,13 @@ public final class Rerun {
     /** Returns a command that names no class, because Surefire would compare the name with the suite's own classes. */
     public static String command(Method test) {
         return "mvn test -Dtest='*#" + test.getName() + "'";
+    }
+
+    /** Returns a command for one invocation of a test. In the state matrix, it selects only that cell. */
+    static String command(Method test, List<Object> arguments) {
+        return arguments.get(0) instanceof Cell cell
+                ? command(test) + " -D" + Cell.PROPERTY + "=" + cell.id()
+                : command(test);
     }
 
     /** Returns a command that plays the same samples of a random test. They also depend on their number. */

@@ -7,5 +7,7 @@ enum Ending {
     FAILED,
     CANCELLED,
     CLOSED,
+    /** With a failure that proves that the request was not processed. */
+    WITHDRAWN,
     ANY
 }

@@ -64,6 +64,11 @@ final class Http1Responder {
         }
 
         @Override
+        public void stopUpload() {
+            // The client has to either finish the upload or close the connection.
+        }
+
+        @Override
         public void headers(List<Header> fields) {
             List<String> lines = new ArrayList<>(List.of("Transfer-Encoding: chunked"));
             fields.forEach(field -> lines.add(field.name() + ": " + field.value()));

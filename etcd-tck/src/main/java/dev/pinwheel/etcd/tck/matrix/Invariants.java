@@ -24,6 +24,10 @@ final class Invariants {
     static Optional<Violation> check(Call call, Rule isolationRule) throws InterruptedException {
         Optional<Violation> found = call.listener().violations().stream() // These include a second terminal signal.
                 .findFirst()
+                .or(() -> require(
+                        call.expected() != Ending.WITHDRAWN || !call.served().hasArrived(),
+                        Rule.T4_7,
+                        "withdraw returned true, but the server received the request"))
                 .or(() -> checkAtMostOnce(call))
                 .or(() -> checkEnding(call, isolationRule))
                 .or(() -> checkBodies(call));
@@ -54,6 +58,8 @@ final class Invariants {
             case FAILED -> require(failure.isPresent(), Rule.T3_11, seen);
             case CANCELLED -> require(kind.equals(Optional.of(Kind.CANCELLED)), Rule.T4_2, seen);
             case CLOSED -> require(kind.equals(Optional.of(Kind.CLOSED)), Rule.T4_6, seen);
+            case WITHDRAWN ->
+                require(failure.filter(TransportException::provesUnprocessed).isPresent(), Rule.T4_7, seen);
             case ANY -> Optional.empty();
         };
     }
@@ -61,7 +67,7 @@ final class Invariants {
     private static Optional<Violation> checkBodies(Call call) {
         ServedCall served = call.served();
         // Read the flags first, because the bodies may still be growing.
-        boolean isRequestWhole = served.isFullyReceived();
+        boolean isRequestWhole = served.isFullyReceived() && !served.isEarly();
         boolean isResponseWhole = call.listener().signals().contains(Signal.COMPLETE);
         byte[] response = call.listener().body().getBytes(ISO_8859_1);
         Rule requestRule = served.plan().hasOpenBody() ? Rule.T8_3 : Rule.T6_2;
@@ -82,9 +88,7 @@ final class Invariants {
                 .allMatch(field -> received.all(field.name()).equals(List.of(field.value())));
         // A call that the client has aborted may still see the server's late headers.
         return require(
-                isIntact || call.expected() != Ending.COMPLETED,
-                isolationRule,
-                "wrong response headers; does the stack decode the headers of cancelled streams? " + received);
+                isIntact || call.expected() != Ending.COMPLETED, isolationRule, "wrong response headers: " + received);
     }
 
     private static Optional<Violation> require(boolean condition, Rule rule, String seen) {

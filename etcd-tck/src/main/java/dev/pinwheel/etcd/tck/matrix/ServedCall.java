@@ -21,6 +21,9 @@ final class ServedCall {
     private final ByteArrayOutputStream received = new ByteArrayOutputStream();
     private final CountDownLatch fullyReceived = new CountDownLatch(1);
     private final CountDownLatch resumed = new CountDownLatch(1);
+    private final CountDownLatch mayRespond = new CountDownLatch(1); // Resumed, or responding early.
+    private final CountDownLatch mayFinish = new CountDownLatch(1); // Fully received, or responding early.
+    private volatile boolean isEarly;
 
     ServedCall(String path, Plan plan) {
         this.path = path;
@@ -61,32 +64,50 @@ final class ServedCall {
         received.writeBytes(bytes);
         if (isLast) {
             fullyReceived.countDown();
+            mayFinish.countDown();
         }
     }
 
     void respond(ServerStream stream) throws InterruptedException {
         holdAt(Hold.WINDOW);
-        stream.openWindow();
+        if (!isEarly) {
+            stream.openWindow();
+        }
         if (!plan.hasOpenBody()) {
-            fullyReceived.await();
+            mayFinish.await();
         }
         holdAt(Hold.RESPONSE_HEADERS);
         stream.headers(responseHeaders());
         stream.data(Arrays.copyOf(response, response.length - 1), false);
         holdAt(Hold.RESPONSE_END);
-        fullyReceived.await();
+        mayFinish.await();
         stream.data(new byte[] {response[response.length - 1]}, true);
+        if (isEarly) {
+            stream.stopUpload();
+        }
+    }
+
+    /** Sends the whole response without waiting for the rest of the request. */
+    void respondEarly() {
+        isEarly = true;
+        mayRespond.countDown();
+        mayFinish.countDown();
+    }
+
+    boolean isEarly() {
+        return isEarly;
     }
 
     /** Waits for {@link #resume} if the plan holds the call at this point. */
     void holdAt(Hold point) throws InterruptedException {
         if (plan.hold() == point) {
-            resumed.await();
+            (point == Hold.SOCKET ? resumed : mayRespond).await();
         }
     }
 
     void resume() {
         resumed.countDown();
+        mayRespond.countDown();
     }
 
     /** Returns how many times the request headers have arrived. */

@@ -16,6 +16,9 @@ sealed interface ServerStream permits Http1Responder.Response, Http2Responder.Re
     /** Lets the client send the whole request. */
     void openWindow();
 
+    /** Tells the client, after a complete response, that the rest of the request is not needed. */
+    void stopUpload();
+
     /** Sends status 200 with these headers. */
     void headers(List<Header> fields);
 

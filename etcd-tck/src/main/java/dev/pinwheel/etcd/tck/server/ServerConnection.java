@@ -126,6 +126,11 @@ public final class ServerConnection {
         }
     }
 
+    /** Sends FIN, but can still read. Any thread may call this. */
+    public void shutdownOutput() throws IOException {
+        socket.shutdownOutput();
+    }
+
     /** Returns a TLS connection on top of this one, which must not have been read from. */
     public ServerConnection startTls(TlsOptions tls) throws IOException {
         return new ServerConnection(tls.wrap(socket), Pacing.EVEN, log);

@@ -40,6 +40,14 @@ class TestRunTest {
     }
 
     @Test
+    void timeoutWithOpenExchange_showsItsProgress() {
+        new OpenExchanges().start(fixture.unlimited());
+
+        assertThatThrownBy(this::runTestThatTimesOut)
+                .hasMessageContaining("an exchange is still open: signals [START], 0 response bytes");
+    }
+
+    @Test
     void waitForHeadAfterFailure_namesTheFailure() {
         assertThatThrownBy(listener::awaitHead).hasMessageEndingWith("the exchange ended with " + lost);
     }
@@ -48,7 +56,7 @@ class TestRunTest {
     private void runTestThatTimesOut() throws Throwable {
         PlannedTest planned =
                 new PlannedTest(getClass(), getClass().getDeclaredMethod("runTestThatTimesOut"), Variant.FIRST);
-        new TestRun("test", planned, Timeouts.DEFAULT)
+        new TestRun("test", planned, Timeouts.DEFAULT, "mvn test")
                 .run(
                         () -> {
                             throw new AssertionError("late");

@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.tck.matrix;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,8 +17,21 @@ class CellTest {
     }
 
     @Test
+    void id_selectsItsCell() {
+        assertThat(Cell.sample())
+                .allSatisfy(cell -> assertThat(Cell.parse(cell.id())).isEqualTo(cell));
+    }
+
+    @Test
+    void idOfImpossibleCell_isRejected() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Cell.parse("HTTP_1-IDLE-GOAWAY"))
+                .withMessageStartingWith("etcd.tck.cell must name a cell of the matrix: \"HTTP_1-IDLE-GOAWAY\"");
+    }
+
+    @Test
     void sample_coversEveryProtocolStateAndEvent() {
-        List<Cell> sample = Cell.all().stream().filter(Cell::isInSample).toList();
+        List<Cell> sample = Cell.sample();
         assertThat(sample).extracting(Cell::protocol).contains(Protocol.values());
         assertThat(sample).extracting(Cell::state).contains(State.values());
         assertThat(sample).extracting(Cell::event).contains(Event.values());

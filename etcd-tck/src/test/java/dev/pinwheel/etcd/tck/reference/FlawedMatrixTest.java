@@ -14,10 +14,11 @@ import dev.pinwheel.etcd.tck.rule.BrokenRuleError;
 import dev.pinwheel.etcd.tck.rule.Rule;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** For each invariant of the state matrix, a transport that breaks it fails a cell. */
+/** For each invariant and event of the state matrix, a transport that gets it wrong fails a cell. */
 @Tag("slow")
 class FlawedMatrixTest {
     private static final Timeouts SHORT = new Timeouts(1, Duration.ofSeconds(2), Duration.ofSeconds(2));
@@ -40,14 +41,45 @@ class FlawedMatrixTest {
         KEEPS_THE_PLACE_OF_A_RESET_STREAM, HTTP_2, QUEUED, STREAM_RESET, T2_4
         LEAKS_A_DRAINING_CONNECTION, HTTP_2, DRAINING, CLOSE, T4_6
         LEAKS_A_THREAD_ON_CLOSE, HTTP_1, IDLE, CLOSE, T4_6
+        # Each remaining event
+        SENDS_A_WITHDRAWN_REQUEST, HTTP_1, QUEUED, WITHDRAW, T4_7
+        CANCELS_IF_TOO_LATE_TO_WITHDRAW, HTTP_1, AWAITING_HEADERS, WITHDRAW, T4_7
+        WIDENS_ONLY_NEW_STREAMS, HTTP_2, DRAINING, SETTINGS_RAISED, T6_7
+        KEEPS_THE_CONNECT_TIMEOUT_FOR_READS, HTTP_2_TLS, OPEN_STREAM, CONNECT_TIMEOUT, T6_5
+        FAILS_A_FIXED_BODY_ON_AN_EARLY_RESPONSE, HTTP_2, UPLOAD_BLOCKED_BY_WINDOW, EARLY_RESPONSE, T8_11
+        IGNORES_A_LOWER_WINDOW, HTTP_2, UPLOAD_BLOCKED_BY_WINDOW, SETTINGS_LOWERED, T6_4
+        IGNORES_A_LOWER_FRAME_SIZE, HTTP_2, AWAITING_HEADERS, SETTINGS_LOWERED, T6_4
+        IGNORES_THE_HPACK_TABLE_SIZE, HTTP_2, OPEN_STREAM, SETTINGS_LOWERED, T6_4
+        REJECTS_UNKNOWN_SETTINGS, HTTP_2, QUEUED, SETTINGS_RAISED, T6_4
+        ENDS_STREAMS_AT_A_LIMIT_OF_ZERO, HTTP_2, OPEN_STREAM, STREAM_LIMIT_ZERO, T6_4
+        REJECTS_A_PING_WHILE_DRAINING, HTTP_2, DRAINING, PING, T8_7
+        REJECTS_UNKNOWN_FRAMES, HTTP_2, AWAITING_HEADERS, IGNORABLE_FRAMES, T3_7
+        DELIVERS_PADDING, HTTP_2, RESPONSE_PAUSED, PADDING, T3_7
+        KEEPS_REQUESTS_QUEUED_AFTER_GOAWAY, HTTP_2, QUEUED, GOAWAY, T7_1
+        FORGETS_A_BLOCKED_UPLOAD_AT_END_OF_INPUT, HTTP_2, UPLOAD_BLOCKED_BY_WINDOW, HALF_CLOSE, T2_4
         """)
     void flawedTransport_failsCell(Flaw flaw, Protocol protocol, State state, Event event, Rule rule) {
         Cell cell = new Cell(protocol, state, event);
         BrokenRuleError failure = failure(flaw, cell, SHORT);
-        if (!failure.rules().contains(rule)) { // On a busy machine, an earlier step may have timed out.
+        // On a busy machine, an earlier step may have timed out.
+        if (!failure.rules().contains(rule) || failure.seen().contains("before the event")) {
             failure = failure(flaw, cell, Timeouts.DEFAULT);
         }
-        assertThat(failure).hasMessageStartingWith(rule.id() + ": ").hasMessageContaining("in cell [" + cell + "]");
+        assertThat(failure)
+                .hasMessageStartingWith(rule.id() + ": ")
+                .hasMessageContaining("in cell [" + cell + "]")
+                .hasMessageNotContaining("before the event");
+    }
+
+    @Test
+    void timeout_showsProgressAndOnlyTheEventsHint() {
+        Cell cell = new Cell(Protocol.HTTP_2, State.QUEUED, Event.GOAWAY);
+
+        assertThat(failure(Flaw.KEEPS_REQUESTS_QUEUED_AFTER_GOAWAY, cell, new Timeouts(0.4)))
+                .hasMessageContaining("warm-up: signals [START, HEADERS, DATA, COMPLETE], 1000 response bytes")
+                .hasMessageContaining("subject: signals [START], 0 response bytes; the server saw no request")
+                .hasMessageContaining("check: do accepted streams continue after a GOAWAY")
+                .hasMessageNotContaining(Rule.T7_1.hint());
     }
 
     private static BrokenRuleError failure(Flaw flaw, Cell cell, Timeouts timeouts) {

@@ -6,12 +6,15 @@ import dev.pinwheel.etcd.embedded.request.Header;
 import dev.pinwheel.etcd.embedded.wire.http2.Frame;
 import dev.pinwheel.etcd.embedded.wire.http2.FrameReader;
 import dev.pinwheel.etcd.embedded.wire.http2.HpackDecoder;
+import dev.pinwheel.etcd.embedded.wire.http2.HpackEncoder;
 import dev.pinwheel.etcd.embedded.wire.http2.SendWindow;
 import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.TransportConfig;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
 import dev.pinwheel.etcd.spi.support.SerialExchange;
 import dev.pinwheel.etcd.tck.server.Http2Peer;
+import dev.pinwheel.etcd.tck.server.IndexingEncoder;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.ProtocolException;
@@ -49,12 +52,14 @@ final class Http2Connection {
     private final Socket socket = new Socket();
     private final ExecutorService writer; // Keeps a full socket from blocking the loop.
     private final HpackDecoder headers = new HpackDecoder();
+    private final IndexingEncoder indexing = new IndexingEncoder();
     private final SendWindow window = new SendWindow();
     private final Map<Integer, Http2Stream> streams = new TreeMap<>();
     private final Set<Integer> forgotten = new HashSet<>();
     private @Nullable OutputStream out; // Null until the connection is made.
     private @Nullable Deadline eviction;
     private long maxStreams = Long.MAX_VALUE;
+    private long frameSize = Frame.MAX_PAYLOAD;
     private int lostPlaces;
     private int guardedFrames;
     private long initialWindow = DEFAULT_WINDOW;
@@ -94,8 +99,8 @@ final class Http2Connection {
         return origin.equals(wanted) && !isLeaving && streams.size() + lostPlaces < maxStreams;
     }
 
-    boolean leadsTo(Origin wanted) {
-        return origin.equals(wanted);
+    boolean countsTowardLimitOf(Origin wanted) {
+        return origin.equals(wanted) && (!hasGoAway || flaws.has(Flaw.KEEPS_REQUESTS_QUEUED_AFTER_GOAWAY));
     }
 
     /** Returns the buffer from which a whole body is sent. */
@@ -184,7 +189,12 @@ final class Http2Connection {
             return; // Otherwise a server that answers between the reset and the close would hide the flaw.
         }
         try {
-            window.received(frame);
+            boolean lowersWindow = hasSettings
+                    && frame.type() == Frame.SETTINGS
+                    && frame.settings().getOrDefault(Frame.INITIAL_WINDOW_SIZE, Long.MAX_VALUE) < DEFAULT_WINDOW;
+            if (!lowersWindow || !flaws.has(Flaw.IGNORES_A_LOWER_WINDOW)) {
+                window.received(frame);
+            }
             if (frame.type() == Frame.SETTINGS && flaws.has(Flaw.WIDENS_ONLY_NEW_STREAMS)) {
                 undoWidening(frame);
             }
@@ -195,6 +205,10 @@ final class Http2Connection {
             end(new ProtocolException("too many frames of type " + frame.type()));
             return;
         }
+        if (isWronglyRejected(frame)) {
+            end(new ProtocolException("unexpected frame of type " + frame.type()));
+            return;
+        }
         switch (frame.type()) {
             case Frame.SETTINGS -> settingsReceived(frame);
             case Frame.WINDOW_UPDATE -> streams.values().forEach(Http2Stream::sendBody);
@@ -203,6 +217,19 @@ final class Http2Connection {
             case Frame.DATA, Frame.HEADERS, Frame.RST_STREAM -> receivedForStream(frame);
             default -> {}
         }
+    }
+
+    private boolean isWronglyRejected(Frame frame) {
+        return switch (frame.type()) {
+            case Frame.SETTINGS ->
+                (flaws.has(Flaw.REJECTS_UNKNOWN_SETTINGS)
+                                && frame.settings().keySet().stream()
+                                        .anyMatch(name -> name > Frame.MAX_HEADER_LIST_SIZE))
+                        || (flaws.has(Flaw.ENDS_STREAMS_AT_A_LIMIT_OF_ZERO)
+                                && frame.settings().getOrDefault(Frame.MAX_CONCURRENT_STREAMS, 1L) == 0);
+            case Frame.PING -> hasGoAway && flaws.has(Flaw.REJECTS_A_PING_WHILE_DRAINING);
+            default -> frame.type() > Frame.CONTINUATION && flaws.has(Flaw.REJECTS_UNKNOWN_FRAMES);
+        };
     }
 
     private boolean isFlood(Frame frame) {
@@ -228,6 +255,9 @@ final class Http2Connection {
     private void settingsReceived(Frame frame) {
         if (!frame.hasFlag(Frame.ACK)) {
             hasSettings = true;
+            if (flaws.has(Flaw.IGNORES_A_LOWER_FRAME_SIZE)) {
+                frameSize = Math.max(frameSize, frame.settings().getOrDefault(Frame.MAX_FRAME_SIZE, frameSize));
+            }
             long limit = frame.settings().getOrDefault(Frame.MAX_CONCURRENT_STREAMS, maxStreams);
             maxStreams = flaws.has(Flaw.READS_THE_STREAM_LIMIT_AS_SIGNED) ? (int) limit : limit;
             send(new Frame(Frame.SETTINGS, Frame.ACK, Frame.CONNECTION, new byte[0]));
@@ -260,7 +290,7 @@ final class Http2Connection {
     private void receivedForStream(Frame frame) {
         boolean isData = frame.type() == Frame.DATA;
         if (isData && !flaws.widensOnDelivery()) {
-            widen(Frame.CONNECTION, frame.payload().length);
+            widen(Frame.CONNECTION, frame.windowSize());
         }
         if (flaws.has(Flaw.SKIPS_LATE_TRAILERS)
                 && frame.hasFlag(Frame.END_STREAM)
@@ -289,7 +319,11 @@ final class Http2Connection {
             return;
         }
         if (isData) {
-            stream.dataReceived(frame.payload());
+            widen(frame.stream(), frame.padding());
+            stream.dataReceived(
+                    flaws.has(Flaw.DELIVERS_PADDING)
+                            ? Arrays.copyOf(frame.payload(), frame.windowSize())
+                            : frame.payload());
         } else {
             stream.headersReceived(fields);
         }
@@ -338,7 +372,8 @@ final class Http2Connection {
     private void end(IOException why) {
         close();
         Kind kind = isConnected() ? Kind.CONNECTION_LOST : kindBeforeConnected(why);
-        if (flaws.has(Flaw.FORGETS_A_BLOCKED_UPLOAD_ON_CONNECTION_LOSS)) {
+        if (flaws.has(Flaw.FORGETS_A_BLOCKED_UPLOAD_ON_CONNECTION_LOSS)
+                || (why instanceof EOFException && flaws.has(Flaw.FORGETS_A_BLOCKED_UPLOAD_AT_END_OF_INPUT))) {
             streams.keySet().removeIf(this::isBlocked);
         }
         if (flaws.has(Flaw.REPORTS_A_BACKLOGGED_CONNECTION_AS_UNSENT)
@@ -365,6 +400,14 @@ final class Http2Connection {
             Connector.closeQuietly(socket);
         }
         writer.shutdownNow();
+    }
+
+    long frameSize() {
+        return frameSize;
+    }
+
+    byte[] encode(List<Header> fields) {
+        return flaws.has(Flaw.IGNORES_THE_HPACK_TABLE_SIZE) ? indexing.encode(fields) : HpackEncoder.encode(fields);
     }
 
     SendWindow window() {

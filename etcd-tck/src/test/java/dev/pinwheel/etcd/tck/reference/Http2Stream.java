@@ -2,7 +2,6 @@ package dev.pinwheel.etcd.tck.reference;
 
 import dev.pinwheel.etcd.embedded.request.Header;
 import dev.pinwheel.etcd.embedded.wire.http2.Frame;
-import dev.pinwheel.etcd.embedded.wire.http2.HpackEncoder;
 import dev.pinwheel.etcd.spi.Headers;
 import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.ResponseHead;
@@ -77,7 +76,7 @@ final class Http2Stream implements SerialExchange.Stack {
         if (flaws.has(Flaw.LOGS_HEADERS_OF_HTTP2)) {
             System.getLogger(Http2Stream.class.getName()).log(System.Logger.Level.TRACE, fields::toString);
         }
-        connection.send(new Frame(Frame.HEADERS, Frame.END_HEADERS, id, HpackEncoder.encode(fields)));
+        connection.send(new Frame(Frame.HEADERS, Frame.END_HEADERS, id, connection.encode(fields)));
         sendBody();
     }
 
@@ -89,7 +88,7 @@ final class Http2Stream implements SerialExchange.Stack {
             return;
         }
         for (Part part = unsent.peek(); part != null; part = unsent.peek()) {
-            long allowed = Math.min(Frame.MAX_PAYLOAD, connection.window().available(id));
+            long allowed = Math.min(connection.frameSize(), connection.window().available(id));
             byte[] payload = new byte[(int) Math.max(0, Math.min(part.data().remaining(), allowed))];
             part.data().get(payload);
             boolean isSent = !part.data().hasRemaining();
@@ -155,7 +154,9 @@ final class Http2Stream implements SerialExchange.Stack {
         if (!isRequestComplete) {
             connection.send(Frame.ofNumbers(Frame.RST_STREAM, id, CANCEL));
         }
-        if (!isRequestComplete && flaws.has(Flaw.FAILS_IF_THE_REQUEST_IS_OPEN)) {
+        boolean needsWholeRequest = flaws.has(Flaw.FAILS_IF_THE_REQUEST_IS_OPEN)
+                || (!request.hasOpenBody() && flaws.has(Flaw.FAILS_A_FIXED_BODY_ON_AN_EARLY_RESPONSE));
+        if (!isRequestComplete && needsWholeRequest) {
             fail(Kind.CONNECTION_LOST, new IOException("the request is not complete"));
         } else if (trailers == null && isGrpcMessage() && flaws.has(Flaw.FAILS_WITHOUT_TRAILERS)) {
             fail(Kind.CONNECTION_LOST, new IOException("the response has no trailers"));
