@@ -228,7 +228,7 @@ final class Http2Connection {
                         || (flaws.has(Flaw.ENDS_STREAMS_AT_A_LIMIT_OF_ZERO)
                                 && frame.settings().getOrDefault(Frame.MAX_CONCURRENT_STREAMS, 1L) == 0);
             case Frame.PING -> hasGoAway && flaws.has(Flaw.REJECTS_A_PING_WHILE_DRAINING);
-            default -> frame.type() > Frame.CONTINUATION && flaws.has(Flaw.REJECTS_UNKNOWN_FRAMES);
+            default -> (frame.type() & 0xff) > Frame.CONTINUATION && flaws.has(Flaw.REJECTS_UNKNOWN_FRAMES);
         };
     }
 
