@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.tck.reference;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pinwheel.etcd.spi.TransportException.Kind;
@@ -8,6 +9,11 @@ import dev.pinwheel.etcd.tck.fixture.Fixture;
 import dev.pinwheel.etcd.tck.fixture.RecordingListener;
 import dev.pinwheel.etcd.tck.fixture.Timeouts;
 import dev.pinwheel.etcd.tck.server.RawServer;
+import dev.pinwheel.etcd.tck.server.ServerConnection;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Tag;
@@ -38,6 +44,21 @@ class LeakedSocketsTest {
             assertThat(server.openConnections())
                     .as("connections that the server sees, on any system")
                     .isOne();
+        }
+    }
+
+    /** When tests run in parallel, another server can take over the port of one that has closed. */
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void socketToAnotherServerOnTheSamePort_isNotALeak() throws IOException {
+        try (Fixture fixture = new Fixture(new ReferenceTransportFactory(Flaws.none()), SHORT)) {
+            int port = fixture.plain(ServerConnection::stall).uri("/").getPort();
+            try (ServerSocket other = new ServerSocket(port, 1, InetAddress.getByName("127.0.0.2"));
+                    Socket unrelated = new Socket()) {
+                unrelated.connect(other.getLocalSocketAddress());
+
+                assertThatCode(fixture::closeAndCheckLeaks).doesNotThrowAnyException();
+            }
         }
     }
 
