@@ -15,6 +15,9 @@ enum Flaw {
     /** Allowed, so it breaks no rule. */
     REFUSES_ALL_OPTIONS(),
 
+    /** Also allowed: a stack does not have to read from an idle connection. */
+    DELAYS_SETTINGS_ACKS_WHILE_IDLE(),
+
     /** Only the isolation test finds it, and no test of a rule. */
     ENDS_THE_CONNECTION_FOR_A_LATE_FRAME(),
 
@@ -231,6 +234,7 @@ enum Flaw {
                 || this == CANCELS_A_SHARED_CONNECT
                 || this == ENDS_ONE_WAITER_OF_A_FAILED_CONNECT
                 || this == LIMITS_RESETS
+                || this == DELAYS_SETTINGS_ACKS_WHILE_IDLE
                 || EnumSet.range(FORGETS_A_BLOCKED_UPLOAD_ON_CONNECTION_LOSS, LEAKS_A_DRAINING_CONNECTION)
                         .contains(this)
                 || this == REUSES_THE_BUFFER_OF_A_WAITING_BODY

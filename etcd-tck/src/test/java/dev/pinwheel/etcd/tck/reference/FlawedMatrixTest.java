@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.tck.reference;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.pinwheel.etcd.tck.fixture.Fixture;
@@ -80,6 +81,15 @@ class FlawedMatrixTest {
                 .hasMessageContaining("subject: signals [START], 0 response bytes; the server saw no request")
                 .hasMessageContaining("check: do accepted streams continue after a GOAWAY")
                 .hasMessageNotContaining(Rule.T7_1.hint());
+    }
+
+    @Test
+    void delayedSettingsAckOnIdleConnection_passes() {
+        Cell cell = new Cell(Protocol.HTTP_2, State.IDLE, Event.SETTINGS_LOWERED);
+        Flaws flaws = Flaws.only(Flaw.DELAYS_SETTINGS_ACKS_WHILE_IDLE);
+        try (Fixture fixture = new Fixture(new ReferenceTransportFactory(flaws), Timeouts.DEFAULT)) {
+            assertDoesNotThrow(() -> new CellRun(fixture).run(cell, fixture));
+        }
     }
 
     private static BrokenRuleError failure(Flaw flaw, Cell cell, Timeouts timeouts) {

@@ -67,6 +67,7 @@ final class Http2Connection {
     private int nextStream = 1;
     private final long started = System.nanoTime();
     private boolean hasSettings;
+    private int unacknowledgedSettings;
     private boolean isLeaving;
     private boolean hasGoAway;
     private boolean isAbandoned;
@@ -148,6 +149,7 @@ final class Http2Connection {
         if (eviction != null) {
             eviction.cancel();
         }
+        acknowledgeSettings();
         Http2Stream stream = new Http2Stream(nextStream, this, request, exchange, loop, flaws);
         streams.put(nextStream, stream);
         if (flaws.has(Flaw.ENDS_SILENT_STREAMS)) {
@@ -260,8 +262,17 @@ final class Http2Connection {
             }
             long limit = frame.settings().getOrDefault(Frame.MAX_CONCURRENT_STREAMS, maxStreams);
             maxStreams = flaws.has(Flaw.READS_THE_STREAM_LIMIT_AS_SIGNED) ? (int) limit : limit;
-            send(new Frame(Frame.SETTINGS, Frame.ACK, Frame.CONNECTION, new byte[0]));
+            unacknowledgedSettings++;
+            if (!streams.isEmpty() || !flaws.has(Flaw.DELAYS_SETTINGS_ACKS_WHILE_IDLE)) {
+                acknowledgeSettings();
+            }
             streams.values().forEach(Http2Stream::sendBody);
+        }
+    }
+
+    private void acknowledgeSettings() {
+        for (; unacknowledgedSettings > 0; unacknowledgedSettings--) {
+            send(new Frame(Frame.SETTINGS, Frame.ACK, Frame.CONNECTION, new byte[0]));
         }
     }
 
