@@ -15,6 +15,9 @@ enum Flaw {
     /** Allowed, so it breaks no rule. */
     REFUSES_ALL_OPTIONS(),
 
+    /** Also allowed: a stack does not have to read from an idle connection. */
+    DELAYS_SETTINGS_ACKS_WHILE_IDLE(),
+
     /** Only the isolation test finds it, and no test of a rule. */
     ENDS_THE_CONNECTION_FOR_A_LATE_FRAME(),
 
@@ -24,6 +27,18 @@ enum Flaw {
     CORRUPTS_UPLOADS_AFTER_GOAWAY(),
     SKIPS_LATE_TRAILERS(),
     DROPS_THE_RESET_OF_A_BLOCKED_UPLOAD(),
+    KEEPS_THE_CONNECT_TIMEOUT_FOR_READS(),
+    FAILS_A_FIXED_BODY_ON_AN_EARLY_RESPONSE(),
+    IGNORES_A_LOWER_WINDOW(),
+    IGNORES_A_LOWER_FRAME_SIZE(),
+    IGNORES_THE_HPACK_TABLE_SIZE(),
+    REJECTS_UNKNOWN_SETTINGS(),
+    ENDS_STREAMS_AT_A_LIMIT_OF_ZERO(),
+    REJECTS_A_PING_WHILE_DRAINING(),
+    REJECTS_UNKNOWN_FRAMES(),
+    DELIVERS_PADDING(),
+    KEEPS_REQUESTS_QUEUED_AFTER_GOAWAY(),
+    FORGETS_A_BLOCKED_UPLOAD_AT_END_OF_INPUT(),
     LEAKS_A_DRAINING_CONNECTION(),
 
     IGNORES_AN_OPTION(T1_2),
@@ -94,6 +109,11 @@ enum Flaw {
     LEAKS_A_THREAD_ON_CLOSE(T4_6),
     KEEPS_IDLE_THREADS(T4_6),
     SENDS_AFTER_CLOSE(T4_6),
+    LEAKS_THE_SOCKET_OF_A_MALFORMED_RESPONSE(T4_6),
+    LEAKS_SOCKETS_THAT_THE_SERVER_CLOSED(T4_6),
+    SENDS_A_WITHDRAWN_REQUEST(T4_7),
+    WITHDRAWS_IN_TWO_STEPS(T4_7),
+    CANCELS_IF_TOO_LATE_TO_WITHDRAW(T4_7),
 
     KEEPS_CAUSES_TO_ITSELF(T5_1),
     CALLS_A_REFUSED_CONNECTION_OTHER(T5_2),
@@ -214,6 +234,7 @@ enum Flaw {
                 || this == CANCELS_A_SHARED_CONNECT
                 || this == ENDS_ONE_WAITER_OF_A_FAILED_CONNECT
                 || this == LIMITS_RESETS
+                || this == DELAYS_SETTINGS_ACKS_WHILE_IDLE
                 || EnumSet.range(FORGETS_A_BLOCKED_UPLOAD_ON_CONNECTION_LOSS, LEAKS_A_DRAINING_CONNECTION)
                         .contains(this)
                 || this == REUSES_THE_BUFFER_OF_A_WAITING_BODY
@@ -226,6 +247,19 @@ enum Flaw {
         return breaks.stream()
                 .anyMatch(rule ->
                         rule.isAddedWithRoutes() || rule == T1_8 || rule.id().startsWith("T9."));
+    }
+
+    /** Whether only the check after each test finds the flaw. {@link LeakedSocketsTest} covers these. */
+    boolean needsLeakCheck() {
+        return this == LEAKS_THE_SOCKET_OF_A_MALFORMED_RESPONSE || this == LEAKS_SOCKETS_THAT_THE_SERVER_CLOSED;
+    }
+
+    /** Whether the flaw may also leak a socket, in addition to breaking its rules. */
+    boolean leaksAsSideEffect() {
+        return this == LEAKS_A_DRAINING_CONNECTION
+                || this == LOSES_A_CONNECTION_WHEN_A_LISTENER_THROWS
+                || this == LEAVES_THE_CONNECTION_OPEN_AFTER_CANCEL
+                || this == LEAVES_THE_HANDSHAKE_OPEN_AFTER_CANCEL;
     }
 
     boolean isAboutCalls() {
