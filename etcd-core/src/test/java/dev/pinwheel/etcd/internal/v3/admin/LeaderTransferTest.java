@@ -16,9 +16,12 @@ import dev.pinwheel.etcd.internal.client.ScriptedTransport;
 import dev.pinwheel.etcd.internal.client.ScriptedTransport.Reaction;
 import dev.pinwheel.etcd.internal.client.VirtualTime;
 import dev.pinwheel.etcd.spi.Headers;
+import dev.pinwheel.etcd.spi.Route;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -142,6 +145,28 @@ class LeaderTransferTest {
         moveLeader(etcd.builder());
 
         assertThat(transport.count("leader", MOVE)).isOne();
+    }
+
+    @ParameterizedTest // F3.7
+    @CsvSource({"refused, false, 2", "dropped, false, 6", "none, false, 2", "dropped, true, 6", "refused, true, 10"})
+    void balancerHidesTheMembers_reconnectsUntilItReachesTheLeader(
+            String leaderUrl, boolean waitsForReady, int connectionsToFollowers) {
+        Set<Route> connections = new HashSet<>();
+        transport.withRoutes().on("leader", leaderUrl.equals("dropped") ? silenceWhileConnecting() : refuse());
+        transport.onAny(request -> switch (request.uri().getPath()) {
+            case MOVE -> {
+                connections.add(request.route());
+                yield connections.size() > connectionsToFollowers ? DONE : NOT_LEADER;
+            }
+            case "/etcdserverpb.Cluster/MemberList" -> leaderUrl.equals("none") ? success("\22\2\10\1") : MEMBERS;
+            default -> STATUS;
+        });
+        EtcdClient.Builder builder =
+                etcd.builder().endpoints("http://192.0.2.1:1").responseTimeout(Duration.ofSeconds(2));
+
+        moveLeader(waitsForReady ? builder.waitForReady() : builder);
+
+        assertThat(connections).hasSize(connectionsToFollowers + 1);
     }
 
     private static void moveLeader(EtcdClient.Builder builder) {
