@@ -1,0 +1,67 @@
+package dev.pinwheel.etcd.internal.engine;
+
+import static dev.pinwheel.etcd.internal.client.ScriptedClients.clientOf;
+import static dev.pinwheel.etcd.internal.client.ScriptedClients.warm;
+import static dev.pinwheel.etcd.internal.client.ScriptedTransport.bar;
+import static dev.pinwheel.etcd.internal.client.ScriptedTransport.redirect;
+import static dev.pinwheel.etcd.internal.client.ScriptedTransport.silence;
+import static dev.pinwheel.etcd.internal.client.ScriptedTransport.silenceWhileConnecting;
+import static dev.pinwheel.etcd.internal.client.VirtualTime.assertTakes;
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pinwheel.etcd.ClusterException;
+import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.internal.client.ScriptedTransport;
+import dev.pinwheel.etcd.internal.client.VirtualTime;
+import dev.pinwheel.etcd.v2.EtcdV2Client;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A write that waits for a connection fails over only if the transport withdraws it (F14.6). */
+class UnsentWriteTest {
+    private final ScriptedTransport transport =
+            new ScriptedTransport().on("a", silenceWhileConnecting()).on("b", bar("set"));
+
+    @Test
+    void withdrawn_failsOverWithinASecond() {
+        transport.withWithdrawal();
+        try (EtcdV2Client client = client()) {
+            client.keys().set("/foo", "bar");
+
+            assertThat(VirtualTime.elapsed()).isLessThan(ofSeconds(1));
+            assertThat(transport.count("b", "/v2/keys/foo")).isOne();
+        }
+    }
+
+    @Test
+    void transportCannotWithdraw_failsOverAtTheResponseTimeout() {
+        try (EtcdV2Client client = client()) {
+            assertTakes(30_000, () -> client.keys().set("/foo", "bar"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void alreadySent_keepsWaitingAndIsNotResent(boolean isRedirected) {
+        transport.withWithdrawal().on("c", silenceWhileConnecting());
+        transport.onPath("a", "/v2/keys/foo", isRedirected ? redirect(307, "http://c:2379/v2/keys/foo") : silence());
+        try (EtcdV2Client client = client()) {
+            assertTakes(
+                    30_000,
+                    () -> assertThatThrownBy(() -> client.keys().set("/foo", "bar"))
+                            .isInstanceOfSatisfying(
+                                    ClusterException.class,
+                                    failure -> assertThat(failure.outcome()).isEqualTo(Outcome.UNKNOWN)));
+
+            assertThat(transport.count("b", "/v2/keys/foo")).isZero();
+        }
+    }
+
+    private EtcdV2Client client() {
+        return warm(clientOf(transport, "a", "b").livenessProbeAfter(ofMillis(250)));
+    }
+}
