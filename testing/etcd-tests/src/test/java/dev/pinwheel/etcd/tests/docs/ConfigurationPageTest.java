@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.tests.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.testing.Project;
+import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.io.IOException;
 import java.lang.reflect.Method;
@@ -10,9 +11,10 @@ import java.nio.file.Files;
 import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The page "Configuring the client" has one row for each option of the builder. */
+/** The page "Configuring the client" has one row for each option of the two builders. */
 class ConfigurationPageTest {
     private static final String PAGE = "docs/start/configuration.md";
 
@@ -21,7 +23,8 @@ class ConfigurationPageTest {
 
     @Test
     void everyMethodOfTheBuilder_hasOneRow() throws IOException {
-        List<String> options = Arrays.stream(EtcdClient.Builder.class.getMethods())
+        List<String> options = Stream.of(EtcdClient.Builder.class, EtcdV2Client.Builder.class)
+                .flatMap(builder -> Arrays.stream(builder.getMethods()))
                 .map(Method::getName)
                 .filter(name -> !name.equals("build"))
                 .distinct()
