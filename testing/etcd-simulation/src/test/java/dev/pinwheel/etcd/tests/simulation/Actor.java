@@ -160,7 +160,9 @@ final class Actor {
                 view,
                 start,
                 run.now(),
-                deadlines == 0 ? Call.UNLIMITED : Run.DEADLINE.multipliedBy(deadlines));
+                deadlines == 0
+                        ? Call.UNLIMITED
+                        : journal.deadlineOf(client, run.now()).multipliedBy(deadlines));
         call.wasCancelled = isCancelled;
         call.guards = journal.holdings.stream()
                 .filter(held -> calls.contains(held.opening) && held.isLock())

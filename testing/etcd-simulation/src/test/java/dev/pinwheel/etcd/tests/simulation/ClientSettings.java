@@ -16,11 +16,18 @@ import java.util.concurrent.RejectedExecutionException;
  *
  * @param hasFewPermits whether only two calls can be in flight
  * @param hasThrowingHooks whether its listener and its observer throw
+ * @param isDefault whether it sets no option, not even a deadline. It still has the listener that the judge needs
  */
 public record ClientSettings(
-        Callbacks callbacks, boolean hasMonotonicReads, boolean hasFewPermits, boolean hasThrowingHooks) {
+        Callbacks callbacks,
+        boolean hasMonotonicReads,
+        boolean hasFewPermits,
+        boolean hasThrowingHooks,
+        boolean isDefault) {
 
-    static final ClientSettings OF_THE_STAGE = new ClientSettings(Callbacks.OF_THE_STAGE, false, false, false);
+    static final ClientSettings OF_THE_STAGE = new ClientSettings(Callbacks.OF_THE_STAGE, false, false, false, false);
+
+    static final ClientSettings DEFAULT = new ClientSettings(Callbacks.OWN_THREADS, false, false, false, true);
 
     /** Where callbacks run. */
     public enum Callbacks {
@@ -38,11 +45,16 @@ public record ClientSettings(
                 random.nextBoolean() ? Callbacks.OWN_THREADS : given.get(random.nextInt(given.size())),
                 random.nextInt(4) == 0,
                 random.nextInt(12) == 0,
-                random.nextInt(3) == 0);
+                random.nextInt(3) == 0,
+                false);
     }
 
     void applyTo(EtcdClient.Builder builder, Run run, String client) {
-        builder.deadline(Run.DEADLINE).listener(listener(run, client));
+        builder.listener(listener(run, client));
+        if (isDefault) {
+            return;
+        }
+        builder.deadline(Run.DEADLINE);
         switch (callbacks) {
             case OF_THE_STAGE -> {
                 return;

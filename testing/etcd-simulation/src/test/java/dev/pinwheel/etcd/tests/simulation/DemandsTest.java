@@ -73,7 +73,7 @@ class DemandsTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"STOP_MEMBER", "FREEZE_MEMBER", "CUT_OFF_MEMBER"})
+    @EnumSource(names = {"STOP_MEMBER", "REMOVE_HOST", "FREEZE_MEMBER", "CUT_OFF_MEMBER"})
     void read_afterAFaultOfAnyOneMember_hasToSucceed(Fault fault) {
         for (int member = 0; member < 3; member++) {
             Run.Result result = play(WorldOptions.of(1), fault(100, fault, member), use(110, "get", View.PLAIN, 0));

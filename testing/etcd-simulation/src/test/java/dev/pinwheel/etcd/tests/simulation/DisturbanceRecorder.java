@@ -37,7 +37,15 @@ final class DisturbanceRecorder {
         Duration now = stage.now();
         Duration end = now.plus(at.duration());
         switch (fault) {
-            case STOP_MEMBER, FREEZE_MEMBER, CUT_OFF_MEMBER, LAG, LEARNER, OUTAGE, LOSE_MEMBER, NEW_TERM -> {}
+            case STOP_MEMBER,
+                    REMOVE_HOST,
+                    FREEZE_MEMBER,
+                    CUT_OFF_MEMBER,
+                    LAG,
+                    LEARNER,
+                    OUTAGE,
+                    LOSE_MEMBER,
+                    NEW_TERM -> {}
             case RELEASE_HELD_REQUESTS, PAUSE, MOVE_MEMBERS -> {}
             case OTHER_CLUSTER -> add(Kind.STRANGER, fault, ALL, LASTING);
             case RESET_CONNECTIONS -> add(Kind.FAILED_ATTEMPT, fault, at.client(), now);

@@ -89,7 +89,7 @@ final class EndRules {
                 EVERYTHING_ENDS,
                 "a call ends after its deadline",
                 call);
-        Duration afterCancellation = Run.DEADLINE
+        Duration afterCancellation = journal.deadlineOf(call.client, call.start)
                 .multipliedBy(2)
                 .plus(TOLERANCE)
                 .plus(journal.delayOf(call.client, call.start.time(), call.end.time()));

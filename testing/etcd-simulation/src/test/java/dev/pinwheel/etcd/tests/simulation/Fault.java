@@ -17,6 +17,11 @@ import java.util.stream.IntStream;
 /** What can happen around the clients, apart from the mishaps of single requests. */
 public enum Fault {
     STOP_MEMBER((world, at) -> at.member(world, Cluster::stop, Cluster::start)),
+    /** A member stops, and its address drops connection attempts, as for a deleted pod. */
+    REMOVE_HOST((world, at) -> at.member(
+            world,
+            (cluster, member) -> world.network().removeHost(member),
+            (cluster, member) -> world.network().restoreHost(member))),
     FREEZE_MEMBER((world, at) -> at.member(world, Cluster::freeze, Cluster::thaw)),
     CUT_OFF_MEMBER((world, at) -> at.member(world, Cluster::cutOff, Cluster::reconnect)),
     LAG((world, at) -> at.member(

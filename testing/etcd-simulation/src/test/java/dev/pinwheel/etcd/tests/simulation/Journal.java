@@ -107,6 +107,14 @@ final class Journal {
                 .anyMatch(call -> !call.parts.isEmpty());
     }
 
+    /** Returns the longest deadline that a call can have at this moment. The default is longer for a new client. */
+    Duration deadlineOf(String client, Moment moment) {
+        if (!settings.getOrDefault(client, ClientSettings.OF_THE_STAGE).isDefault()) {
+            return Run.DEADLINE;
+        }
+        return Duration.ofSeconds(wasServedBefore(client, moment) ? 10 : 20);
+    }
+
     /** Returns how long the threads of a client may have been kept from running between two times. */
     Duration delayOf(String client, Duration from, Duration to) {
         return disturbances.stream()
@@ -138,7 +146,9 @@ final class Journal {
                 && Trouble.of(this, client, closing, closing).hasSlowResponses();
         return (hadTrouble || hasTooFewPermits)
                 && recovered.isAfter(closing)
-                && disturbances.stream().anyMatch(one -> one.meets(client, Duration.ZERO, closing.plus(Run.DEADLINE)));
+                && disturbances.stream()
+                        .anyMatch(one ->
+                                one.meets(client, Duration.ZERO, closing.plus(deadlineOf(client, closingOf(client)))));
     }
 
     /** Returns whether something was in use until the applications began to close everything. */

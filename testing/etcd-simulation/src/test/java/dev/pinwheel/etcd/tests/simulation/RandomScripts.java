@@ -31,7 +31,12 @@ public final class RandomScripts {
             Troubles.NONE, Troubles.ONE_MEMBER, Troubles.ONE_MEMBER, Troubles.MANY, Troubles.MANY, Troubles.MANY);
 
     private static final List<Fault> OF_ONE_MEMBER = List.of(
-            Fault.STOP_MEMBER, Fault.FREEZE_MEMBER, Fault.CUT_OFF_MEMBER, Fault.LOSE_MEMBER, Fault.OTHER_CLUSTER);
+            Fault.STOP_MEMBER,
+            Fault.REMOVE_HOST,
+            Fault.FREEZE_MEMBER,
+            Fault.CUT_OFF_MEMBER,
+            Fault.LOSE_MEMBER,
+            Fault.OTHER_CLUSTER);
 
     private static final List<String> CLIENTS = List.of("a", "b", "c");
 
@@ -165,7 +170,9 @@ public final class RandomScripts {
         if (!mishaps.isEmpty() && random.nextInt(3) == 0) {
             interruptRecovery();
         }
-        return new Script(world, List.copyOf(steps)).on(days);
+        List<String> defaultClients =
+                CLIENTS.stream().filter(name -> random.nextInt(4) == 0).toList();
+        return new Script(world, List.copyOf(steps), defaultClients).on(days);
     }
 
     /** The member fails at one of the first requests of a usage, or has lost its volume before the clients start. */

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 /** Plays a script on a stage, lets the cluster recover, closes everything, and keeps the journal of all that. */
 public final class Run {
 
-    /** The deadline of each client. */
+    /** The deadline of each client that sets one. */
     static final Duration DEADLINE = Duration.ofSeconds(5);
 
     /** How long after the last fault everything must work again. */
@@ -74,7 +74,7 @@ public final class Run {
         List<Run> runs = new ArrayList<>();
         try (FailedSteps log = FailedSteps.open()) {
             Trace trace = World.run(script.world(), world -> {
-                runs.add(new Run(new SimulatedStage(world), script));
+                runs.add(new Run(new SimulatedStage(world, script.defaultClients()), script));
                 runs.get(0).play();
                 Hindrances.record(world, runs.get(0).journal);
                 runs.get(0).journal.uncaught.addAll(log.failures());

@@ -10,8 +10,16 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What happens in one run. Steps do not depend on each other, so any of them can be left out. */
-public record Script(WorldOptions world, List<Step> steps) {
+/**
+ * What happens in one run. Steps do not depend on each other, so any of them can be left out.
+ *
+ * @param defaultClients the simulated clients that set no options; the seed picks the options of the others
+ */
+public record Script(WorldOptions world, List<Step> steps, List<String> defaultClients) {
+
+    public Script(WorldOptions world, List<Step> steps) {
+        this(world, steps, List.of());
+    }
 
     /** When a step happens. */
     sealed interface Trigger {}
@@ -84,7 +92,8 @@ public record Script(WorldOptions world, List<Step> steps) {
                 world.withDays(days),
                 days.contains(Day.LEAST_RIGHTS)
                         ? steps.stream().map(Script::inNamespace).toList()
-                        : steps);
+                        : steps,
+                defaultClients);
     }
 
     private static Step inNamespace(Step step) {
@@ -106,7 +115,7 @@ public record Script(WorldOptions world, List<Step> steps) {
     }
 
     Script with(Step step) {
-        return new Script(world, Stream.concat(steps.stream(), Stream.of(step)).toList());
+        return new Script(world, Stream.concat(steps.stream(), Stream.of(step)).toList(), defaultClients);
     }
 
     /** Returns a script that still fails, and does not if any one step is left out. */
@@ -117,7 +126,7 @@ public record Script(WorldOptions world, List<Step> steps) {
             for (int from = 0; from < shortest.steps.size(); ) {
                 List<Step> fewer = new ArrayList<>(shortest.steps);
                 fewer.subList(from, Math.min(fewer.size(), from + size)).clear();
-                Script candidate = new Script(world, List.copyOf(fewer));
+                Script candidate = new Script(world, List.copyOf(fewer), defaultClients);
                 if (fails.test(candidate)) {
                     shortest = candidate;
                 } else {
@@ -132,6 +141,8 @@ public record Script(WorldOptions world, List<Step> steps) {
 
     @Override
     public String toString() {
-        return world + steps.stream().map(step -> "\n  " + step).collect(Collectors.joining());
+        return world
+                + (defaultClients.isEmpty() ? "" : ", default clients " + defaultClients)
+                + steps.stream().map(step -> "\n  " + step).collect(Collectors.joining());
     }
 }
