@@ -17,6 +17,7 @@ import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.internal.client.ScriptedTransport;
 import dev.pinwheel.etcd.internal.client.VirtualTime;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -58,6 +59,26 @@ class UnsentWriteTest {
                                     failure -> assertThat(failure.outcome()).isEqualTo(Outcome.UNKNOWN)));
 
             assertThat(transport.count("b", "/v2/keys/foo")).isZero();
+        }
+    }
+
+    @Test
+    void onlyEndpoint_exchangeFailsBeforeItIsCancelled_retriesOnTheNewConnection() {
+        assertWriteOutlasts(ofMillis(500), new ScriptedTransport().failingWhenWithdrawn());
+    }
+
+    private static void assertWriteOutlasts(Duration outage, ScriptedTransport network) {
+        network.withRoutes().withWithdrawal();
+        try (EtcdV2Client client = warm(
+                clientOf(network, "192.0.2.1").responseTimeout(ofSeconds(120)).livenessProbeAfter(ofMillis(250)))) {
+            network.onAny(request ->
+                    request.route().generation() == 0 || VirtualTime.elapsed().compareTo(outage) < 0
+                            ? silenceWhileConnecting()
+                            : bar("set"));
+
+            client.keys().set("/foo", "bar");
+
+            assertThat(VirtualTime.elapsed()).isBetween(outage, outage.plusSeconds(5));
         }
     }
 
