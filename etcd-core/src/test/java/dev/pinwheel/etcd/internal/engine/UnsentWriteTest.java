@@ -67,6 +67,11 @@ class UnsentWriteTest {
         assertWriteOutlasts(ofMillis(500), new ScriptedTransport().failingWhenWithdrawn());
     }
 
+    @Test // F3.1
+    void onlyEndpoint_returnsAfterMoreThan30Seconds_retriesOnTheNewConnection() {
+        assertWriteOutlasts(ofSeconds(40), new ScriptedTransport());
+    }
+
     private static void assertWriteOutlasts(Duration outage, ScriptedTransport network) {
         network.withRoutes().withWithdrawal();
         try (EtcdV2Client client = warm(

@@ -49,6 +49,25 @@ class FailoverOptionsTest {
         });
     }
 
+    @ParameterizedTest // F14.6
+    @EnumSource(names = {"DEFAULT", "WAIT_FOR_READY", "RESPONSE_TIMEOUT", "EXACTLY_ONCE", "JOINED"})
+    void write_whileTheOnlyPodIsReplaced_isAppliedOnce(ClientOption option) {
+        World.run(THREE.withMembers(1), world -> {
+            EtcdClient client = world.client("a", builder -> option.configure(builder, world));
+            client.kv().get("key");
+            world.network().removeHost(0);
+            world.sleep(ofMillis(50));
+
+            var write = world.spawn("a", () -> option.view(client, world).kv().put("key", "value"));
+            world.sleep(ofSeconds(1));
+            world.network().restoreHost(0);
+            world.sleep(ofSeconds(5));
+
+            assertThat(write.result()).isCompleted();
+            assertThat(client.kv().get("key").orElseThrow().version()).isOne();
+        });
+    }
+
     @ParameterizedTest // F21.6
     @EnumSource(names = {"DEFAULT", "DEADLINE", "RESPONSE_TIMEOUT", "NO_LIVENESS_PROBES", "FAIL_FAST"})
     void waitForReady_whileTheClusterStarts_contendersKeepWaiting(ClientOption option) {
