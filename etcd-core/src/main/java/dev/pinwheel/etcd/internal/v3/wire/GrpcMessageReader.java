@@ -13,8 +13,10 @@ import java.util.Optional;
 public final class GrpcMessageReader {
     static final int PREFIX_LENGTH = 5;
 
-    /** Memory to reserve for a message before its content arrives. */
-    private static final int FIRST_BUFFER = 16 * 1024;
+    /**
+     * Memory to reserve for a message before its content arrives. Fits a snapshot message, which is just over 32 KiB.
+     */
+    private static final int FIRST_BUFFER = 33 * 1024;
 
     private static final byte[] NONE = {};
 

@@ -40,9 +40,9 @@ public record MergedTxn(Txn own, Optional<Txn> inner, Txn callers) {
                 .toGrpcMessage();
     }
 
-    /** Reads the response of {@code Txn}, without gRPC's prefix. */
-    public Result response(Namespace namespace, byte[] message) throws MalformedMessageException {
-        TxnParts parts = TxnParts.read(new ProtoReader(message), null);
+    /** Reads the response of {@code Txn} that begins at {@code start}. */
+    public Result response(Namespace namespace, byte[] data, int start) throws MalformedMessageException {
+        TxnParts parts = TxnParts.read(new ProtoReader(data, start, data.length), null);
         if (inner.isEmpty()) {
             return split(namespace, own, parts);
         }
