@@ -27,6 +27,21 @@ def running_server(members, has_tls, is_on_disk, version="3.6"):
                 process.terminate()
 
 
+@contextlib.contextmanager
+def delayed(server, round_trip_millis):
+    """Yields the same cluster behind relays that add a round-trip time."""
+    flag, endpoints, *other_options = server.client_options
+    with contextlib.ExitStack() as running:
+        urls = []
+        for endpoint in endpoints.split(","):
+            scheme, address = endpoint.split("://")
+            command = [f"{BUILD}/fault-tools", "delay", address, f"{round_trip_millis}ms"]
+            relay = running.enter_context(subprocess.Popen(command, stdout=subprocess.PIPE, text=True))
+            running.callback(relay.terminate)
+            urls.append(f"{scheme}://{relay.stdout.readline().strip()}")
+        yield Server([flag, ",".join(urls), *other_options], server.pids)
+
+
 def cpu_micros(*pids):
     """Returns the CPU time of processes. Asking etcd for its metrics would add to it."""
     ticks = 0

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 	"syscall"
 	"time"
@@ -15,7 +14,8 @@ import (
 
 const keys = 1000
 
-var value = strings.Repeat("v", 64)
+// value is set from --value-size.
+var value string
 
 // names are formatted before the measurement, as in the other drivers.
 var names = func() (all [keys]string) {
@@ -27,15 +27,18 @@ var names = func() (all [keys]string) {
 
 func key(number int) string { return names[number%keys] }
 
-// measure prints "bench OPERATION CONCURRENCY CALLS_PER_SECOND P50_US P99_US ERRORS CALLS".
-func measure(ctx context.Context, timeout time.Duration, client *clientv3.Client, operation string, concurrency, rate int, warmUp, seconds float64) {
+// createKeys writes the data set, unless it exists.
+func createKeys(ctx context.Context, client *clientv3.Client) {
 	if r, err := client.Get(ctx, key(keys-1)); err != nil || r.Count == 0 {
 		for i := range keys {
-			if _, err := client.Put(ctx, key(i), value); err != nil {
-				panic(err)
-			}
+			must(client.Put(ctx, key(i), value))
 		}
 	}
+}
+
+// measure prints "bench OPERATION CONCURRENCY CALLS_PER_SECOND P50_US P99_US ERRORS CALLS".
+func measure(ctx context.Context, timeout time.Duration, client *clientv3.Client, operation string, concurrency, rate int, warmUp, seconds float64) {
+	createKeys(ctx, client)
 	call := func(_, number int) error { return limited(ctx, timeout, client, operation, key(number)) }
 	if rate == 0 {
 		repeat(operation, concurrency, warmUp, seconds, call)

@@ -21,12 +21,14 @@ func main() {
 	endpoints := flag.String("endpoints", "", "URL,URL,…")
 	settings := flag.String("settings", "default", "default or expert")
 	caCertificate := flag.String("cacert", "", "the authority that has signed the certificates of the members")
-	operations := flag.String("bench", "", "get, put, range, lock, write-lock, read-write-lock, watch, memory or first, or a list of them")
+	operations := flag.String("bench", "", "get, put, range, lock, write-lock, read-write-lock, watch, snapshot, memory or first, or a list of them")
 	concurrencies := flag.String("concurrency", "8", "a number or a list")
 	warmUp := flag.Float64("warmup", 5, "seconds")
 	seconds := flag.Float64("seconds", 5, "")
 	takesTurns := flag.Bool("turns", false, "wait for a line of input before each measurement")
+	valueSize := flag.Int("value-size", 64, "bytes")
 	flag.Parse()
+	value = strings.Repeat("v", *valueSize)
 	if server := os.Getenv("BENCH_V3_NAME_SERVER"); server != "" {
 		net.DefaultResolver = &net.Resolver{PreferGo: true, Dial: func(context.Context, string, string) (net.Conn, error) {
 			return net.Dial("udp", server)
@@ -74,6 +76,8 @@ func main() {
 					fmt.Println("bench first 1", first.Microseconds())
 				case "watch":
 					watches.delivery(concurrency, *warmUp, *seconds)
+				case "snapshot":
+					measureSnapshot(w.root, client)
 				case "memory":
 					watches.memory(concurrency)
 				case "lock", "write-lock", "read-write-lock":

@@ -9,8 +9,10 @@ import io.etcd.jetcd.options.GetOption;
 import io.etcd.jetcd.options.PutOption;
 import io.etcd.jetcd.options.WatchOption;
 import io.etcd.jetcd.support.Observers;
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -21,13 +23,13 @@ import java.util.stream.IntStream;
 final class JetcdLoad implements WatchLoad.Client {
     private static final int KEYS = CallLoop.KEYS;
     private static final ByteSequence PREFIX = bytes("/bench/");
-    private static final ByteSequence VALUE = bytes("v".repeat(64));
     private static final GetOption ALL = GetOption.builder().isPrefix(true).build();
     private static final WatchOption NOTIFYING =
             WatchOption.builder().withCreateNotify(true).build();
 
     private final Client client;
     private final KV kv;
+    private final ByteSequence storedValue;
     private final List<String> operations;
     private final List<Integer> concurrencies;
     private final Mode mode;
@@ -41,6 +43,7 @@ final class JetcdLoad implements WatchLoad.Client {
     JetcdLoad(Client client, Options options) {
         this.client = client;
         this.kv = client.getKVClient();
+        this.storedValue = bytes(options.v3Value());
         this.operations = options.list("--bench", "", Function.identity());
         this.concurrencies = options.list("--concurrency", "8", Integer::valueOf);
         this.mode = Mode.of(options);
@@ -53,7 +56,7 @@ final class JetcdLoad implements WatchLoad.Client {
         WatchLoad watches = new WatchLoad(this);
         if (kv.get(keys.get(KEYS - 1)).get().getCount() == 0) {
             for (ByteSequence key : keys) {
-                kv.put(key, VALUE).get();
+                kv.put(key, storedValue).get();
             }
         }
         for (String operation : operations) {
@@ -65,6 +68,7 @@ final class JetcdLoad implements WatchLoad.Client {
                 switch (operation) {
                     case "first" -> out.println("bench first 1 " + firstMicros);
                     case "watch" -> watches.delivery(concurrency, time, warmUp, out);
+                    case "snapshot" -> SnapshotLoad.run(this::snapshot, out);
                     case "memory" -> watches.memory(concurrency, out);
                     default -> measure(operation, concurrency, rate, out);
                 }
@@ -95,6 +99,13 @@ final class JetcdLoad implements WatchLoad.Client {
         kv.put(bytes(key), bytes(value), leased).join();
     }
 
+    private void snapshot(Path file) throws IOException {
+        try (FileOutputStream out = new FileOutputStream(file.toFile())) {
+            client.getMaintenanceClient().snapshot(out).join();
+            out.getFD().sync();
+        }
+    }
+
     private void measure(String operation, int concurrency, int rate, PrintStream out) throws InterruptedException {
         CallLoop.Call call = new CallLoop.Call() {
             @Override
@@ -102,7 +113,7 @@ final class JetcdLoad implements WatchLoad.Client {
                 ByteSequence key = keys.get(number % KEYS);
                 switch (operation) {
                     case "get" -> expect(1, kv.get(key).join().getKvs().size());
-                    case "put" -> kv.put(key, VALUE).join();
+                    case "put" -> kv.put(key, storedValue).join();
                     case "range" ->
                         expect(KEYS, kv.get(PREFIX, ALL).join().getKvs().size());
                     default -> throw new IllegalArgumentException(operation + " is no operation; see drivers.md");
@@ -114,7 +125,7 @@ final class JetcdLoad implements WatchLoad.Client {
                 ByteSequence key = keys.get(number % KEYS);
                 return switch (operation) {
                     case "get" -> kv.get(key);
-                    case "put" -> kv.put(key, VALUE);
+                    case "put" -> kv.put(key, storedValue);
                     default -> throw new IllegalArgumentException("--mode async measures only get and put");
                 };
             }

@@ -1,5 +1,6 @@
 // The parts of faults.py that need speed, sockets or an etcd client of their own: a network that can fail (network.go),
 // writers and reference watches (feed.go), and the history of the cluster (history.go).
+// speed.py uses the relay that adds latency (delay.go).
 package main
 
 import (
@@ -17,6 +18,8 @@ func main() {
 	switch os.Args[1] {
 	case "network":
 		runNetwork()
+	case "delay":
+		runDelay(os.Args[2], os.Args[3])
 	case "feed":
 		feed(strings.Split(os.Args[2], ","))
 	case "history":

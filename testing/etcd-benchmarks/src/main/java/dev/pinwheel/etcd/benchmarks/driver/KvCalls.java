@@ -17,6 +17,7 @@ import dev.pinwheel.etcd.v3.lease.Lease;
 import dev.pinwheel.etcd.v3.lock.Lock;
 import dev.pinwheel.etcd.v3.watch.WatchOptions;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -42,6 +43,11 @@ interface KvCalls extends WatchLoad.Client, AutoCloseable {
     /** Writes exactly once, perhaps together with other threads. */
     default void putJoined(String key, String value) {
         putOnce(key, value);
+    }
+
+    default void snapshot(Path file) {
+        throw new IllegalStateException(
+                "the bare HTTP stacks cannot save snapshots. Use --variant jdk, apache, okhttp or jetty");
     }
 
     default Lock lock(String name) {
@@ -121,6 +127,11 @@ interface KvCalls extends WatchLoad.Client, AutoCloseable {
         }
 
         @Override
+        public void snapshot(Path file) {
+            client.maintenance().snapshot(file);
+        }
+
+        @Override
         public Lock lock(String name) {
             return client.locks().acquire(name);
         }
@@ -147,10 +158,7 @@ interface KvCalls extends WatchLoad.Client, AutoCloseable {
         public int get(Get get) throws IOException {
             byte[] body = grpc.call("/etcdserverpb.KV/Range", REQUESTS.get(get));
             try {
-                return RESPONSES
-                        .get(get, Arrays.copyOfRange(body, PREFIX, body.length))
-                        .entries()
-                        .size();
+                return RESPONSES.get(get, body, PREFIX).entries().size();
             } catch (MalformedMessageException malformed) {
                 throw new IOException(malformed);
             }

@@ -11,13 +11,14 @@ import java.util.List;
 import java.util.Map;
 
 /** A {@link Comparison} of operations of the v3 API. */
-record KvComparison(ClientSetup setup, List<Operation> operations, Comparison comparison) {
+record KvComparison(ClientSetup setup, List<Operation> operations, Comparison comparison, String value) {
 
     static KvComparison of(Options options) {
         return new KvComparison(
                 ClientSetup.of(options),
                 options.list("--compare", "", name -> Options.named(Operation.class, name)),
-                Comparison.of(options));
+                Comparison.of(options),
+                options.v3Value());
     }
 
     void run(PrintStream out) throws IOException, InterruptedException {
@@ -26,7 +27,7 @@ record KvComparison(ClientSetup setup, List<Operation> operations, Comparison co
             for (Variant variant : comparison.variants()) {
                 KvCalls kv = variant.connectV3(setup);
                 clients.put(variant, kv);
-                KvLoad.createKeys(kv);
+                KvLoad.createKeys(kv, value);
             }
             List<Subject> subjects = new ArrayList<>();
             for (Operation operation : operations) {
@@ -38,8 +39,8 @@ record KvComparison(ClientSetup setup, List<Operation> operations, Comparison co
         }
     }
 
-    private static Comparison.Load load(Operation operation, KvCalls kv) {
+    private Comparison.Load load(Operation operation, KvCalls kv) {
         return (concurrency, time) ->
-                new KvLoad(operation, Mode.SYNC, concurrency, time, Duration.ofMillis(50)).measure(kv);
+                new KvLoad(operation, Mode.SYNC, concurrency, time, Duration.ofMillis(50), value).measure(kv);
     }
 }

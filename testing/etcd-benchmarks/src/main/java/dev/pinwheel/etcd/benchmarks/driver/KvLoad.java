@@ -10,13 +10,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 /** Measures one operation of the v3 API in a {@link CallLoop}. */
-record KvLoad(Operation operation, Mode mode, int concurrency, Duration time, Duration warmUp) {
+record KvLoad(Operation operation, Mode mode, int concurrency, Duration time, Duration warmUp, String value) {
     private static final int KEYS = CallLoop.KEYS;
     private static final String PREFIX = "/bench/";
     private static final List<String> NAMES = IntStream.range(0, KEYS)
             .mapToObj(number -> PREFIX + String.format("k%04d", number))
             .toList();
-    private static final String VALUE = "v".repeat(64);
 
     /** What each call does. */
     enum Operation {
@@ -40,6 +39,8 @@ record KvLoad(Operation operation, Mode mode, int concurrency, Duration time, Du
         MEMORY,
         /** Reads responses of several sizes; see {@link Growth}. */
         GROWTH,
+        /** Saves a snapshot; see {@link SnapshotLoad}. */
+        SNAPSHOT,
         /** Builds the client of the process, and reads a key. */
         FIRST
     }
@@ -52,10 +53,10 @@ record KvLoad(Operation operation, Mode mode, int concurrency, Duration time, Du
     }
 
     /** Writes the keys that are read, if they do not exist. */
-    static void createKeys(KvCalls kv) throws IOException {
+    static void createKeys(KvCalls kv, String value) throws IOException {
         if (kv.get(Get.key(NAMES.get(KEYS - 1))) == 0) {
             for (String name : NAMES) {
-                kv.put(name, VALUE);
+                kv.put(name, value);
             }
         }
     }
@@ -77,7 +78,7 @@ record KvLoad(Operation operation, Mode mode, int concurrency, Duration time, Du
                 String key = NAMES.get(number % KEYS);
                 return operation == Operation.GET
                         ? kv.async().get(Get.key(key))
-                        : kv.async().put(key, VALUE);
+                        : kv.async().put(key, value);
             }
         };
         return new CallLoop(mode, call, time, warmUp);
@@ -87,14 +88,14 @@ record KvLoad(Operation operation, Mode mode, int concurrency, Duration time, Du
         String key = NAMES.get(number % KEYS);
         switch (operation) {
             case GET -> expect(1, kv.get(Get.key(key)));
-            case PUT -> kv.put(key, VALUE);
-            case PUT_ONCE -> kv.putOnce(key, VALUE);
-            case PUT_JOINED -> kv.putJoined(key, VALUE);
+            case PUT -> kv.put(key, value);
+            case PUT_ONCE -> kv.putOnce(key, value);
+            case PUT_JOINED -> kv.putJoined(key, value);
             case LOCK -> kv.lock(lock).close();
             case WRITE_LOCK -> kv.readWriteLock(lock, true).close();
             case READ_WRITE_LOCK ->
                 kv.readWriteLock(lock, (caller + number) % 10 == 0).close();
-            case WATCH, MEMORY, GROWTH, FIRST ->
+            case WATCH, MEMORY, GROWTH, SNAPSHOT, FIRST ->
                 throw new IllegalArgumentException(
                         "--compare cannot measure " + Options.nameOf(operation) + "; use --bench");
             case RANGE -> expect(KEYS, kv.get(Get.prefix(PREFIX)));

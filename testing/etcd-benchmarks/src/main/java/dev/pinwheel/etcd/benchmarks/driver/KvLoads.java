@@ -12,7 +12,7 @@ import java.util.List;
  *
  * @param takesTurns whether to wait for a line of the standard input before each, so that other drivers can run between
  */
-record KvLoads(ClientSetup setup, Variant variant, List<KvLoad> all, boolean takesTurns) {
+record KvLoads(ClientSetup setup, Variant variant, List<KvLoad> all, String value, boolean takesTurns) {
 
     static KvLoads of(Options options) {
         Duration time = options.seconds("--seconds", "5");
@@ -20,6 +20,7 @@ record KvLoads(ClientSetup setup, Variant variant, List<KvLoad> all, boolean tak
         List<Integer> concurrencies = options.list("--concurrency", "8", text -> Options.atLeast(1, text));
         List<Operation> operations = options.list("--bench", "", name -> Options.named(Operation.class, name));
         Mode mode = Mode.of(options);
+        String value = options.v3Value();
         Options.check(
                 mode != Mode.ASYNC
                         || List.of(Operation.GET, Operation.PUT, Operation.FIRST)
@@ -30,8 +31,9 @@ record KvLoads(ClientSetup setup, Variant variant, List<KvLoad> all, boolean tak
                 options.parse("--variant", "apache", name -> Options.named(Variant.class, name)),
                 operations.stream()
                         .flatMap(operation -> concurrencies.stream()
-                                .map(concurrency -> new KvLoad(operation, mode, concurrency, time, warmUp)))
+                                .map(concurrency -> new KvLoad(operation, mode, concurrency, time, warmUp, value)))
                         .toList(),
+                value,
                 options.has("--turns"));
     }
 
@@ -40,7 +42,7 @@ record KvLoads(ClientSetup setup, Variant variant, List<KvLoad> all, boolean tak
         try (KvCalls kv = variant.connectV3(setup)) {
             kv.get(Get.key("/first"));
             long firstMicros = (System.nanoTime() - begin) / 1_000;
-            KvLoad.createKeys(kv);
+            KvLoad.createKeys(kv, value);
             WatchLoad watches = new WatchLoad(kv);
             for (KvLoad load : all) {
                 int rate = takesTurns ? CallLoop.awaitTurn(System.in) : 0;
@@ -51,6 +53,7 @@ record KvLoads(ClientSetup setup, Variant variant, List<KvLoad> all, boolean tak
                     case FIRST -> out.println("bench first 1 " + firstMicros);
                     case WATCH -> watches.delivery(load.concurrency(), load.time(), load.warmUp(), out);
                     case MEMORY -> watches.memory(load.concurrency(), out);
+                    case SNAPSHOT -> SnapshotLoad.run(kv::snapshot, out);
                     case GROWTH -> new Growth(load.time(), load.warmUp()).run(kv, out);
                     default -> load.run(kv, rate, out);
                 }

@@ -89,6 +89,11 @@ final class Options {
         return parse(name, defaultValue, text -> atLeast(min, text));
     }
 
+    /** Returns the value that v3 benchmarks write. */
+    String v3Value() {
+        return "v".repeat(number("--value-size", "64", 0));
+    }
+
     Duration seconds(String name, String defaultValue) {
         return parse(name, defaultValue, text -> {
             double seconds = number(text, Double::parseDouble);

@@ -25,6 +25,18 @@ class KvLoadsTest {
         }
     }
 
+    @Test
+    void snapshot_containsValuesOfTheGivenSize() {
+        try (EmbeddedEtcd cluster = EmbeddedEtcd.start(1)) {
+            Run run = Run.of(("--api v3 --variant jdk --endpoints "
+                            + cluster.endpoints().get(0) + " --bench snapshot --value-size 1000")
+                    .split(" "));
+
+            assertThat(run.err()).isEmpty();
+            assertThat(run.out()).singleElement().asString().matches("bench snapshot 1 [1-9]\\d* \\d{7}");
+        }
+    }
+
     @ParameterizedTest
     @Tag("real-time")
     @ValueSource(strings = {"sync", "async"})
