@@ -20,7 +20,7 @@ class DownloadWindowTest {
     private static final long FAST = 1_000_000_000;
     private static final int NO_LIMIT = Integer.MAX_VALUE;
 
-    /** A download in virtual time, over a link with a 20 ms round trip and an unbounded queue. */
+    /** A download in virtual time, over a link with an unbounded queue. The default round trip is 20 ms. */
     private static final class Download {
         private static final long ROUND_TRIP = 20 * MILLIS;
         private static final long ORIGIN = Long.MAX_VALUE - 50 * MILLIS; // nanoTime() may overflow.
@@ -29,18 +29,24 @@ class DownloadWindowTest {
 
         private final Queue<Frame> inFlight = new ArrayDeque<>();
         private final DownloadWindow window;
+        private final long roundTrip;
         private long elapsed;
         private int credit;
 
         Download(int bodyLimit, int minUpdate) {
-            window = new DownloadWindow(bodyLimit, minUpdate);
+            this(bodyLimit, minUpdate, ROUND_TRIP, 0);
+        }
+
+        Download(int bodyLimit, int minUpdate, long roundTrip, long serverDelay) {
+            this.roundTrip = roundTrip;
+            window = new DownloadWindow(bodyLimit, minUpdate, ORIGIN - serverDelay);
             grant(MIB);
         }
 
         private void grant(int increment) {
             credit += increment;
             for (int left = increment; left > 0; left -= FRAME) {
-                inFlight.add(new Frame(Math.min(left, FRAME), elapsed + ROUND_TRIP));
+                inFlight.add(new Frame(Math.min(left, FRAME), elapsed + roundTrip));
             }
         }
 
@@ -83,8 +89,8 @@ class DownloadWindowTest {
 
     @ParameterizedTest
     @ValueSource(ints = {6_000_000, 20_000_000, 60_000_000})
-    void mediumLink_queuesAtMost250Millis(int rate) {
-        assertThat(max(new Download(NO_LIMIT, MIB / 2).receive(100 * MIB, rate)))
+    void longRoundTrip_windowHoldsAtMost250Millis(int rate) {
+        assertThat(max(new Download(NO_LIMIT, MIB / 2, 100 * MILLIS, 0).receive(100 * MIB, rate)))
                 .isBetween(rate / 5, rate / 4 + FRAME);
     }
 
@@ -94,6 +100,23 @@ class DownloadWindowTest {
         // T8.9
         assertThat(max(new Download(bodyLimit, MIB / 2).receive(100 * MIB, FAST)))
                 .isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"20000000, 0", "120000000, 0", "120000000, 100", "1000000000, 100"})
+    void lan_keepsSmallestWindow(int rate, int serverMillis) {
+        assertThat(new Download(NO_LIMIT, MIB / 2, MILLIS, serverMillis * MILLIS).receive(100 * MIB, rate))
+                .containsOnly(MIB);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {30_000_000, 60_000_000, 120_000_000})
+    void saturatedLink_windowHoldsAboutFourRoundTrips(int rate) {
+        int bytesPerRoundTrip = rate / 50;
+
+        assertThat(new Download(NO_LIMIT, MIB / 2).receive(100 * MIB, rate))
+                .last()
+                .satisfies(size -> assertThat(size).isBetween(3 * bytesPerRoundTrip, 5 * bytesPerRoundTrip));
     }
 
     @Test
@@ -108,7 +131,7 @@ class DownloadWindowTest {
 
     @Test
     void listenerCatchesUpOnSlowLink_windowDoesNotGrow() {
-        DownloadWindow window = new DownloadWindow(NO_LIMIT, 1);
+        DownloadWindow window = new DownloadWindow(NO_LIMIT, 1, -20 * MILLIS);
         window.onReceived(MIB, 0);
 
         assertThat(window.onConsumed(MIB, 5_000 * MILLIS)).isEqualTo(MIB);
@@ -120,7 +143,7 @@ class DownloadWindowTest {
     @ValueSource(ints = {0, MIB + 1})
     void minUpdateOutOfRange_isRejected(int minUpdate) {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> new DownloadWindow(NO_LIMIT, minUpdate))
+                .isThrownBy(() -> new DownloadWindow(NO_LIMIT, minUpdate, 0))
                 .withMessageContaining("minUpdate");
     }
 }

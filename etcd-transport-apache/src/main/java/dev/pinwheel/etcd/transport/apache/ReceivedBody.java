@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReceivedBody {
     private final SerialExchange exchange;
+    private final long createdAt = System.nanoTime(); // Before the request is sent.
     private final Queue<ByteBuffer> arrived = new ArrayDeque<>();
     private @Nullable CapacityChannel window;
     private @Nullable DownloadWindow download; // Null if the window has a fixed size.
@@ -28,7 +29,7 @@ final class ReceivedBody {
 
     /** Sizes the window to the link. Must be called before any data arrives, and only on our own HTTP/2 connections. */
     synchronized void growWindow(int bodyLimit) {
-        download = new DownloadWindow(bodyLimit, 1);
+        download = new DownloadWindow(bodyLimit, 1, createdAt);
     }
 
     /**

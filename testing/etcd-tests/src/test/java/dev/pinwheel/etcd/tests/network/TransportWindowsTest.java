@@ -93,7 +93,10 @@ class TransportWindowsTest {
                 int stream = peer.await(Frame.HEADERS).stream();
                 peer.head(stream, 0);
                 for (int sent = 0; sent < RESPONSE_BYTES; sent += BODY_LIMIT / 8) {
-                    peer.awaitPingAck(); // Reads the pending window updates.
+                    do {
+                        peer.awaitPingAck(); // Reads the pending window updates.
+                        Thread.sleep(10); // Simulates latency, because windows don't grow on a LAN.
+                    } while (peer.window(stream) < BODY_LIMIT / 8);
                     largest.accumulateAndGet(peer.window(stream), Math::max);
                     peer.flood(stream, BODY_LIMIT / 8, bytes -> {});
                 }
