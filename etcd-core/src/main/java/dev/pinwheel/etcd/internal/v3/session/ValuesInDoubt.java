@@ -35,8 +35,12 @@ record ValuesInDoubt(List<Bytes> digests) {
         return new ValuesInDoubt(List.copyOf(more));
     }
 
+    boolean isEmpty() {
+        return digests.isEmpty();
+    }
+
     boolean contains(Bytes value) {
-        return !digests.isEmpty() && digests.contains(digestOf(value));
+        return !isEmpty() && digests.contains(digestOf(value));
     }
 
     private static Bytes digestOf(Bytes value) {
