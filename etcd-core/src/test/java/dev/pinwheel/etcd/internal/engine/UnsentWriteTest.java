@@ -75,7 +75,7 @@ class UnsentWriteTest {
     private static void assertWriteOutlasts(Duration outage, ScriptedTransport network) {
         network.withRoutes().withWithdrawal();
         try (EtcdV2Client client = warm(
-                clientOf(network, "192.0.2.1").responseTimeout(ofSeconds(120)).livenessProbeAfter(ofMillis(250)))) {
+                clientOf(network, "192.0.2.1").responseTimeout(ofSeconds(100)).livenessProbeAfter(ofMillis(250)))) {
             network.onAny(request ->
                     request.route().generation() == 0 || VirtualTime.elapsed().compareTo(outage) < 0
                             ? silenceWhileConnecting()
