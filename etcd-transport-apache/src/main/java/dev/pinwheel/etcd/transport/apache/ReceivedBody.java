@@ -1,6 +1,5 @@
 package dev.pinwheel.etcd.transport.apache;
 
-import dev.pinwheel.etcd.spi.support.DownloadWindow;
 import dev.pinwheel.etcd.spi.support.SerialExchange;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -15,21 +14,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReceivedBody {
     private final SerialExchange exchange;
-    private final long createdAt = System.nanoTime(); // Before the request is sent.
     private final Queue<ByteBuffer> arrived = new ArrayDeque<>();
     private @Nullable CapacityChannel window;
-    private @Nullable DownloadWindow download; // Null if the window has a fixed size.
     private int owed;
     private boolean wanted;
     private boolean complete;
 
     ReceivedBody(SerialExchange exchange) {
         this.exchange = exchange;
-    }
-
-    /** Sizes the window to the link. Must be called before any data arrives, and only on our own HTTP/2 connections. */
-    synchronized void growWindow(int bodyLimit) {
-        download = new DownloadWindow(bodyLimit, 1, createdAt);
     }
 
     /**
@@ -40,9 +32,6 @@ final class ReceivedBody {
         chunk.put(source).flip();
         synchronized (this) {
             arrived.add(chunk);
-            if (download != null) {
-                download.onReceived(chunk.remaining(), System.nanoTime());
-            }
         }
         handOver();
     }
@@ -95,16 +84,14 @@ final class ReceivedBody {
         int credit;
         synchronized (this) {
             creditor = window;
-            // Don't replenish a fixed window until the listener has consumed everything. Over HTTP/1.1, even a small
-            // increment makes HttpClient resume reading, and over TLS it reads several records at a time.
-            if (creditor == null || owed == 0 || complete || (download == null && !arrived.isEmpty())) {
+            credit = owed;
+            // Don't replenish the window until the listener has consumed everything. Even a small increment makes
+            // HttpClient resume reading, and over TLS it reads several records at a time.
+            if (creditor == null || credit == 0 || complete || !arrived.isEmpty()) {
                 return;
             }
-            credit = download == null ? owed : download.onConsumed(owed, System.nanoTime());
             owed = 0;
         }
-        if (credit > 0) {
-            creditor.update(credit);
-        }
+        creditor.update(credit);
     }
 }

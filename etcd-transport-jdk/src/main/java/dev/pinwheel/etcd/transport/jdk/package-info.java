@@ -6,7 +6,7 @@
  * <ul>
  *   <li>The flow-control window for a call's response is the body limit plus 1 MiB, up to 1 GiB, so that large ranges
  *       and puts do not block each other in a proxy.
- *   <li>The window for a watch is 1 MiB. A snapshot's window grows from 1 MiB to at most 16 MiB on a fast link.
+ *   <li>The window for a streaming response, such as a watch, is 1 MiB.
  *   <li>Each connection buffers at most 256 KiB of request bodies.
  *   <li>Response headers are limited to 256 KiB.
  *   <li>If a server stops reading and more than 8 MiB of request headers are queued, the next cancellation closes the
