@@ -51,6 +51,7 @@ class LongDurationsTest {
         return List.of(
                 option("deadline", ClientBuilder::deadline),
                 option("responseTimeout", ClientBuilder::responseTimeout),
+                option("startupTimeout", ClientBuilder::startupTimeout),
                 option("livenessProbeAfter", ClientBuilder::livenessProbeAfter),
                 option("quorumProbeInterval", ClientBuilder::quorumProbeInterval),
                 option("connectTimeout", (builder, time) -> builder.transportOptions(it -> it.connectTimeout(time))),
