@@ -22,7 +22,7 @@ class ErrorsTest {
     @Test // E2
     void clusterException_listsFailuresByNumber() {
         assertThat(failed()).hasMessage("""
-                        no endpoint answered GET /v2/keys/foo (2 of 2 tried)
+                        GET /v2/keys/foo failed (2 of 2 endpoints tried)
                           1. http://a:2379  connection refused
                           2. http://b:2379  503: no leader (code 301)""");
         assertThat(failed().getSuppressed()).hasSize(1).allMatch(TransportException.class::isInstance);
@@ -53,6 +53,6 @@ class ErrorsTest {
                 A, "connection refused", new TransportException(Kind.CONNECT_FAILED, true, "refused", null)));
         failures.add(new EndpointFailure.ServerFailure(B, "503: no leader (code 301)", 503));
         return new ClusterException(
-                "no endpoint answered GET /v2/keys/foo (2 of 2 tried)", failures, Outcome.NOT_APPLIED);
+                "GET /v2/keys/foo failed (2 of 2 endpoints tried)", failures, Outcome.NOT_APPLIED);
     }
 }

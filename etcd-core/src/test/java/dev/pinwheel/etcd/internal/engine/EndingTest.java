@@ -47,8 +47,8 @@ class EndingTest {
                     () -> client.withDeadline(Duration.ofMillis(200)).keys().get("/foo"));
 
             assertThat(late)
-                    .hasMessage("GET /v2/keys/foo did not end within its deadline of 200 ms, waiting for http://b:2379"
-                            + " (number 2 of 2)");
+                    .hasMessage("GET /v2/keys/foo did not end within its deadline of 200 ms (2 of 2 endpoints tried). Last attempt:"
+                            + " http://b:2379: the call ended without a response");
             assertThat(elapsed()).hasMillis(200);
             assertThat(late.getSuppressed()).hasSize(1);
             assertThat(late.getSuppressed()[0])
@@ -126,7 +126,7 @@ class EndingTest {
                     .isInstanceOfSatisfying(
                             CallCancelledException.class,
                             cancelled -> assertThat(cancelled.outcome()).isEqualTo(Outcome.UNKNOWN))
-                    .hasMessageContaining("because its thread was interrupted, waiting for http://a:2379");
+                    .hasMessageContainingAll("because its thread was interrupted (", "Last attempt: http://a:2379: ");
             assertThat(waiter.flag).isTrue();
             assertThat(client.endpoints().get(0)).as("the pin stays").isEqualTo(URI.create("http://a:2379"));
         }

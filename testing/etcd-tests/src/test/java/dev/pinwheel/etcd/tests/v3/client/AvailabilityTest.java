@@ -161,7 +161,7 @@ class AvailabilityTest {
     @Tag("slow") // An outage is reported after five seconds.
     void registry_learnsOfAnOutageThatBeganBeforeIt() {
         cluster.members().forEach(EmbeddedMember::kill);
-        assertThatThrownBy(() -> etcd.kv().get("a")).hasMessageContaining("no endpoint answered");
+        assertThatThrownBy(() -> etcd.kv().get("a")).hasMessageStartingWith("get \"a\" failed (");
         await().atMost(LONG).until(() -> !etcd.clientStats().isAvailable());
 
         List<String> states = new CopyOnWriteArrayList<>();
