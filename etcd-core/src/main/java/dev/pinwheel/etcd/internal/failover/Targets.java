@@ -23,6 +23,8 @@ import java.util.function.Predicate;
  */
 public final class Targets {
 
+    private static final String ADDRESS_PREFIX = "at ";
+
     private Targets() {}
 
     /** Returns the target for one address of an endpoint. */
@@ -68,6 +70,16 @@ public final class Targets {
     /** Returns the IP address of a target; empty if the transport chooses one. */
     public static Optional<String> addressOf(URI target) {
         return Optional.ofNullable(target.getFragment());
+    }
+
+    /** Returns the prefix of a target's failure descriptions, such as "at 10.0.0.1: "; empty if it has no address. */
+    public static String addressPrefix(URI target) {
+        return addressOf(target).map(address -> ADDRESS_PREFIX + address + ": ").orElse("");
+    }
+
+    /** Returns whether a failure description starts with an {@link #addressPrefix}. */
+    public static boolean hasAddressPrefix(String description) {
+        return description.startsWith(ADDRESS_PREFIX);
     }
 
     /** Returns a target in words, such as "http://etcd:2379 at 10.0.0.1". */
