@@ -33,11 +33,11 @@ final class Cancellation {
     }
 
     void cancel(String reason) {
-        request(new Cause(Reason.CANCELLED, "was cancelled, because " + reason));
+        request(new Cause(Reason.CANCELLED, "was cancelled because " + reason));
     }
 
     void expire(Deadline passed) {
-        request(new Cause(Reason.DEADLINE, "did not end within its deadline of " + Durations.text(passed.allowed())));
+        request(new Cause(Reason.DEADLINE, "exceeded its " + Durations.text(passed.allowed()) + " deadline"));
     }
 
     private void request(Cause why) {

@@ -104,7 +104,7 @@ final class HighestRevision {
         if (index >= Math.min(seenBefore, now.highest()) || request.kind().isWrite()) {
             return answer;
         }
-        String lag = "lags behind: it is at index " + index + ", and the client has seen " + now.highest();
+        String lag = "stale response: the member is at index " + index + ", but the client has already seen " + now.highest();
         return new FailedAttempt(new EndpointFailure.Lagging(answer.endpoint(), lag), false);
     }
 

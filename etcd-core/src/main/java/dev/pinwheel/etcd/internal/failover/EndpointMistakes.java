@@ -7,57 +7,57 @@ import java.util.regex.Pattern;
 
 /** Recognizes common mistakes in the text of an endpoint, and suggests a fix for each (F1). */
 final class EndpointMistakes {
-    private static final String IS_SET = "is the variable set?";
+    private static final String IS_SET = "Check for an unset variable or property";
 
     /** The order matters: the error message comes from the first mistake that matches. */
     private static final List<Mistake> ALL = List.of(
             mistake("", "is empty", IS_SET),
             mistake(
                     "unixs?:.*",
-                    "is a Unix socket, and HTTP stacks need a host",
-                    "give a URL of etcd's --listen-client-urls"),
-            mistake("dns\\+srv:.*", "names SRV records", "call discover(SrvDiscovery.under(domain)) in the builder"),
-            mistake("https?://(https?://.*)", "has two schemes", "did you mean PART ?"),
+                    "is a Unix socket, which is not supported",
+                    "Use an HTTP or HTTPS URL from etcd's --listen-client-urls"),
+            mistake("dns\\+srv:.*", "refers to SRV records", "Call discover(SrvDiscovery.under(domain)) on the builder instead"),
+            mistake("https?://(https?://.*)", "has two schemes", "Did you mean \"PART\"?"),
             mistake(
                     "https?(?!:\\d+(?:/|$))(?::/?|//)([^/].*)",
                     "has no \"://\" after the scheme",
-                    "put it before PART"),
+                    "Insert it before \"PART\""),
             mistake(
                     "(?!https?:)[a-z][a-z0-9+.-]*://+(.*)",
                     "is not an http or https URI",
-                    "did you mean http://PART ?"),
+                    "Did you mean \"http://PART\"?"),
             // Endpoints replaces this message with one that hides the password.
-            mistake("(?!https?://).*@.*", "has user info", "leave it out"),
+            mistake("(?!https?://).*@.*", "must not contain user info", "Remove it"),
             mistake(
                     "SCHEME\\[[^]]*%(?:25)?(\\w*[^]\\w][^]]*)].*",
-                    "has the zone PART, and a zone can only have letters, digits and '_'",
-                    "give the number of the network interface"),
-            mistake("SCHEME[^/?#]*[${}<>].*", "has a placeholder in it", IS_SET),
+                    "has an invalid IPv6 zone: \"PART\". A zone may contain only letters, digits and '_'",
+                    "Use the network interface's index instead"),
+            mistake("SCHEME[^/?#]*[${}<>].*", "contains an unresolved placeholder", IS_SET),
             mistake(
                     "SCHEME[^/?#]*[\\s\\p{Z};|].*",
-                    "has a blank or a separator in it",
-                    "separate endpoints with commas"),
-            mistake("SCHEME[^/?#]*,.*", "is a list in one URI", "give one URI for each endpoint"),
+                    "contains whitespace or an unsupported separator",
+                    "Separate endpoints with commas"),
+            mistake("SCHEME[^/?#]*,.*", "contains several endpoints in one URI", "Pass a separate URI for each endpoint"),
             mistake(
                     "SCHEME[^/?#\\[]*:[^/?#]*:.*",
-                    "has several colons",
-                    "write an IPv6 address in brackets, such as http://[::1]:2379"),
+                    "has too many colons",
+                    "Enclose an IPv6 address in brackets, as in http://[::1]:2379"),
             mistake("SCHEME(?:null|undefined)?(?:[:/?#].*)?", "has no host", IS_SET),
             mistake("SCHEMEHOST:(?:[/?#].*)?", "has no port after the colon", IS_SET),
             mistake(
                     "SCHEMEHOST:([^/?#]*[^/?#\\d][^/?#]*)(?:[/?#].*)?",
-                    "has the port PART",
-                    "give a number; etcd's is 2379"),
+                    "has an invalid port: \"PART\"",
+                    "etcd's default is 2379"),
             mistake(
                     "(?!https?://)([^:/]*[^:/.])2379(?:/.*)?",
                     "has no colon before the port",
-                    "did you mean PART:2379 ?"),
-            mistake("([^?#]*)[?#].*", "has a query or a fragment", "leave it out: PART"),
+                    "Did you mean \"PART:2379\"?"),
+            mistake("([^?#]*)[?#].*", "must not have a query or fragment", "Use \"PART\""),
             mistake(
                     "(SCHEME[^/]+.*?)/(?:version|health|v2/(?:keys|members|machines|stats|auth)(?:/.*)?"
                             + "|v3(?:alpha|beta)?(?:/(?:kv|watch|lease|cluster|maintenance|auth)(?:/.*)?)?)/*",
-                    "has the path of an API, which the client adds to each request",
-                    "leave it out: PART"));
+                    "includes an API path, which the client adds automatically",
+                    "Use \"PART\""));
 
     private EndpointMistakes() {}
 
@@ -84,13 +84,13 @@ final class EndpointMistakes {
         int at = text.lastIndexOf('@');
         int scheme = text.lastIndexOf("://", at);
         String shown = (scheme < 0 ? "" : text.substring(0, scheme + 3)) + "***" + text.substring(at);
-        return refused(shown, "has user info", "leave it out, and call credentials(user, password)");
+        return refused(shown, "must not contain user info", "Remove it and call credentials(user, password)");
     }
 
     static IllegalArgumentException refused(String text, String fault, String fix) {
         // The text is made printable, because it may come from a member list or a DNS record, and not from the user.
         return new IllegalArgumentException("endpoint \"" + ServerText.printable(text) + "\" "
-                + ServerText.printable(fault) + "; " + ServerText.printable(fix));
+                + ServerText.printable(fault) + ". " + ServerText.printable(fix));
     }
 
     private static Mistake mistake(String pattern, String fault, String fix) {

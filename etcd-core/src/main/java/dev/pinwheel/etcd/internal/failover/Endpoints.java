@@ -53,7 +53,7 @@ public final class Endpoints {
 
     private static List<URI> parse(Collection<?> given, Function<String, List<String>> split, boolean usesTls) {
         if (given.isEmpty()) {
-            throw new IllegalArgumentException("endpoints is empty; give at least one, such as http://localhost:2379");
+            throw new IllegalArgumentException("endpoints must not be empty. Pass at least one, such as http://localhost:2379");
         }
         try {
             return given.stream()
@@ -76,7 +76,7 @@ public final class Endpoints {
         try {
             URI endpoint = read(text, "http");
             if (!text.contains("://")) {
-                throw EndpointMistakes.refused(text, "has no scheme", "did you mean " + endpoint + " ?");
+                throw EndpointMistakes.refused(text, "has no scheme", "Did you mean \"" + endpoint + "\"?");
             }
             return endpoint;
         } catch (IllegalArgumentException refused) {
@@ -94,7 +94,7 @@ public final class Endpoints {
 
     private static String text(@Nullable Object endpoint) {
         if (endpoint == null) {
-            throw new IllegalArgumentException("the endpoint is null; is the variable set?");
+            throw new IllegalArgumentException("endpoint must not be null. Check for an unset variable or property");
         }
         return endpoint.toString();
     }
@@ -115,7 +115,7 @@ public final class Endpoints {
     private static URI read(String text, String defaultScheme) {
         if (text.length() > MAX_LENGTH) {
             throw EndpointMistakes.refused(
-                    text, "has more than " + MAX_LENGTH + " characters", "give the address of a server");
+                    text, "is longer than " + MAX_LENGTH + " characters", "Pass only the server's address");
         }
         EndpointMistakes.check(text);
         Matcher parts = ENDPOINT.matcher(text);
@@ -148,7 +148,7 @@ public final class Endpoints {
         }
         int number = port.length() > 9 ? Integer.MAX_VALUE : Integer.parseInt(port);
         if (number < 1 || number > 65_535) {
-            throw EndpointMistakes.refused(text, "has the port " + port, "give one from 1 to 65535; etcd's is 2379");
+            throw EndpointMistakes.refused(text, "has an invalid port: " + port, "Use a port from 1 to 65535 (etcd's default is 2379)");
         }
         return ":" + number;
     }
@@ -163,11 +163,11 @@ public final class Endpoints {
         try {
             uri = new URI(normal);
         } catch (URISyntaxException unusable) {
-            throw EndpointMistakes.refused(text, "is not a valid URI", "correct this: " + unusable.getReason());
+            throw EndpointMistakes.refused(text, "is not a valid URI", unusable.getReason());
         }
         if (!uri.normalize().equals(uri)) {
             throw EndpointMistakes.refused(
-                    text, "has a path with empty, '.' or '..' segments", "write the path without them");
+                    text, "has a path with empty, '.' or '..' segments", "Remove those segments");
         }
         return uri;
     }
@@ -175,7 +175,7 @@ public final class Endpoints {
     private static IllegalArgumentException unusableHost(String text) {
         return EndpointMistakes.refused(
                 text,
-                "has no usable host",
-                "give a host name of letters, digits, '-', '_' and '.', or an IP address, IPv6 in brackets");
+                "has an invalid host",
+                "Use a hostname (letters, digits, '-', '_' and '.'), an IPv4 address, or an IPv6 address in brackets");
     }
 }

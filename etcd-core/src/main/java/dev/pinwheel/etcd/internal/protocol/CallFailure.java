@@ -18,6 +18,6 @@ public record CallFailure(FailoverCall call, Reason reason, String ending, Strin
     CallFailure interrupted() {
         return reason == Reason.CANCELLED
                 ? this
-                : new CallFailure(call, Reason.CANCELLED, "was cancelled, because " + Caller.INTERRUPTED, waitedFor);
+                : new CallFailure(call, Reason.CANCELLED, "was cancelled because " + Caller.INTERRUPTED, waitedFor);
     }
 }

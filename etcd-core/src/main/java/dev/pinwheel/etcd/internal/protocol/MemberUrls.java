@@ -42,7 +42,7 @@ public final class MemberUrls {
             LOG.log(
                     Level.WARNING,
                     "skipping malformed URLs: " + ServerText.printable(String.join(", ", skipped))
-                            + "; fix a peer URL with members().update(…), and a client URL with --advertise-client-urls");
+                            + ". Fix peer URLs with members().update(...) and client URLs with --advertise-client-urls");
         }
     }
 

@@ -165,7 +165,7 @@ class CredentialsTest {
         try (EtcdV2Client client =
                 clientOf(transport, "a").credentialsFrom(fetched::join).build()) {
             assertThatThrownBy(() -> client.keys().get("/foo"))
-                    .hasMessageContaining("has failed with java.io.IOException")
+                    .hasMessageContaining("supplier failed with java.io.IOException")
                     .cause()
                     .isSameAs(sealed);
         }

@@ -47,8 +47,8 @@ class EndingTest {
                     () -> client.withDeadline(Duration.ofMillis(200)).keys().get("/foo"));
 
             assertThat(late)
-                    .hasMessage("GET /v2/keys/foo did not end within its deadline of 200 ms (2 of 2 endpoints tried). Last attempt:"
-                            + " http://b:2379: the call ended without a response");
+                    .hasMessage("GET /v2/keys/foo exceeded its 200 ms deadline (2 of 2 endpoints tried). Last attempt:"
+                            + " http://b:2379: the call ended before a complete response arrived");
             assertThat(elapsed()).hasMillis(200);
             assertThat(late.getSuppressed()).hasSize(1);
             assertThat(late.getSuppressed()[0])

@@ -45,7 +45,7 @@ class EndpointsTest {
     void veryLongEndpoint_isRefused_inAShortMessage() {
         assertThatThrownBy(() -> Endpoints.parse(List.of("http://a:2379/" + "x".repeat(100_000)), false))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("has more than 1000 characters")
+                .hasMessageContaining("is longer than 1000 characters")
                 .message()
                 .hasSizeLessThan(400);
     }
@@ -61,7 +61,7 @@ class EndpointsTest {
         assertThat(Endpoints.parse(URI.create("http://my_host:2379/"))).hasToString("http://my_host:2379");
         assertThatThrownBy(() -> Endpoints.parse(URI.create("localhost:2379")))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("endpoint \"localhost:2379\" has no scheme; did you mean http://localhost:2379 ?");
+                .hasMessage("endpoint \"localhost:2379\" has no scheme. Did you mean \"http://localhost:2379\"?");
         assertThatThrownBy(() -> Endpoints.parse(URI.create("http://root:pw@a:2379")))
                 .hasMessageNotContaining("pw");
     }
@@ -84,6 +84,6 @@ class EndpointsTest {
     void listInOneUri_isRefusedWithAFix() {
         assertThatThrownBy(() -> Endpoints.parseUris(List.of(URI.create("http://a:1,http://b:1")), false))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageEndingWith("is a list in one URI; give one URI for each endpoint");
+                .hasMessageEndingWith("contains several endpoints in one URI. Pass a separate URI for each endpoint");
     }
 }

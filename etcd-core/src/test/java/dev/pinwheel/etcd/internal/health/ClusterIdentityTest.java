@@ -298,7 +298,7 @@ class ClusterIdentityTest {
 
             a.revision = 5;
             Get local = Get.key("k").serializable();
-            assertThatThrownBy(() -> client.kv().get(local)).hasMessageContaining("lags behind");
+            assertThatThrownBy(() -> client.kv().get(local)).hasMessageContaining("stale response");
             await().ignoreException(ClusterException.class)
                     .until(() -> client.kv().get(local).header().revision() == 5);
         }
@@ -314,7 +314,7 @@ class ClusterIdentityTest {
             client.kv().get("k");
             await().until(() -> {
                 assertThatThrownBy(() -> client.kv().get(Get.key("k").serializable()))
-                        .hasMessageContaining("lags behind");
+                        .hasMessageContaining("stale response");
                 return a.count("Range") > 3;
             });
         }

@@ -78,7 +78,7 @@ class DeadConnectionTest {
                     1_100,
                     () -> assertThatThrownBy(() -> client.maintenance().defragment(URI.create("http://etcd:1")))
                             .hasMessageContaining("outcome UNKNOWN")
-                            .hasMessageContaining("the connection fell silent"));
+                            .hasMessageContaining("the connection was replaced"));
         }
         assertThat(member.count("Defragment")).isZero();
     }

@@ -156,7 +156,7 @@ class PasswordRetryLimitTest {
                     1_000,
                     () -> assertThatThrownBy(() -> hurried.keys().get("/foo"))
                             .isInstanceOf(DeadlineExceededException.class)
-                            .hasMessageContaining("not sent there yet"));
+                            .hasMessageContaining("the retry was still queued"));
 
             assertThat(cluster.millisAt("b")).hasSize(8);
             cluster.set(HEALTHY, "a", "b", "c");

@@ -26,7 +26,7 @@ class NotEtcdTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "text/html | <html><h1>It works!</h1></html> | text/html); it begins: <html><h1>It works!",
+                "text/html | <html><h1>It works!</h1></html> | text/html); the body starts with: <html><h1>It works!",
                 "application/json | '' | an empty body",
                 "application/json | {\"status\":\"ok\"} | JSON without a node",
             })
@@ -38,7 +38,7 @@ class NotEtcdTest {
             InvalidResponseException invalid = catchThrowableOfType(
                     InvalidResponseException.class, () -> etcd.keys().get("/foo"));
 
-            assertThat(invalid).hasMessageContaining(server.uri("") + " answered GET /v2/keys/foo");
+            assertThat(invalid).hasMessageContaining(server.uri("") + " responded to GET /v2/keys/foo");
             assertThat(invalid).hasMessageContaining(message);
             assertThat(invalid.status()).isEqualTo(200);
         }
