@@ -25,7 +25,7 @@ final class Cancellation {
 
     private final Consumer<Cause> stopCall;
     private final AtomicReference<@Nullable Cause> cause = new AtomicReference<>();
-    private final AtomicReference<@Nullable Consumer<Cause>> leaveWait = new AtomicReference<>();
+    private final AtomicReference<@Nullable Consumer<Cause>> cancelWait = new AtomicReference<>();
 
     /** Creates the cancellation of a new call. The first thread that cancels the call runs {@code stopCall}. */
     Cancellation(Consumer<Cause> stopCall) {
@@ -43,7 +43,7 @@ final class Cancellation {
     private void request(Cause why) {
         if (cause.compareAndSet(null, why)) {
             stopCall.accept(why);
-            leaveWaitIfRequested();
+            cancelWaitIfRequested();
         }
     }
 
@@ -63,26 +63,26 @@ final class Cancellation {
      * a time.
      */
     Runnable beginWait(Runnable next, Consumer<Cause> ifEnded) {
-        waitForEnd(ifEnded);
+        onCancel(ifEnded);
         return () -> {
-            if (leaveWait.compareAndSet(ifEnded, null)) {
+            if (cancelWait.compareAndSet(ifEnded, null)) {
                 next.run();
             }
         };
     }
 
     /** Arranges for {@code then} to run when the call is cancelled. Runs it now if that has already happened. */
-    private void waitForEnd(Consumer<Cause> then) {
-        leaveWait.set(then);
-        leaveWaitIfRequested();
+    private void onCancel(Consumer<Cause> then) {
+        cancelWait.set(then);
+        cancelWaitIfRequested();
     }
 
-    private void leaveWaitIfRequested() {
+    private void cancelWaitIfRequested() {
         Cause why = cause.get();
         if (why == null) {
             return;
         }
-        Consumer<Cause> leave = leaveWait.getAndSet(null);
+        Consumer<Cause> leave = cancelWait.getAndSet(null);
         if (leave != null) {
             leave.accept(why);
         }

@@ -40,16 +40,16 @@ public record Connection(Connections owner, URI target, URI endpoint, Route rout
     /**
      * Returns the HTTP request with this connection's route, so that the transport sends it over this connection.
      *
-     * @param isMarked whether to add a header that marks the request as a probe. When a test tells the embedded cluster
+     * @param markAsProbe whether to add a header that marks the request as a probe. When a test tells the embedded cluster
      *     to fail the next requests, probes must not count among them
      */
-    HttpRequest carry(HttpRequest http, boolean isMarked) {
-        if (route.equals(Route.DEFAULT) && !isMarked) {
+    HttpRequest withRoute(HttpRequest http, boolean markAsProbe) {
+        if (route.equals(Route.DEFAULT) && !markAsProbe) {
             return http;
         }
         return http.toBuilder()
                 .route(route)
-                .headers(isMarked ? http.headers().with("pinwheel-probe", "1") : http.headers())
+                .headers(markAsProbe ? http.headers().with("pinwheel-probe", "1") : http.headers())
                 .build();
     }
 

@@ -29,7 +29,7 @@ final class HighestRevision {
      * An index that exceeds the highest one by more than this counts only after a second response confirms it.
      * Otherwise a single wrong index would make all later reads fail.
      */
-    private static final long MAX_STEP = 1_000_000;
+    private static final long MAX_UNCONFIRMED_JUMP = 1_000_000;
 
     /** How long the read of {@link #probe} may take. */
     static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
@@ -50,20 +50,20 @@ final class HighestRevision {
      * @param cluster the id of the cluster that the indexes belong to
      * @param highest the highest accepted index
      * @param since when the client first saw that index
-     * @param doubtful an index that is so high that another response has to confirm it first; 0 for none
+     * @param unconfirmed an index that is so high that another response has to confirm it first; 0 for none
      */
-    private record Seen(String cluster, long highest, long since, long doubtful) {
+    private record Seen(String cluster, long highest, long since, long unconfirmed) {
 
         Seen with(String from, long index, long now) {
             if (!from.equals(cluster)) {
                 return new Seen(from, 0, now, 0).with(from, index, now);
             }
-            if (index - highest <= MAX_STEP) {
-                return index <= highest ? this : new Seen(cluster, index, now, doubtful);
+            if (index - highest <= MAX_UNCONFIRMED_JUMP) {
+                return index <= highest ? this : new Seen(cluster, index, now, unconfirmed);
             }
-            boolean isConfirmed = doubtful > 0 && Math.abs(index - doubtful) <= MAX_STEP;
+            boolean isConfirmed = unconfirmed > 0 && Math.abs(index - unconfirmed) <= MAX_UNCONFIRMED_JUMP;
             return isConfirmed
-                    ? new Seen(cluster, Math.max(index, doubtful), now, 0)
+                    ? new Seen(cluster, Math.max(index, unconfirmed), now, 0)
                     : new Seen(cluster, highest, since, index);
         }
 

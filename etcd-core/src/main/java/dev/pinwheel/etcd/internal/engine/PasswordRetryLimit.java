@@ -14,12 +14,12 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class PasswordRetryLimit {
     /** The number of retry permits. One core hashes this many passwords well within the default response timeout. */
-    private static final int AT_A_TIME = 8;
+    private static final int MAX_CONCURRENT_RETRIES = 8;
 
     /** The longest time for which a request keeps its retry permit. Equals the default response timeout. */
     private static final Duration MAX_HOLD_TIME = Duration.ofSeconds(2);
 
-    private final CallLimit limit = new CallLimit(AT_A_TIME);
+    private final CallLimit limit = new CallLimit(MAX_CONCURRENT_RETRIES);
     private final Environment environment;
     private volatile long answeredAt;
 

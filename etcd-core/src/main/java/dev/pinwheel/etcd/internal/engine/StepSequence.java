@@ -26,7 +26,7 @@ final class StepSequence<T> {
     private final CallOptions options;
     private final CallFuture<T> result = new CallFuture<>(this::beforeCancel, () -> this.running.cancel(true));
     private volatile CompletableFuture<?> running = result;
-    private volatile boolean isGivenUp;
+    private volatile boolean isAbandoned;
 
     private StepSequence(CallOptions options) {
         this.options = options;
@@ -37,9 +37,9 @@ final class StepSequence<T> {
                 start(link.first()),
                 (value, failure) -> {
                     if (failure == null) {
-                        goOn(link.next().apply(value));
+                        continueWith(link.next().apply(value));
                     } else if (failure instanceof EtcdException known) {
-                        goOn(link.orElse().apply(known));
+                        continueWith(link.orElse().apply(known));
                     } else {
                         result.fail(failure);
                     }
@@ -47,7 +47,7 @@ final class StepSequence<T> {
                 result::fail);
     }
 
-    private void goOn(Steps<T> rest) {
+    private void continueWith(Steps<T> rest) {
         if (rest instanceof Link<?, T> link) {
             // Continue in this sequence instead of nesting a new one. Completing thousands of nested sequences would
             // overflow the stack.
@@ -58,19 +58,19 @@ final class StepSequence<T> {
     }
 
     private <A> CompletableFuture<A> start(Steps<A> step) {
-        if (isGivenUp) {
+        if (isAbandoned) {
             return CompletableFuture.failedFuture(new CancellationException());
         }
         CompletableFuture<A> started = step.start(options);
         running = started;
-        if (isGivenUp) {
+        if (isAbandoned) {
             started.cancel(true); // The sequence was cancelled while the step was starting.
         }
         return started;
     }
 
     private void beforeCancel() {
-        isGivenUp = true;
+        isAbandoned = true;
         if (running instanceof CallFuture<?> call) {
             call.beforeCancel();
         }

@@ -8,8 +8,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * updates can lose a measurement.
  */
 public final class ConnectionStats {
-    private final ResponseStats life;
-    private final ResponseStats service;
+    private final ResponseStats liveness;
+    private final ResponseStats quorum;
     private final AtomicLong uploading = new AtomicLong();
     private volatile boolean hasRefused;
     private volatile long refusingSince;
@@ -20,15 +20,15 @@ public final class ConnectionStats {
         this(new ResponseStats(now, 0), new ResponseStats(now, 0), now);
     }
 
-    private ConnectionStats(ResponseStats life, ResponseStats service, long now) {
-        this.life = life;
-        this.service = service;
+    private ConnectionStats(ResponseStats liveness, ResponseStats quorum, long now) {
+        this.liveness = liveness;
+        this.quorum = quorum;
         this.readAt = now;
     }
 
     /** Returns the stats for the connection that replaces this one. */
     public ConnectionStats next(long now) {
-        return new ConnectionStats(life.next(now), service.next(now), now);
+        return new ConnectionStats(liveness.next(now), quorum.next(now), now);
     }
 
     /**
@@ -36,7 +36,7 @@ public final class ConnectionStats {
      * {@code QUORUM}, returns the stats of only those responses that needed a leader.
      */
     public ResponseStats of(Probe probe) {
-        return probe == Probe.LIVENESS ? life : service;
+        return probe == Probe.LIVENESS ? liveness : quorum;
     }
 
     /**
@@ -45,9 +45,9 @@ public final class ConnectionStats {
      * @param shown {@code QUORUM} if the response needed a leader, and otherwise {@code LIVENESS}
      */
     public void callAnswered(Probe shown, long sentAt, long now) {
-        life.callAnswered(sentAt, now);
+        liveness.callAnswered(sentAt, now);
         if (shown == Probe.QUORUM) {
-            service.callAnswered(sentAt, now);
+            quorum.callAnswered(sentAt, now);
         }
     }
 
@@ -56,7 +56,7 @@ public final class ConnectionStats {
      * member has been refusing. That time starts again after each response that needed a leader.
      */
     public long refused(long now) {
-        if (!hasRefused || service.lastAt() - refusingSince > 0) {
+        if (!hasRefused || quorum.lastAt() - refusingSince > 0) {
             refusingSince = now;
             hasRefused = true;
         }

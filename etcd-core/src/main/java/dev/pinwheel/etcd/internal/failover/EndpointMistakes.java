@@ -7,11 +7,11 @@ import java.util.regex.Pattern;
 
 /** Recognizes common mistakes in the text of an endpoint, and suggests a fix for each (F1). */
 final class EndpointMistakes {
-    private static final String IS_SET = "Check for an unset variable or property";
+    private static final String CHECK_VARIABLE = "Check for an unset variable or property";
 
     /** The order matters: the error message comes from the first mistake that matches. */
     private static final List<Mistake> ALL = List.of(
-            mistake("", "is empty", IS_SET),
+            mistake("", "is empty", CHECK_VARIABLE),
             mistake(
                     "unixs?:.*",
                     "is a Unix socket, which is not supported",
@@ -32,7 +32,7 @@ final class EndpointMistakes {
                     "SCHEME\\[[^]]*%(?:25)?(\\w*[^]\\w][^]]*)].*",
                     "has an invalid IPv6 zone: \"PART\". A zone may contain only letters, digits and '_'",
                     "Use the network interface's index instead"),
-            mistake("SCHEME[^/?#]*[${}<>].*", "contains an unresolved placeholder", IS_SET),
+            mistake("SCHEME[^/?#]*[${}<>].*", "contains an unresolved placeholder", CHECK_VARIABLE),
             mistake(
                     "SCHEME[^/?#]*[\\s\\p{Z};|].*",
                     "contains whitespace or an unsupported separator",
@@ -42,8 +42,8 @@ final class EndpointMistakes {
                     "SCHEME[^/?#\\[]*:[^/?#]*:.*",
                     "has too many colons",
                     "Enclose an IPv6 address in brackets, as in http://[::1]:2379"),
-            mistake("SCHEME(?:null|undefined)?(?:[:/?#].*)?", "has no host", IS_SET),
-            mistake("SCHEMEHOST:(?:[/?#].*)?", "has no port after the colon", IS_SET),
+            mistake("SCHEME(?:null|undefined)?(?:[:/?#].*)?", "has no host", CHECK_VARIABLE),
+            mistake("SCHEMEHOST:(?:[/?#].*)?", "has no port after the colon", CHECK_VARIABLE),
             mistake(
                     "SCHEMEHOST:([^/?#]*[^/?#\\d][^/?#]*)(?:[/?#].*)?",
                     "has an invalid port: \"PART\"",

@@ -228,7 +228,7 @@ public record EndpointRing(List<URI> endpoints, int pin, Set<URI> suspects, List
      * Returns whether this ring still has the endpoints of {@code earlier}, and starts at the same index. Only then may
      * a call that started from {@code earlier} change this ring (F7).
      */
-    public boolean isStill(EndpointRing earlier) {
+    public boolean hasSameEndpointsAndPin(EndpointRing earlier) {
         return pin == earlier.pin && endpoints.equals(earlier.endpoints);
     }
 

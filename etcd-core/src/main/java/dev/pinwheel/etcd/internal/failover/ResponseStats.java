@@ -18,7 +18,7 @@ public final class ResponseStats {
     private static final long RESOLUTION = Duration.ofMillis(1).toNanos();
 
     private final int predecessors;
-    private volatile boolean isAny;
+    private volatile boolean hasResponded;
     private volatile long lastAt;
     private volatile long took;
     private volatile long overtakenUntil;
@@ -36,16 +36,16 @@ public final class ResponseStats {
 
     /** Returns the response stats for the connection that replaces this one. */
     ResponseStats next(long now) {
-        ResponseStats next = new ResponseStats(now, isAny ? 0 : predecessors + 1);
+        ResponseStats next = new ResponseStats(now, hasResponded ? 0 : predecessors + 1);
         next.took = took;
         return next;
     }
 
     /** Records that a part of a response has arrived. */
     public void arrived(long now) {
-        if (!isAny || now - lastAt > RESOLUTION) {
+        if (!hasResponded || now - lastAt > RESOLUTION) {
             lastAt = now;
-            isAny = true;
+            hasResponded = true;
         }
     }
 
@@ -57,23 +57,23 @@ public final class ResponseStats {
         if (now - sentAt < took - RESOLUTION) {
             took = now - sentAt;
         }
-        if (overtakes(sentAt, now) - overtakenUntil > FailoverPolicy.MIN_STEP) {
-            overtakenUntil = overtakes(sentAt, now);
+        if (overtakeCutoff(sentAt, now) - overtakenUntil > FailoverPolicy.MIN_STEP) {
+            overtakenUntil = overtakeCutoff(sentAt, now);
         }
     }
 
     void probePassed(long sentAt, long now) {
         took = now - sentAt;
-        overtakenUntil = overtakes(sentAt, now);
+        overtakenUntil = overtakeCutoff(sentAt, now);
     }
 
     /**
      * Returns a time such that a request which was sent by then, and still waits, counts as overtaken
      * ({@link #hasOvertaken}). For example, the connection has just answered a request in 10 ms. That request has
-     * overtaken all that were sent at least 200 ms ({@link FailoverPolicy#BY_FAR} times 10 ms) before it.
+     * overtaken all that were sent at least 200 ms ({@link FailoverPolicy#OVERTAKE_FACTOR} times 10 ms) before it.
      */
-    private static long overtakes(long sentAt, long now) {
-        return sentAt - FailoverPolicy.BY_FAR * (now - sentAt);
+    private static long overtakeCutoff(long sentAt, long now) {
+        return sentAt - FailoverPolicy.OVERTAKE_FACTOR * (now - sentAt);
     }
 
     /** Returns when the last response arrived, or when the connection was created if there was no response. */
@@ -88,7 +88,7 @@ public final class ResponseStats {
 
     /** Returns the response time of the previous connections to the target; 0 once this connection has answered. */
     long inheritedTime() {
-        return isAny ? 0 : took;
+        return hasResponded ? 0 : took;
     }
 
     /**
@@ -100,12 +100,12 @@ public final class ResponseStats {
     }
 
     /** Returns whether the connection has answered recently, and its response time is far below {@code time}. */
-    public boolean isQuickerByFar(long time, long now) {
-        return isAny && now - lastAt < FailoverPolicy.PROBE_MEMORY && FailoverPolicy.BY_FAR * took < time;
+    public boolean isMuchFasterThan(long time, long now) {
+        return hasResponded && now - lastAt < FailoverPolicy.PROBE_MEMORY && FailoverPolicy.OVERTAKE_FACTOR * took < time;
     }
 
     /** Returns how many connections in a row before this one have never answered; 0 once this connection answers. */
     int silentPredecessors() {
-        return isAny ? 0 : predecessors;
+        return hasResponded ? 0 : predecessors;
     }
 }

@@ -88,10 +88,10 @@ public final class RingHolder {
     /** Changes this holder's ring, and the ring for streams. Returns whether this holder's ring has changed. */
     private synchronized boolean changeAll(
             UnaryOperator<Map<String, Addresses>> ofAddresses, UnaryOperator<EndpointRing> ofRing) {
-        UnaryOperator<EndpointRing> news = now -> ofRing.apply(now).withTargets(this::targetsOf);
+        UnaryOperator<EndpointRing> update = now -> ofRing.apply(now).withTargets(this::targetsOf);
         addresses = ofAddresses.apply(addresses);
-        boolean hasChanged = change(null, news).isPresent();
-        follower.ifPresent(other -> other.change(null, news));
+        boolean hasChanged = change(null, update).isPresent();
+        follower.ifPresent(other -> other.change(null, update));
         return hasChanged;
     }
 
@@ -141,19 +141,19 @@ public final class RingHolder {
      * endpoints, or the choice of the endpoint to try first, have changed since the call started, because the call's
      * result is then outdated (F7).
      */
-    public Optional<RingChange> report(EndpointRing startedFrom, UnaryOperator<EndpointRing> news) {
-        return change(startedFrom, news);
+    public Optional<RingChange> report(EndpointRing startedFrom, UnaryOperator<EndpointRing> update) {
+        return change(startedFrom, update);
     }
 
     /**
-     * Applies {@code news} to the ring atomically. If {@code onlyIf} is given, does so only while the current ring has
+     * Applies {@code update} to the ring atomically. If {@code onlyIf} is given, does so only while the current ring has
      * the same endpoints as {@code onlyIf}, and starts at the same one.
      */
     @SuppressWarnings("ReferenceEquality") // A ring that does not change stays the same object.
-    private Optional<RingChange> change(@Nullable EndpointRing onlyIf, UnaryOperator<EndpointRing> news) {
+    private Optional<RingChange> change(@Nullable EndpointRing onlyIf, UnaryOperator<EndpointRing> update) {
         EndpointRing now = current();
-        while (onlyIf == null || now.isStill(onlyIf)) {
-            EndpointRing next = news.apply(now);
+        while (onlyIf == null || now.hasSameEndpointsAndPin(onlyIf)) {
+            EndpointRing next = update.apply(now);
             if (next == now) {
                 // This is the usual case. A needless write would slow down the reads of all other processors.
                 return Optional.empty();

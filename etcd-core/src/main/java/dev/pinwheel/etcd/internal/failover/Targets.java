@@ -61,7 +61,7 @@ public final class Targets {
     }
 
     /** Returns whether two targets belong to the same endpoint. Parses no URI, because this runs for every call. */
-    static boolean haveOneEndpoint(URI one, URI other) {
+    static boolean haveSameEndpoint(URI one, URI other) {
         return one.getScheme().equals(other.getScheme())
                 && one.getRawAuthority().equals(other.getRawAuthority())
                 && one.getRawPath().equals(other.getRawPath());
