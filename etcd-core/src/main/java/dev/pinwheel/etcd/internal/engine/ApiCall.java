@@ -12,7 +12,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/** One call of an API as a value: what to send, and how to read the response. */
+/** Describes one API call: the request to send, and how to decode its response. */
 public record ApiCall<T>(Request request, ResponseReader<T> reader) implements Steps<T> {
 
     @Override
@@ -46,8 +46,8 @@ public record ApiCall<T>(Request request, ResponseReader<T> reader) implements S
     }
 
     /**
-     * Completes the future with the result of a {@link Call} that has sent this request. Decodes the response on the
-     * executor {@link CallOptions#callbacks}.
+     * Completes the future with the result of the {@link Call} that sent this request. The response is decoded on the
+     * {@link CallOptions#callbacks} executor.
      */
     public void deliver(CallFuture<T> future, CallResult result, CallOptions options) {
         options.callbacks().execute(() -> {

@@ -36,10 +36,10 @@ public sealed class CallFuture<T> extends CompletableFuture<T> permits ObservedF
     }
 
     /**
-     * Creates an incomplete future with an action that precedes its cancellation.
+     * Creates an incomplete future with a hook that runs before it is cancelled.
      *
-     * @param beforeCancel runs before any thread can see that the future is cancelled, and so before the application
-     *     can react by starting other calls
+     * @param beforeCancel runs before any thread can observe the cancellation, and therefore before the application can
+     *     react by starting other calls
      */
     public CallFuture(Runnable beforeCancel, Runnable abort) {
         this(new Work(beforeCancel, abort));
@@ -197,7 +197,7 @@ public sealed class CallFuture<T> extends CompletableFuture<T> permits ObservedF
 
     /**
      * Implements {@code thenCompose} and its variants. Cancelling the returned future aborts whichever work is running:
-     * first that of this future, and later that of the future that {@code next} returns.
+     * either this future's work or, later, the work behind the future that {@code next} returns.
      */
     private <A, U> CompletableFuture<U> compose(
             Function<? super A, ? extends CompletionStage<U>> next,

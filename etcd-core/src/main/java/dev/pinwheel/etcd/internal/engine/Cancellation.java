@@ -9,14 +9,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The cancellation of one call, either by request or because its deadline has passed (F12). Only the first cause
- * counts. If a wait of the call ends just as the call is cancelled, this class lets exactly one of the two events take
- * effect. Thread-safe.
+ * counts. If the end of a wait races with the cancellation, exactly one of them takes effect. Thread-safe.
  */
 final class Cancellation {
-    /** The reason if the client is closed. It completes the message "... was cancelled, because ". */
+    /** The cancellation reason when the client closes. It completes the message "... was cancelled because ". */
     static final String CLOSED = "the client was closed";
 
-    /** Why the call is cancelled. The message of the exception is the name of the request, plus the description. */
+    /** Why the call was cancelled. In the exception message, the description follows the request's name. */
     record Cause(Reason reason, String description) {
         boolean isDeadline() {
             return reason == Reason.DEADLINE;
@@ -58,7 +57,7 @@ final class Cancellation {
     }
 
     /**
-     * Registers a wait of the call, and returns the action that ends the wait and runs {@code next}. If the call is
+     * Marks the call as waiting, and returns the action that ends the wait and runs {@code next}. If the call is
      * cancelled first, {@code ifEnded} runs instead, and the returned action does nothing. A call has only one wait at
      * a time.
      */

@@ -16,32 +16,32 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Holds the id of the cluster that the client belongs to, so that it can reject responses from other clusters (C10).
- * The client adopts the id of the first response that has one. Thread-safe.
+ * Holds the ID of the cluster that the client belongs to, so that it can reject responses from other clusters (C10).
+ * The client adopts the ID of the first response that has one. Thread-safe.
  */
 public final class ClusterIdentity {
     private final ClientRuntime runtime;
     private final ClientEvents events;
     private final List<Runnable> onNewCluster = new CopyOnWriteArrayList<>();
     private final AtomicReference<Known> known = new AtomicReference<>(new Known(0, 0, 0));
-    // The endpoints or addresses that have responded with the current cluster id.
+    // The endpoints or addresses that have responded with the current cluster ID.
     private final Set<URI> shownBy = ConcurrentHashMap.newKeySet();
-    // Whether at least half of the servers have responded with the current cluster id. Needs three or more servers.
+    // Whether at least half of the servers have responded with the current cluster ID. Needs three or more servers.
     // Once true, it stays true even if their addresses change.
     private volatile boolean isConfirmed;
-    // Whether the client's cluster has answered since the last call of listen().
+    // Whether the client's cluster has responded since the last call of listen().
     private volatile boolean hasAnswered;
-    // When listen() last cleared hasAnswered. It stands in for the time of the last answer, which is not recorded.
+    // When listen() last cleared hasAnswered. Used as an upper bound for the time of the last response before that.
     private volatile long answeredAt;
     private volatile long term;
 
     /**
      * What the client knows about its cluster.
      *
-     * @param id the cluster id; 0 if no response has had one since the start or the last {@link ClusterIdentity#reset}
-     * @param before the id that the client had before that reset; 0 once it has a new id
-     * @param changes counts the resets and the switches to another cluster, so that the results of probes from before a
-     *     change can be ignored
+     * @param id the cluster ID, or 0 if none has been seen since startup or the last {@link ClusterIdentity#reset}
+     * @param before the ID before that reset, or 0 once a new ID has been adopted
+     * @param changes the number of resets and cluster switches, used to discard the results of probes that started
+     *     before one
      */
     public record Known(long id, long before, int changes) {}
 
@@ -55,17 +55,17 @@ public final class ClusterIdentity {
         return requireNonNull(known.get());
     }
 
-    /** Returns the raft term of the last response; 0 if there was none. */
+    /** Returns the Raft term of the last response; 0 if there was none. */
     long term() {
         return term;
     }
 
     /**
-     * Returns whether a response comes from the client's cluster, or has no cluster id. If the client has no id yet, it
-     * adopts the id of this response.
+     * Returns whether a response comes from the client's cluster, or has no cluster ID. If the client has no ID yet, it
+     * adopts the ID of this response.
      *
      * @param seen what the client knew when the caller chose or checked the endpoint. After a later {@link #reset}, the
-     *     id is not adopted, because the endpoint may have been removed (C12)
+     *     ID is not adopted, because the endpoint may have been removed (C12)
      */
     public boolean accepts(Origin origin, Known seen) {
         if (origin.cluster() == 0) {
@@ -83,7 +83,7 @@ public final class ClusterIdentity {
         if (now.id() != origin.cluster()) {
             return false;
         }
-        // Write only after a change, because fields that many threads write are slow.
+        // Write only if something changed, to limit contention on these volatile fields.
         if (!hasAnswered || term != origin.term()) {
             hasAnswered = true;
             term = origin.term();
@@ -91,17 +91,19 @@ public final class ClusterIdentity {
         return true;
     }
 
-    /** Returns whether the client has no cluster id, and the response has the id that {@link #reset} has dropped. */
+    /**
+     * Returns whether the response carries the ID that {@link #reset} discarded, and no new ID has been adopted yet.
+     */
     boolean isForgotten(Origin origin) {
         Known now = known();
         return now.id() == 0 && now.before() == origin.cluster();
     }
 
     /**
-     * Notes that an endpoint or address has responded with the client's cluster id. The id is confirmed once at least
+     * Records that an endpoint or address has responded with the client's cluster ID. The ID is confirmed once at least
      * half of the servers have done so. With fewer than three servers, it is never confirmed.
      *
-     * @return true if this is the target's first such response, and the id is still unconfirmed
+     * @return true if this is the target's first such response, and the ID is still unconfirmed
      */
     public boolean addWitness(URI target, EndpointRing ring) {
         if (isConfirmed || shownBy.contains(target)) {
@@ -115,8 +117,8 @@ public final class ClusterIdentity {
     }
 
     /**
-     * Whether there are three or more servers, and most of them have never responded with the client's cluster id. The
-     * client may then have adopted the id from a stray member of another cluster.
+     * Whether there are three or more servers, and most of them have never responded with the client's cluster ID. The
+     * client may then have adopted the ID from a stray member of another cluster.
      */
     public boolean isUnconfirmed(List<URI> targets) {
         long all = Targets.serverCount(targets);
@@ -125,13 +127,15 @@ public final class ClusterIdentity {
         return !isConfirmed && known().id() != 0 && all > 2 && 2 * witnesses < all;
     }
 
-    /** Returns whether the client's cluster has answered since the given time, which {@link #listen} has returned. */
+    /**
+     * Returns whether the client's cluster has responded since {@code nanoTime}, a value returned by {@link #listen}.
+     */
     public boolean hasAnsweredSince(long nanoTime) {
         return hasAnswered || answeredAt - nanoTime > 0;
     }
 
     /**
-     * Starts a period in which to watch for answers from the client's cluster. Returns the start time, to be passed to
+     * Starts watching for responses from the client's cluster. Returns the start time, to be passed to
      * {@link #hasAnsweredSince}.
      */
     public long listen() {
@@ -142,7 +146,7 @@ public final class ClusterIdentity {
         return runtime.nanoTime();
     }
 
-    /** Switches the client to the cluster with this id, unless the client's identity has changed since {@code seen}. */
+    /** Switches the client to the cluster with this ID, unless the client's identity has changed since {@code seen}. */
     public void follow(Known seen, long id, String why) {
         if (known().equals(seen)) {
             // Run the onNewCluster callbacks before the switch. They give up the old cluster's leases, so that no
@@ -154,7 +158,7 @@ public final class ClusterIdentity {
         }
     }
 
-    /** Forgets the cluster id, so that the client adopts the id of the next response. */
+    /** Forgets the cluster ID, so that the client adopts the ID of the next response. */
     void reset() {
         known.updateAndGet(now -> new Known(0, now.id() == 0 ? now.before() : now.id(), now.changes() + 1));
         forgetWitnesses();

@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /**
  * A logical connection to one endpoint or address. It has no socket, only a {@link Route}: the transport usually sends
- * all requests with that route over one socket, and opens another by itself if the socket is closed. Thread-safe.
+ * all requests with that route over one socket, and reconnects automatically if the socket is closed. Thread-safe.
  *
  * @param target the endpoint, plus one of its IP addresses if its name has several
  * @param stats the measurements of this connection. Each connection has its own object, so no two connections are equal
@@ -25,14 +25,14 @@ public record Connection(Connections owner, URI target, URI endpoint, Route rout
         return new Route(Targets.addressOf(target).flatMap(Connection::parse), generation);
     }
 
-    /** Parses the text of an IP address, which needs no DNS lookup. */
+    /** Parses an IP address literal without a DNS lookup. */
     @SuppressWarnings("AddressSelection") // The text is an IP address, so there is only one to select.
     private static Optional<InetAddress> parse(String address) {
         try {
             return Optional.of(InetAddress.getByName(address));
         } catch (UnknownHostException scopeIsGone) {
-            // The network interface in the scope of an IPv6 address is gone. Without an address in the route, the
-            // transport looks up the endpoint's name itself.
+            // The network interface named by the IPv6 scope ID no longer exists. Omit the address from the route, so
+            // that the transport resolves the hostname itself.
             return Optional.empty();
         }
     }
@@ -40,8 +40,8 @@ public record Connection(Connections owner, URI target, URI endpoint, Route rout
     /**
      * Returns the HTTP request with this connection's route, so that the transport sends it over this connection.
      *
-     * @param markAsProbe whether to add a header that marks the request as a probe. When a test tells the embedded cluster
-     *     to fail the next requests, probes must not count among them
+     * @param markAsProbe whether to add a header that marks the request as a probe. The header keeps probes from
+     *     consuming the faults that a test injects into the embedded cluster
      */
     HttpRequest withRoute(HttpRequest http, boolean markAsProbe) {
         if (route.equals(Route.DEFAULT) && !markAsProbe) {
@@ -53,7 +53,7 @@ public record Connection(Connections owner, URI target, URI endpoint, Route rout
                 .build();
     }
 
-    /** Whether new requests to the target use this connection, which they stop doing once it is replaced. */
+    /** Returns whether new requests to the target still use this connection, meaning that it has not been replaced. */
     public boolean isCurrent() {
         return owner.isCurrent(this);
     }

@@ -98,7 +98,7 @@ public final class Connections {
         replace(to(target));
     }
 
-    /** Returns those of the client's current endpoints and addresses to which this engine has sent requests. */
+    /** Returns the targets in the current ring that this engine has sent requests to. */
     public List<URI> used() {
         return ringHolder.current().all().stream().filter(current::containsKey).toList();
     }

@@ -15,9 +15,9 @@ public interface CredentialsSource {
     }
 
     /**
-     * Asks for the current credentials, without blocking. The future completes at the latest when the client closes.
+     * Fetches the current credentials without blocking. If the client closes first, the future completes then.
      *
-     * @param pauses lets the source set a timeout for the credentials, which ends early when the client closes
+     * @param pauses lets the source schedule a timeout that also fires when the client closes
      */
     CompletableFuture<Secret> ask(Pauses pauses);
 }

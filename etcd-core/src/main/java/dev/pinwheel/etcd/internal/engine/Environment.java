@@ -7,7 +7,7 @@ import dev.pinwheel.etcd.internal.runtime.Timer;
 import java.util.random.RandomGenerator;
 
 /**
- * The clock, the timer, the random numbers and the event reporting of one client, which most of its parts need.
+ * The services that most of a client's components need: its clock, timer, random generator and event reporting.
  *
  * @param random the generator for jitter. Unlike the runtime's generator, it can be set in the client's builder
  */

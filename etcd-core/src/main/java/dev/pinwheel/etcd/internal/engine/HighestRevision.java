@@ -26,12 +26,12 @@ import java.util.function.Function;
 final class HighestRevision {
 
     /**
-     * An index that exceeds the highest one by more than this counts only after a second response confirms it.
-     * Otherwise a single wrong index would make all later reads fail.
+     * An index that jumps ahead by more than this is accepted only after a second response confirms it. Otherwise a
+     * single bogus index would make all later reads fail.
      */
     private static final long MAX_UNCONFIRMED_JUMP = 1_000_000;
 
-    /** How long the read of {@link #probe} may take. */
+    /** The timeout for the quorum read that {@link #probe} sends. */
     static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
 
     private final Protocol protocol;
@@ -47,7 +47,7 @@ final class HighestRevision {
     /**
      * The indexes that responses have reported so far.
      *
-     * @param cluster the id of the cluster that the indexes belong to
+     * @param cluster the ID of the cluster that the indexes belong to
      * @param highest the highest accepted index
      * @param since when the client first saw that index
      * @param unconfirmed an index that is so high that another response has to confirm it first; 0 for none
@@ -93,7 +93,7 @@ final class HighestRevision {
     AttemptResult check(Request request, Response answer, long seenBefore) {
         long index = protocol.revision(answer);
         if (index <= 0) {
-            return answer; // etcd sends 0 when it refuses a request before it has asked its store.
+            return answer; // etcd reports 0 if it rejects a request before consulting its store.
         }
         if (protocol.isQuorumRead(request)) {
             lowerTo(answer);

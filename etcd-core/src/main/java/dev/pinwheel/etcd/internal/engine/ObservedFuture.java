@@ -7,8 +7,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The future that the caller gets if a call has observers. It wraps {@code work}, the future of the operation itself,
- * and completes only after the observers have learned of the call's end.
+ * The future returned for a call that has observers. It wraps {@code work}, the future of the operation itself, and
+ * completes only after the observers have learned of the call's end.
  *
  * <p>This future forwards {@code cancel} and {@code complete} to {@code work}, which alone decides the result.
  * Otherwise {@code cancel} could succeed here although the operation has just acquired a lock. The caller would then

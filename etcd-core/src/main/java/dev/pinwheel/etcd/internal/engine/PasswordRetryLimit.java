@@ -5,12 +5,12 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Limits how many requests with a v2 password are retried at the same time. Further retries wait in a queue for a retry
- * permit (F23). Thread-safe.
+ * Limits concurrent retries of requests that carry a v2 password. Additional retries queue for a retry permit (F23).
+ * Thread-safe.
  *
- * <p>etcd hashes the password for each request, even if the client has already given the request up. A hash takes one
- * core 70 ms. So a burst that has overloaded one member would overload the next member, too, if all its requests failed
- * over at once.
+ * <p>etcd hashes the password on every request, even one that the client has abandoned, and each hash costs 70 ms of
+ * CPU time. A burst that overloaded one member would therefore overload the next if all its requests failed over
+ * simultaneously.
  */
 public final class PasswordRetryLimit {
     /** The number of retry permits. One core hashes this many passwords well within the default response timeout. */
@@ -55,8 +55,8 @@ public final class PasswordRetryLimit {
         }
 
         /**
-         * Lets the request skip the queue during an outage. The request is sent without a retry permit once it has
-         * waited for 2 s in which no request with a retry permit got a response.
+         * Lets the request skip the queue during an outage. The request is sent without a retry permit if no permit
+         * holder gets a response for 2 s while it waits.
          *
          * <p>Otherwise the queued calls would fail only eight at a time, and the last ones would wait for minutes.
          */
@@ -78,7 +78,7 @@ public final class PasswordRetryLimit {
             }
         }
 
-        /** Notes that the request has had a response. So there is no outage, and queued retries keep waiting. */
+        /** Records that the request got a response. This rules out an outage, so queued retries keep waiting. */
         void answered() {
             answeredAt = environment.nanoTime();
         }

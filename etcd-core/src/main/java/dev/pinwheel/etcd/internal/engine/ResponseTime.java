@@ -3,7 +3,7 @@ package dev.pinwheel.etcd.internal.engine;
 import java.time.Duration;
 
 /**
- * Estimates how long etcd needs for a response, in nanoseconds.
+ * Estimates etcd's response time, in nanoseconds.
  *
  * <p>The estimate is the median of three values: the slowest response time in each of the last three seconds that had
  * responses. So a single stall does not raise the estimate, because its delayed responses all arrive in the same
@@ -44,7 +44,7 @@ final class ResponseTime {
         }
     }
 
-    /** Returns the estimated response time in nanoseconds; 0 until two periods of a second have had responses. */
+    /** Returns the estimate in nanoseconds, or 0 until responses have arrived in two separate one-second periods. */
     synchronized long estimate() {
         long lower = Math.min(oldest, previous);
         long upper = Math.max(oldest, previous);

@@ -12,8 +12,8 @@ import java.util.function.Function;
 public interface Steps<T> {
 
     /**
-     * Starts the operation. The returned future is completed on the {@linkplain CallOptions#callbacks executor of the
-     * options}. Cancelling the future aborts the operation.
+     * Starts the operation. The returned future is completed on the {@linkplain CallOptions#callbacks callback
+     * executor}. Cancelling the future aborts the operation.
      */
     CompletableFuture<T> start(CallOptions options);
 
@@ -22,12 +22,14 @@ public interface Steps<T> {
         return options -> CompletableFuture.completedFuture(result);
     }
 
-    /** Returns steps that run these steps, and then convert their result. */
+    /** Returns an operation that runs this one and then converts its result. */
     default <R> Steps<R> map(Function<T, R> conversion) {
         return then(value -> done(conversion.apply(value)));
     }
 
-    /** Returns steps that run these steps and, if they succeed, the steps that {@code next} makes from the result. */
+    /**
+     * Returns an operation that runs this one and, if it succeeds, continues with the steps that {@code next} returns.
+     */
     default <R> Steps<R> then(Function<T, Steps<R>> next) {
         return then(next, failure -> {
             throw failure;

@@ -8,12 +8,11 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Chooses the endpoint or address at which the next stream begins. A call fails over by itself, but a stream makes only
- * one attempt. So this class remembers the endpoints and addresses at which streams have failed, and puts them last.
- * Thread-safe.
+ * Chooses the target for the next stream. Unlike a call, a stream makes only one attempt and does not fail over, so
+ * this class remembers where streams have failed and puts those targets last. Thread-safe.
  *
- * <p>The client can replace its configured endpoints with those in the cluster's member list. Streams, like calls, then
- * still use the configured endpoints as a last resort (C3).
+ * <p>If a sync has replaced the configured endpoints with the cluster's member list, streams still fall back to the
+ * configured endpoints as a last resort, just as calls do (C3).
  */
 public final class StreamTargets {
     private final RingHolder ringHolder;
@@ -32,7 +31,9 @@ public final class StreamTargets {
                 .toList();
     }
 
-    /** Notes that a stream to this endpoint has ended without a valid response, so the next streams begin elsewhere. */
+    /**
+     * Records that a stream to this endpoint has ended without a valid response, so the next streams start elsewhere.
+     */
     public void failed(URI target) {
         ringHolder.moveOnFrom(target);
         List<URI> all = ringHolder.current().all();
@@ -44,7 +45,7 @@ public final class StreamTargets {
     }
 
     /**
-     * Notes that a stream has delivered a message. Normally this forgets all failures, so that new streams try the
+     * Records that a stream has delivered a message. Normally this forgets all failures, so that new streams try the
      * endpoints in the client's usual order again.
      *
      * <p>If the stream uses one of the configured endpoints as a last resort, this forgets only that endpoint's

@@ -10,13 +10,13 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
 /**
- * The IP addresses of a host name that has several, in the order in which calls try them (F18).
+ * The IP addresses of a hostname that resolves to more than one, in the order in which calls try them (F18).
  *
  * @param all the addresses; empty if the transport chooses the address
  */
 public record Addresses(List<String> all) {
 
-    /** No addresses, so the transport resolves the host name itself. Used for a name with only one address. */
+    /** No addresses, so the transport resolves the hostname itself. Used for a name with only one address. */
     public static final Addresses NONE = new Addresses(List.of());
 
     private static final int MAX_PER_VERSION = 16;
@@ -26,8 +26,8 @@ public record Addresses(List<String> all) {
     }
 
     /**
-     * Returns the addresses to use after a DNS lookup. The addresses are shuffled, as endpoints are, but the IP version
-     * that the lookup has listed first stays first.
+     * Returns the addresses to use after a DNS lookup. They are grouped by IP version, in the resolver's order of
+     * preference. Within each group they are shuffled, with previously known addresses first.
      */
     public Addresses update(List<InetAddress> found, RandomGenerator random) {
         Map<Integer, List<String>> byVersion = found.stream()

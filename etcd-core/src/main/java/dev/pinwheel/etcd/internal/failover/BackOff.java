@@ -3,20 +3,20 @@ package dev.pinwheel.etcd.internal.failover;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 
-/** An exponential back-off: the pauses begin with {@code first}, and double until they reach {@code max}. */
+/** An exponential backoff whose delay starts at {@code first} and doubles until it reaches {@code max}. */
 public record BackOff(Duration first, Duration max) {
-    /** The back-off for streams and calls that reconnect. */
+    /** The backoff for streams and calls that reconnect. */
     public static final BackOff RECONNECTS = new BackOff(Duration.ofMillis(50), Duration.ofMillis(6_400));
 
-    /** Limits the exponent to prevent an overflow. Every back-off has reached its maximum by then. */
+    /** Limits the exponent to prevent an overflow. Every backoff has reached its maximum by then. */
     private static final int MAX_DOUBLINGS = 20;
 
-    /** Returns a copy of this back-off with another maximum. */
+    /** Returns a copy with the given maximum delay. */
     public BackOff upTo(Duration other) {
         return new BackOff(first, other);
     }
 
-    /** Returns the pause with this number, counted from 1. Returns zero for a lower number. */
+    /** Returns the delay before the given retry, counting from 1. Returns zero if {@code number} is less than 1. */
     public Duration pause(int number) {
         if (number < 1) {
             return Duration.ZERO;
@@ -26,7 +26,7 @@ public record BackOff(Duration first, Duration max) {
     }
 
     /**
-     * Returns a random time between half and all of {@link #pause}, so that clients which have failed together do not
+     * Returns {@link #pause} with jitter, from 50% to 100% of its value, so that clients that fail together do not
      * retry together.
      */
     public Duration randomPause(int number, RandomGenerator random) {

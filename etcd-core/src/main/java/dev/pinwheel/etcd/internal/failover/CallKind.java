@@ -1,6 +1,8 @@
 package dev.pinwheel.etcd.internal.failover;
 
-/** Says whether a call is safe to retry if the server may have received its request, but no response arrived (F6). */
+/**
+ * Specifies whether a call is safe to retry if the server may have received its request, but no response arrived (F6).
+ */
 public enum CallKind {
     /** A read. It changes nothing, so it is safe to retry, and its outcome is never unknown. */
     READ,
@@ -12,7 +14,7 @@ public enum CallKind {
     LOCAL_WRITE,
     /** A write that is harmless to retry, or that the user has allowed the client to retry. */
     RETRY_SAFE_WRITE,
-    /** A write that takes effect at most once, however often it is sent. The client finds out whether it has. */
+    /** A write that is applied at most once, however often it is sent. The client determines whether it was applied. */
     EXACTLY_ONCE;
 
     /** Whether the client may retry the request although an endpoint may already have received it. */

@@ -3,7 +3,7 @@ package dev.pinwheel.etcd.internal.failover;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The measurements of one connection, which calls, streams and probes supply. {@link FailoverPolicy} decides from them
+ * Measurements of one connection, collected from calls, streams and probes. {@link FailoverPolicy} uses them to decide
  * whether the connection works. Times are readings of one monotonic clock, in nanoseconds. Thread-safe, but concurrent
  * updates can lose a measurement.
  */
@@ -32,8 +32,9 @@ public final class ConnectionStats {
     }
 
     /**
-     * Returns the stats of all responses for {@code LIVENESS}, because any response proves that the member runs. For
-     * {@code QUORUM}, returns the stats of only those responses that needed a leader.
+     * Returns the stats that are relevant to a kind of probe. The {@code LIVENESS} stats cover all responses, because
+     * any response proves that the member is running. The {@code QUORUM} stats cover only responses that needed a
+     * leader.
      */
     public ResponseStats of(Probe probe) {
         return probe == Probe.LIVENESS ? liveness : quorum;
@@ -52,8 +53,8 @@ public final class ConnectionStats {
     }
 
     /**
-     * Records that the member has refused to process a request, as it does without a leader. Returns for how long the
-     * member has been refusing. That time starts again after each response that needed a leader.
+     * Records that the member declined to process a request, for example because it has no leader. Returns how long it
+     * has been doing so. Any response that needed a leader resets that time.
      */
     public long refused(long now) {
         if (!hasRefused || quorum.lastAt() - refusingSince > 0) {
@@ -64,8 +65,8 @@ public final class ConnectionStats {
     }
 
     /**
-     * Records a read that the member has answered from its own copy of the data. Returns true at most once in each
-     * interval, when the caller should check that the member still reaches a quorum.
+     * Records a read that the member served from its local data. Returns true at most once per {@code interval}, to
+     * tell the caller to check that the member can still reach a quorum.
      */
     public boolean readLocally(long now, long interval) {
         boolean isFirst = now - readAt >= interval;
@@ -75,7 +76,10 @@ public final class ConnectionStats {
         return isFirst;
     }
 
-    /** Adds the size of a large request when the request begins. A negative size removes the request when it ends. */
+    /**
+     * Adjusts the number of bytes being uploaded. Pass a large request's size when it starts, and the negated size when
+     * it ends.
+     */
     public void uploads(long bytes) {
         uploading.addAndGet(bytes);
     }

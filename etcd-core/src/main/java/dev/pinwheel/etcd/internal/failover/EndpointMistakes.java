@@ -26,7 +26,7 @@ final class EndpointMistakes {
                     "(?!https?:)[a-z][a-z0-9+.-]*://+(.*)",
                     "is not an http or https URI",
                     "Did you mean \"http://PART\"?"),
-            // Endpoints replaces this message with one that hides the password.
+            // A placeholder: Endpoints.withoutPassword() replaces this message with one that hides the password.
             mistake("(?!https?://).*@.*", "must not contain user info", "Remove it"),
             mistake(
                     "SCHEME\\[[^]]*%(?:25)?(\\w*[^]\\w][^]]*)].*",
@@ -88,7 +88,7 @@ final class EndpointMistakes {
     }
 
     static IllegalArgumentException refused(String text, String fault, String fix) {
-        // The text is made printable, because it may come from a member list or a DNS record, and not from the user.
+        // Sanitize the text, because it may come from a member list or a DNS record rather than from the user.
         return new IllegalArgumentException("endpoint \"" + ServerText.printable(text) + "\" "
                 + ServerText.printable(fault) + ". " + ServerText.printable(fix));
     }
@@ -99,7 +99,8 @@ final class EndpointMistakes {
     }
 
     /**
-     * A mistake that a pattern recognizes. In both texts, "PART" stands for the first group of the pattern.
+     * A mistake that a pattern recognizes. In {@code fault} and {@code fix}, "PART" is replaced with the pattern's
+     * first capturing group.
      *
      * @param fault what is wrong
      * @param fix what the user should do

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * <p>Immutable. {@link RingHolder} holds the current ring, and replaces it when a call has learned something about the
  * endpoints. The holder ignores the result of a call that started from an outdated ring (F7).
  *
- * <p>An endpoint whose host name has several addresses has one entry for each address: see {@link Targets}.
+ * <p>An endpoint whose hostname has several addresses has one entry for each address: see {@link Targets}.
  *
  * @param endpoints distinct, never empty
  * @param pin the index of the endpoint that the next call tries first
@@ -62,8 +62,8 @@ public record EndpointRing(List<URI> endpoints, int pin, Set<URI> suspects, List
     }
 
     /**
-     * Returns this ring with bootstrap endpoints, which calls try as a last resort (C3). Leaves out those of
-     * {@code others} that are already in the ring.
+     * Returns this ring with bootstrap endpoints, which calls try as a last resort (C3). Skips any that are already in
+     * the ring.
      */
     public EndpointRing fallingBackTo(Collection<URI> others) {
         List<URI> outside =
@@ -72,8 +72,8 @@ public record EndpointRing(List<URI> endpoints, int pin, Set<URI> suspects, List
     }
 
     /**
-     * Returns this ring after the addresses of its endpoints have changed. A target that stays in the ring remains
-     * pinned or suspect if it was before. Returns the same object if nothing changes.
+     * Returns a ring that uses the endpoints' current addresses. A target that stays in the ring keeps its pinned or
+     * suspect status. Returns the same object if nothing changes.
      */
     EndpointRing withTargets(Function<URI, List<URI>> targetsOf) {
         List<URI> next = targets(endpoints, targetsOf);
@@ -116,7 +116,7 @@ public record EndpointRing(List<URI> endpoints, int pin, Set<URI> suspects, List
         return false;
     }
 
-    /** How many endpoints a call may try. */
+    /** Returns how many targets a call may try, including bootstrap endpoints. Each address is counted separately. */
     public int endpointCount() {
         return endpoints.size() + bootstrap.size();
     }
@@ -173,8 +173,8 @@ public record EndpointRing(List<URI> endpoints, int pin, Set<URI> suspects, List
     }
 
     /**
-     * Returns this ring after the pinned endpoint has answered, so that this endpoint is no longer suspect (F7).
-     * Returns the same object if nothing changes.
+     * Returns a ring in which the pinned endpoint, which has just responded, is no longer suspect (F7). Returns the
+     * same object if nothing changes.
      */
     EndpointRing confirmed() {
         return pinnedTo(pinned());

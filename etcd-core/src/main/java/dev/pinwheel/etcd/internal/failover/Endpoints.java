@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Parses endpoints and normalizes them, so that different spellings of one endpoint become equal URIs (F1). */
 public final class Endpoints {
-    /** The longest endpoint, in characters. The limit leaves room for a key in the HTTP request line. */
+    /** The maximum length of an endpoint, in characters. It leaves room for a key in the HTTP request line. */
     private static final int MAX_LENGTH = 1_000;
 
     /**
@@ -32,8 +32,8 @@ public final class Endpoints {
     private Endpoints() {}
 
     /**
-     * Parses the endpoints that a user gives: URLs, or {@code host:port} and {@code host} as etcd's own tools take
-     * them. Each text can be a list with commas.
+     * Parses user-supplied endpoints. Like etcd's own tools, this accepts a URL, {@code host:port} or {@code host}.
+     * Each string may be a comma-separated list.
      *
      * @param usesTls whether an endpoint without a scheme is an https endpoint
      * @return the distinct endpoints, in order
@@ -45,7 +45,8 @@ public final class Endpoints {
     }
 
     /**
-     * Parses like {@link #parse(Collection, boolean)}, but each URI is one endpoint: its path keeps commas and quotes.
+     * Like {@link #parse(Collection, boolean)}, but treats each URI as one endpoint, preserving any commas and quotes
+     * in its path.
      */
     public static List<URI> parseUris(Collection<? extends @Nullable URI> uris, boolean usesTls) {
         return parse(uris, List::of, usesTls);
@@ -67,7 +68,7 @@ public final class Endpoints {
     }
 
     /**
-     * Parses a URL that a server or a program gives. Unlike a user's text, the URL must have a scheme.
+     * Parses a URL supplied by a server or by application code. Unlike a configured endpoint, it must have a scheme.
      *
      * @throws IllegalArgumentException if the URL is not usable; the message quotes the URL and suggests a fix
      */
@@ -85,8 +86,9 @@ public final class Endpoints {
     }
 
     /**
-     * Returns {@code refused}, or an exception that hides the user info if the text may have a password. A password can
-     * contain any character, so any part of such a text that {@code refused} quotes could belong to the password.
+     * Returns {@code refused}, unless the input may contain a password, in which case it returns an exception that
+     * masks the user info. A password can contain any character, so anything that {@code refused} quotes could be part
+     * of it.
      */
     private static IllegalArgumentException withoutPassword(String text, IllegalArgumentException refused) {
         return text.contains("@") ? EndpointMistakes.userInfo(text) : refused;
@@ -130,8 +132,8 @@ public final class Endpoints {
     private static String host(String text, Matcher parts) {
         String host = parts.group("host").toLowerCase(Locale.ROOT);
         String zone = parts.group("zone");
-        // A URL writes the percent sign before an IPv6 zone as %25. The zone keeps its case, because names of network
-        // interfaces are case-sensitive.
+        // In a URL, the percent sign before an IPv6 zone is escaped as %25. Preserve the zone's case, because network
+        // interface names are case-sensitive.
         if (zone != null) {
             return host.substring(0, host.indexOf('%') + 1) + zone + "]";
         }

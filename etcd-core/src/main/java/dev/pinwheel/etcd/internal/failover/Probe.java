@@ -1,20 +1,20 @@
 package dev.pinwheel.etcd.internal.failover;
 
-/** The requests that find out whether an endpoint works (F13). */
+/** The kinds of request that check an endpoint's health (F13). */
 public enum Probe {
-    /** Shows that a member runs. A running member answers this probe even without a quorum. */
+    /** Checks that a member is running. It succeeds even without a quorum. */
     LIVENESS,
-    /** Shows that a member reaches a quorum. Any other member fails this probe. */
+    /** Checks that a member can reach a quorum. */
     QUORUM;
 
-    /** What the end of a probe says about the endpoint. */
+    /** What a completed probe shows about the endpoint. */
     public enum Result {
         HEALTHY,
         /** The member itself says that it is not healthy. */
         UNHEALTHY,
         /** No response. */
         SILENT,
-        /** The probe proves nothing, for example because the client was closed, or because a proxy answered. */
+        /** The probe proves nothing, for example because the client was closed, or because a proxy responded. */
         INCONCLUSIVE
     }
 }

@@ -67,16 +67,16 @@ public final class ProbeLog {
     }
 
     /**
-     * Restarts the wait for a probe's response after the process was paused, as by a garbage collection. The response
-     * may already be in the socket, so the pause must not make the probe count as late.
+     * Restarts the wait for a probe's response after the process was paused, for example by garbage collection. The
+     * response may already be in the socket, so the pause must not make the probe count as late.
      */
     public void processWasPaused(long now) {
         countsFrom += Math.max(0, now - countsFrom);
     }
 
     /**
-     * Returns whether no probe that delays the next one is in flight, and the last probe ended at least {@code time}
-     * ago.
+     * Returns whether the last probe ended at least {@code time} ago and none is in flight. A probe that was
+     * {@link #sent} with {@code delaysNext} set to false is not considered in flight.
      */
     public boolean isIdleFor(long time, Moment now) {
         return !isOpen && now.hasPassed(time, endedAt);
@@ -92,8 +92,8 @@ public final class ProbeLog {
     }
 
     /**
-     * Whether a probe is still unanswered. A response to a call or a stream since {@link #askedAt} also counts as an
-     * answer. For a quorum probe, that response must have needed a leader.
+     * Whether a probe is still unanswered. Any response to a call or stream since {@link #askedAt} also satisfies the
+     * probe, although for a quorum probe it must be a response that needed a leader.
      */
     boolean isUnanswered() {
         return isAsked && answeredAt() - askedAt <= 0;

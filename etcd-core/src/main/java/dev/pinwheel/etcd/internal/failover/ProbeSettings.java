@@ -3,11 +3,11 @@ package dev.pinwheel.etcd.internal.failover;
 import java.time.Duration;
 
 /**
- * The settings that say when the client probes its endpoints (F13).
+ * Controls when the client probes its endpoints (F13).
  *
- * @param livenessAfter how long to wait for a response before sending a liveness probe; zero switches these probes off,
- *     also for streams and long polls
- * @param quorumInterval the time between two quorum probes of an endpoint; zero switches these probes off
+ * @param livenessAfter how long to wait for a response before sending a liveness probe; zero disables liveness probes,
+ *     including for streams and long polls
+ * @param quorumInterval the time between quorum probes of an endpoint; zero disables quorum probes
  */
 public record ProbeSettings(Duration livenessAfter, Duration quorumInterval) {
     private static final Duration DEFAULT_INTERVAL = Duration.ofSeconds(2);
@@ -36,7 +36,10 @@ public record ProbeSettings(Duration livenessAfter, Duration quorumInterval) {
         return nanos(livenessAfter);
     }
 
-    /** Returns the time between two quorum probes, which is also the time between two probes of a suspect endpoint. */
+    /**
+     * Returns the interval between quorum probes, or the default interval if they are disabled. Suspect endpoints are
+     * probed at the same interval.
+     */
     public long intervalNanos() {
         return nanos(hasQuorumProbes() ? quorumInterval : DEFAULT_INTERVAL);
     }

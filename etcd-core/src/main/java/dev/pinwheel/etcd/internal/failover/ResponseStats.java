@@ -7,14 +7,11 @@ import java.time.Duration;
  * one counts all responses, and one counts only responses that need a leader. Times are readings of one monotonic
  * clock, in nanoseconds. Thread-safe, but concurrent updates can lose a measurement.
  *
- * <p>Every call updates these stats, and a volatile read costs less than a write when many threads share a field. So
- * the methods for calls write a field only if the difference matters.
+ * <p>Every call updates these stats, and a volatile read costs less than a write when many threads share a field.
+ * Updates from calls are therefore skipped unless the change is significant.
  */
 public final class ResponseStats {
-    /**
-     * A call updates a recorded time only if the time changes by more than this. The waits of the failover are far
-     * longer, so no decision depends on a smaller change.
-     */
+    /** Calls skip updates smaller than this. Failover timeouts are far longer, so the error affects no decision. */
     private static final long RESOLUTION = Duration.ofMillis(1).toNanos();
 
     private final int predecessors;
@@ -41,7 +38,7 @@ public final class ResponseStats {
         return next;
     }
 
-    /** Records that a part of a response has arrived. */
+    /** Records that part of a response has arrived. */
     public void arrived(long now) {
         if (!hasResponded || now - lastAt > RESOLUTION) {
             lastAt = now;
@@ -51,7 +48,7 @@ public final class ResponseStats {
 
     /**
      * Records the response to a call. A call can lower the recorded response time, but never raises it: a slow call may
-     * have had much to do, and so says nothing about the connection.
+     * simply be expensive, which says nothing about the connection.
      */
     void callAnswered(long sentAt, long now) {
         if (now - sentAt < took - RESOLUTION) {
@@ -68,9 +65,9 @@ public final class ResponseStats {
     }
 
     /**
-     * Returns a time such that a request which was sent by then, and still waits, counts as overtaken
-     * ({@link #hasOvertaken}). For example, the connection has just answered a request in 10 ms. That request has
-     * overtaken all that were sent at least 200 ms ({@link FailoverPolicy#OVERTAKE_FACTOR} times 10 ms) before it.
+     * Returns the cutoff for {@link #hasOvertaken}: any pending request sent at or before this time has been overtaken.
+     * For example, a request that completes in 10 ms overtakes all requests sent at least 200 ms
+     * ({@link FailoverPolicy#OVERTAKE_FACTOR} times 10 ms) before it.
      */
     private static long overtakeCutoff(long sentAt, long now) {
         return sentAt - FailoverPolicy.OVERTAKE_FACTOR * (now - sentAt);
@@ -81,12 +78,12 @@ public final class ResponseStats {
         return lastAt;
     }
 
-    /** Returns the connection's response time: that of the last successful probe, or of a quicker call since then. */
+    /** Returns the connection's latency, as measured by the last successful probe or by any faster call since. */
     public long took() {
         return took;
     }
 
-    /** Returns the response time of the previous connections to the target; 0 once this connection has answered. */
+    /** Returns the response time of the previous connections to the target; 0 once this connection has responded. */
     long inheritedTime() {
         return hasResponded ? 0 : took;
     }
@@ -99,12 +96,12 @@ public final class ResponseStats {
         return overtakenUntil - sentAt >= 0;
     }
 
-    /** Returns whether the connection has answered recently, and its response time is far below {@code time}. */
+    /** Returns whether the connection has responded recently, and its response time is far below {@code time}. */
     public boolean isMuchFasterThan(long time, long now) {
         return hasResponded && now - lastAt < FailoverPolicy.PROBE_MEMORY && FailoverPolicy.OVERTAKE_FACTOR * took < time;
     }
 
-    /** Returns how many connections in a row before this one have never answered; 0 once this connection answers. */
+    /** Returns how many connections in a row before this one have never responded; 0 once this connection answers. */
     int silentPredecessors() {
         return hasResponded ? 0 : predecessors;
     }

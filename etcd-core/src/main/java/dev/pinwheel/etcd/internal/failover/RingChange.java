@@ -4,7 +4,7 @@ import java.net.URI;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** A change of the order in which a client tries its endpoints, or of the endpoints that it suspects. */
+/** A change in the order in which a client tries its endpoints, or in which of them are suspect. */
 public record RingChange(EndpointRing before, EndpointRing after) {
 
     /** Returns the endpoints that have become suspect. */

@@ -31,9 +31,9 @@ public final class RingHolder {
 
     /**
      * Creates a second holder, which the client uses for its streams. The second holder follows every change of this
-     * holder's endpoints, but decides by itself which endpoint to try first and which to suspect. Streams have their
-     * own connections, and one connection may work while another to the same endpoint is dead. Call this method at most
-     * once.
+     * holder's endpoints, but decides independently which endpoint to try first and which to suspect. Streams have
+     * their own connections, and one connection may work while another to the same endpoint is dead. Call this method
+     * at most once.
      */
     public RingHolder newFollower() {
         follower = Optional.of(new RingHolder(current()));
@@ -46,8 +46,8 @@ public final class RingHolder {
     }
 
     /**
-     * Replaces the ring, unless the new ring has the same endpoints. In that case, calls keep their order of endpoints
-     * and their first endpoint.
+     * Replaces the ring, unless the new ring has the same endpoints. In that case, the current order and pin are
+     * preserved.
      *
      * @return whether the endpoints have changed
      */
@@ -73,12 +73,12 @@ public final class RingHolder {
         changeAll(same -> same, now -> now.fallingBackTo(List.of()));
     }
 
-    /** Returns the addresses of a name, as {@link #useAddresses} has set them. */
+    /** Returns the addresses that {@link #useAddresses} last set for a hostname. */
     public Addresses addressesOf(String name) {
         return addresses.getOrDefault(name, Addresses.NONE);
     }
 
-    /** Gives each IP address of these host names its own entry in the ring, also after later replacements (F18). */
+    /** Gives each IP address of these hostnames its own entry in the ring, and in any ring that replaces it (F18). */
     public void useAddresses(Map<String, Addresses> byName) {
         if (changeAll(before -> Map.copyOf(byName), now -> now)) {
             whenAddressesChanged.run();
@@ -121,7 +121,7 @@ public final class RingHolder {
     }
 
     /**
-     * Stops trying an endpoint last (F13). Does not move the pin, which marks the endpoint at which calls start.
+     * Clears an endpoint's suspect status (F13). Does not move the pin, which marks the endpoint at which calls start.
      * Returns the change, if there is one.
      */
     public Optional<RingChange> trust(URI endpoint) {
@@ -129,8 +129,8 @@ public final class RingHolder {
     }
 
     /**
-     * Makes calls start at the next target, if they now start at the given target or endpoint. Returns the change, if
-     * there is one.
+     * Advances the pin to the next target if calls currently start at the given target or endpoint. Returns the change,
+     * if there is one.
      */
     public Optional<RingChange> moveOnFrom(URI endpoint) {
         return change(null, now -> now.targetsOf(endpoint).contains(now.first()) ? now.movedOnFrom(now.first()) : now);
@@ -138,16 +138,15 @@ public final class RingHolder {
 
     /**
      * Applies what a call has learned about the endpoints, and returns the change, if there is one. Does nothing if the
-     * endpoints, or the choice of the endpoint to try first, have changed since the call started, because the call's
-     * result is then outdated (F7).
+     * endpoints or the pin have changed since the call started, because the call's result is then outdated (F7).
      */
     public Optional<RingChange> report(EndpointRing startedFrom, UnaryOperator<EndpointRing> update) {
         return change(startedFrom, update);
     }
 
     /**
-     * Applies {@code update} to the ring atomically. If {@code onlyIf} is given, does so only while the current ring has
-     * the same endpoints as {@code onlyIf}, and starts at the same one.
+     * Applies {@code update} to the ring atomically. If {@code onlyIf} is given, does so only while the current ring
+     * has the same endpoints as {@code onlyIf}, and starts at the same one.
      */
     @SuppressWarnings("ReferenceEquality") // A ring that does not change stays the same object.
     private Optional<RingChange> change(@Nullable EndpointRing onlyIf, UnaryOperator<EndpointRing> update) {
@@ -155,7 +154,7 @@ public final class RingHolder {
         while (onlyIf == null || now.hasSameEndpointsAndPin(onlyIf)) {
             EndpointRing next = update.apply(now);
             if (next == now) {
-                // This is the usual case. A needless write would slow down the reads of all other processors.
+                // The common case. Skip the write, which would invalidate the cache line on every other core.
                 return Optional.empty();
             }
             if (current.compareAndSet(now, next)) {

@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 
 /**
  * Converts between endpoints and targets. A target is where an attempt goes: an endpoint, or one IP address of an
- * endpoint whose host name has several (F18). A target's URI has the address as its fragment. An endpoint's URI never
+ * endpoint whose hostname has several (F18). A target's URI has the address as its fragment. An endpoint's URI never
  * has a fragment.
  *
  * <p>An {@link EndpointRing} holds targets, so the client tries, probes and suspects each address separately. Users see
@@ -47,7 +47,7 @@ public final class Targets {
     }
 
     /**
-     * Estimates how many servers are behind the targets. An IPv4 and an IPv6 address of one host name count as one
+     * Estimates how many servers are behind the targets. An IPv4 and an IPv6 address of one hostname count as one
      * server, because they usually lead to the same machine.
      */
     public static long serverCount(Collection<URI> targets) {
@@ -60,7 +60,7 @@ public final class Targets {
                 .sum();
     }
 
-    /** Returns whether two targets belong to the same endpoint. Parses no URI, because this runs for every call. */
+    /** Returns whether two targets belong to the same endpoint. Avoids parsing URIs, because it runs on every call. */
     static boolean haveSameEndpoint(URI one, URI other) {
         return one.getScheme().equals(other.getScheme())
                 && one.getRawAuthority().equals(other.getRawAuthority())
@@ -82,7 +82,7 @@ public final class Targets {
         return description.startsWith(ADDRESS_PREFIX);
     }
 
-    /** Returns a target in words, such as "http://etcd:2379 at 10.0.0.1". */
+    /** Formats a target for messages, such as "http://etcd:2379 at 10.0.0.1". */
     public static String describe(URI target) {
         return endpointOf(target)
                 + addressOf(target).map(address -> " at " + address).orElse("");

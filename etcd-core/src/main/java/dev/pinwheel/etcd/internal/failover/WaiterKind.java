@@ -7,21 +7,21 @@ package dev.pinwheel.etcd.internal.failover;
 public enum WaiterKind {
     /** A request that needs a leader. */
     CALL,
-    /** A request that any running member can answer. */
+    /** A request that any running member can serve. */
     LOCAL_CALL,
     /**
-     * A request whose deadline is too short for the usual waits for a probe. Such a request leaves a silent target
-     * sooner than others. The client does not suspect the target for that, so other calls and streams stay there.
+     * A request whose deadline is too short for normal probing, so it abandons a silent target sooner. That does not
+     * make the target suspect, and other calls and streams keep using it.
      */
     SHORT_CALL,
     /** A request for one specific member. It can move to a new connection, but not to another target. */
     MEMBER_CALL,
     STREAM,
-    /** A stream over HTTP/1.1. A probe takes another socket, and so says nothing about the stream's socket. */
+    /** A stream over HTTP/1.1. Probes use a different socket, so they cannot show whether the stream's socket works. */
     POLL,
     /**
-     * Stands for recent reads that the member has answered from its own copy of the data. A member also answers such
-     * reads while it is cut off from the cluster, so only a quorum probe shows whether they are up to date.
+     * Represents recent reads that the member served from its local data. A partitioned member still serves these
+     * reads, so only a quorum probe shows whether they are up to date.
      */
     LOCAL_READS;
 
@@ -44,7 +44,7 @@ public enum WaiterKind {
         return isRequest() ? failed : Probe.QUORUM;
     }
 
-    /** Whether the waiter is a request whose response is overdue. Streams and past reads expect no response now. */
+    /** Whether the waiter is a request with an overdue response, as opposed to a stream or already completed reads. */
     public boolean isRequest() {
         return this != STREAM && this != POLL && this != LOCAL_READS;
     }

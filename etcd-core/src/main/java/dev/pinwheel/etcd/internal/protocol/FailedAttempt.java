@@ -4,7 +4,7 @@ import dev.pinwheel.etcd.EndpointFailure;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
 
 /**
- * An attempt without a complete response.
+ * An attempt that got either no complete response, or one that the call cannot use, such as "no leader".
  *
  * @param failure what happened; its type says whether the request was sent
  * @param isSilent whether the endpoint did not respond in time, so that it becomes suspect (F14)

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Parses the URLs in one response about members. etcd stores some URLs that Java cannot parse, such as
+ * Parses the member URLs in one response. etcd stores some URLs that Java cannot parse, such as
  * {@code http://[127.0.0.1]:2380} in 3.4. Those are skipped, because an operator needs the member list to repair them.
  */
 public final class MemberUrls {
@@ -20,7 +20,7 @@ public final class MemberUrls {
 
     private final List<String> skipped = new ArrayList<>();
 
-    /** Returns those of a member's URLs that can be parsed. */
+    /** Parses a member's URLs, skipping any that are malformed. */
     public List<URI> parse(String memberId, List<String> urls) {
         List<URI> parsed = new ArrayList<>();
         for (String url : urls) {

@@ -3,8 +3,8 @@ package dev.pinwheel.etcd.internal.protocol;
 import java.net.URI;
 
 /**
- * A call without a response, because the application's supplier has given no credentials. This counts as an outage.
+ * A call that failed because the application's credentials supplier failed. This is treated as an outage.
  *
- * @param endpoint would have got the credentials
+ * @param endpoint the endpoint that the credentials were needed for
  */
 public record NoCredentials(URI endpoint, Throwable cause) implements CallResult {}

@@ -1,14 +1,14 @@
 package dev.pinwheel.etcd.internal.protocol;
 
 /**
- * Where a response comes from. A part is 0 if the response does not say.
+ * Identifies the sender of a response. Each component is 0 if the response does not include it.
  *
- * @param cluster the id of the cluster
- * @param member the id of the member
- * @param term the raft term that the member knew
+ * @param cluster the cluster ID
+ * @param member the member ID
+ * @param term the member's Raft term
  */
 public record Origin(long cluster, long member, long term) {
 
-    /** The origin of a response that says nothing about it. */
+    /** The origin of a response that does not identify its sender. */
     public static final Origin UNKNOWN = new Origin(0, 0, 0);
 }

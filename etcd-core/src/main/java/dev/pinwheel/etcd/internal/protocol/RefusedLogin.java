@@ -2,5 +2,8 @@ package dev.pinwheel.etcd.internal.protocol;
 
 import dev.pinwheel.etcd.RefusedException;
 
-/** A call without a response, because the server has refused the client's login. Each caller makes its exception. */
+/**
+ * A call that failed because the server rejected the login. Each call that shared the login creates its own exception
+ * from this value.
+ */
 public record RefusedLogin(RefusedException.Reason reason, String message) implements CallResult {}

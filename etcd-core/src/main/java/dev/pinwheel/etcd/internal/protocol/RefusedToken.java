@@ -1,10 +1,9 @@
 package dev.pinwheel.etcd.internal.protocol;
 
 /**
- * The server wants another Authorization header: a valid token, or for v2 other credentials (K4). It has not processed
- * the request.
+ * The server did not process the request, because it rejected the auth token or, in v2, the credentials (K4).
  *
- * @param isOutdated whether users or roles have changed while the server worked on the request, so that the same
- *     request may succeed without a login
+ * @param isOutdated whether users or roles changed while the server was handling the request, in which case a retry may
+ *     succeed without a login
  */
 public record RefusedToken(Response response, boolean isOutdated) implements AttemptResult {}

@@ -6,15 +6,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request that any endpoint can answer.
+ * A request, independent of the endpoint that it is sent to.
  *
- * @param path the encoded path below the endpoint, such as "/v2/keys/foo"
+ * @param path the encoded path relative to the endpoint, such as "/v2/keys/foo"
  * @param query the encoded query, or an empty string
- * @param body what to send as the body, or null
- * @param kind whether it may be repeated
- * @param subject what messages call the request, by its {@code toString}; null for the method and the path
- * @param cutOffAt the client stops reading a body with more bytes, and gives a {@link Response} without body and
- *     trailers; 0 to read all of it
+ * @param body the request body, or null
+ * @param kind whether the request is safe to retry
+ * @param subject an object whose {@code toString} names the request in messages; null to use the method and path
+ * @param cutOffAt the body size in bytes above which the client stops reading, and returns a {@link Response} with no
+ *     body or trailers; 0 to read the whole body
  */
 public record Request(
         String method,
@@ -25,22 +25,22 @@ public record Request(
         @Nullable Object subject,
         int cutOffAt) {
 
-    /** What a request is about, with advice for those that no endpoint can answer in time. */
+    /** A request subject that offers advice for when the response is too slow or too large. */
     public interface Subject {
-        /** Returns what to do instead, such as "read less at once"; empty if there is nothing better. */
+        /** Returns advice for the exception message, such as "use scan", or an empty string if there is none. */
         String advice();
     }
 
-    /** The subject of a request that has to differ from each earlier one that may still arrive. */
+    /** The subject of a request that cannot be resent unchanged, because an earlier copy may still reach etcd. */
     public interface Replaceable {
-        /** Gives up the last request, which may have been applied, and returns the one to send instead. */
+        /** Abandons the previous request, which may have been applied, and returns the one to send instead. */
         Request replacement();
     }
 
     /**
      * The subject of a request that several calls share.
      *
-     * @param largestCall the most bytes that one of them adds
+     * @param largestCall the size in bytes of the largest of those calls
      */
     public record Shared(String text, long largestCall) {
         /** Returns the text for messages. */
@@ -59,7 +59,7 @@ public record Request(
         }
     }
 
-    /** A request that messages call by its method and path. */
+    /** Creates a request that is identified in messages by its method and path. */
     public Request(String method, String path, String query, @Nullable RequestBody body, CallKind kind) {
         this(method, path, query, body, kind, null, 0);
     }
@@ -74,12 +74,12 @@ public record Request(
         return new Request(method, path, "", body, CallKind.WRITE);
     }
 
-    /** Returns the same request, whose response is dropped if it is longer than this or than the body limit. */
+    /** Returns a copy whose response body is discarded if it exceeds {@code maxBytes} or the client's body limit. */
     public Request cutOff(int maxBytes) {
         return new Request(method, path, query, body, kind, subject, maxBytes);
     }
 
-    /** Returns what to send after this request, if it may have been applied. */
+    /** Returns the request to retry with after an attempt that may have been applied. */
     public Request afterDoubt() {
         return subject instanceof Replaceable replaceable ? replaceable.replacement() : this;
     }
@@ -89,7 +89,10 @@ public record Request(
         return query.isEmpty() ? path : path + "?" + query;
     }
 
-    /** Returns the bytes of its call, or of the largest one. Small calls take no longer to send if they are joined. */
+    /**
+     * Returns the body size or, for a shared request, the size of its largest call. Joining small calls does not make
+     * them slower to send, so it should not turn them into a large upload.
+     */
     public long callBytes() {
         if (subject instanceof Shared shared) {
             return shared.largestCall();
@@ -98,8 +101,10 @@ public record Request(
     }
 
     /**
-     * Whether to try again while no endpoint processes the request. Serializable gets need no leader, so their
-     * transaction was refused by a learner, which answers each of them alone.
+     * Returns whether to keep retrying while no endpoint processes the request, as during an election.
+     *
+     * <p>This is false only for a transaction of joined serializable gets. They do not need a leader, so the rejection
+     * came from a learner, which will serve them if they are sent individually.
      */
     public boolean waitsForLeader() {
         return !(subject instanceof Shared && kind.isLocal());
@@ -111,12 +116,12 @@ public record Request(
                 && failures.stream().anyMatch(failure -> failure.description().contains("not leader"));
     }
 
-    /** Returns the advice as the end of a message. */
+    /** Returns the subject's advice as a message suffix, or an empty string if there is none. */
     String advice() {
         return subject instanceof Subject known && !known.advice().isEmpty() ? "; " + known.advice() : "";
     }
 
-    /** Leaves out the query and the body, because they can hold secrets. */
+    /** Omits the query and the body, because they may contain secrets. */
     @Override
     public String toString() {
         return subject == null ? method + " " + path : subject.toString();

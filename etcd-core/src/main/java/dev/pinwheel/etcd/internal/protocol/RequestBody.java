@@ -3,10 +3,10 @@ package dev.pinwheel.etcd.internal.protocol;
 /**
  * The body of a request.
  *
- * @param contentType the media type, without which etcd ignores a form or JSON
+ * @param contentType the media type; etcd ignores a form or JSON body without it
  * @param bytes the whole body, which can be empty; must not be changed
  */
-@SuppressWarnings("ArrayRecordComponent") // Never compared, and a copy of the body would cost every write.
+@SuppressWarnings("ArrayRecordComponent") // Never compared, and copying the body would slow down every write.
 public record RequestBody(String contentType, byte[] bytes) {
 
     /** An encoded form. */

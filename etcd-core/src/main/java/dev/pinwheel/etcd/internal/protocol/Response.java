@@ -8,20 +8,20 @@ import java.nio.charset.StandardCharsets;
 /**
  * A complete response.
  *
- * @param endpoint the configured endpoint that was asked
+ * @param endpoint the configured endpoint that the request was sent to
  * @param body the whole body, which can be empty; must not be changed
  * @param trailers the headers that came after the body
  * @param isRepeated whether an earlier attempt of the call may have been applied
- * @param sentAt when the attempt began that led to it, by the runtime's clock
+ * @param sentAt when the attempt started, by the runtime's clock
  */
-@SuppressWarnings("ArrayRecordComponent") // Never compared, and a copy of the body would cost every read.
+@SuppressWarnings("ArrayRecordComponent") // Never compared, and copying the body would slow down every read.
 public record Response(
         URI endpoint, int status, Headers headers, byte[] body, Headers trailers, boolean isRepeated, long sentAt)
         implements AttemptResult, CallResult {
-    /** Enough for 200 characters of any length in UTF-8. */
+    /** Enough for 200 characters, at up to 4 bytes each in UTF-8. */
     private static final int SHOWN_BYTES = 800;
 
-    /** The response to a first attempt, for readers that do not ask when it began. */
+    /** Creates a response to a first attempt, for callers that do not need {@code sentAt}. */
     public Response(URI endpoint, int status, Headers headers, byte[] body, Headers trailers) {
         this(endpoint, status, headers, body, trailers, false, 0);
     }

@@ -9,7 +9,7 @@ public interface ResponseReader<T> {
     /**
      * Reads the response to a request.
      *
-     * @throws EtcdException if etcd has refused the request
+     * @throws EtcdException if etcd has rejected the request
      * @throws UnreadableResponseException if the response is not one that etcd sends (E7)
      */
     T read(Request request, Response answer) throws UnreadableResponseException;

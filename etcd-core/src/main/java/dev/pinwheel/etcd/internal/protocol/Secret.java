@@ -2,13 +2,13 @@ package dev.pinwheel.etcd.internal.protocol;
 
 import dev.pinwheel.etcd.Credentials;
 
-/** What a client shows to prove who it is. Implementations are values, and do not print the secret. */
+/** A password or token that authenticates the client. Implementations compare by value, and never print the secret. */
 public interface Secret {
 
     /** Returns how this secret becomes the value of the Authorization header. */
     Proof proof(Protocol protocol);
 
-    /** Whether the secret ends by itself, so that its supplier may have a valid one just after a refusal. */
+    /** Whether the secret can expire, in which case its supplier may have a fresh one right after a rejection. */
     boolean canExpire();
 
     /** A user and a password. */

@@ -2,17 +2,17 @@ package dev.pinwheel.etcd.internal.protocol;
 
 import java.io.Serial;
 
-/** A response is invalid. The message follows "http://… answered GET … with". */
+/** Thrown if a response cannot be decoded. Its message completes "ENDPOINT responded to REQUEST with ...". */
 public final class UnreadableResponseException extends Exception {
     @Serial
     private static final long serialVersionUID = 1L;
 
-    /** Says what is wrong. */
+    /** Creates an exception that describes what is wrong with the response. */
     public UnreadableResponseException(String fault) {
         super(fault);
     }
 
-    /** Says what is wrong, and what found it. */
+    /** Creates an exception that describes what is wrong with the response, with the decoder's error as its cause. */
     public UnreadableResponseException(String fault, Throwable cause) {
         super(fault, cause);
     }
