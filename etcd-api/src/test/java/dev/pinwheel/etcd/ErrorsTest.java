@@ -52,7 +52,6 @@ class ErrorsTest {
         failures.add(new EndpointFailure.NotSent(
                 A, "connection refused", new TransportException(Kind.CONNECT_FAILED, true, "refused", null)));
         failures.add(new EndpointFailure.ServerFailure(B, "503: no leader (code 301)", 503));
-        return new ClusterException(
-                "GET /v2/keys/foo failed (2 of 2 endpoints tried)", failures, Outcome.NOT_APPLIED);
+        return new ClusterException("GET /v2/keys/foo failed (2 of 2 endpoints tried)", failures, Outcome.NOT_APPLIED);
     }
 }

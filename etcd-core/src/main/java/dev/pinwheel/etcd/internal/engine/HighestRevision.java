@@ -104,7 +104,8 @@ final class HighestRevision {
         if (index >= Math.min(seenBefore, now.highest()) || request.kind().isWrite()) {
             return answer;
         }
-        String lag = "stale response: the member is at index " + index + ", but the client has already seen " + now.highest();
+        String lag = "stale response: the member is at index " + index + ", but the client has already seen "
+                + now.highest();
         return new FailedAttempt(new EndpointFailure.Lagging(answer.endpoint(), lag), false);
     }
 

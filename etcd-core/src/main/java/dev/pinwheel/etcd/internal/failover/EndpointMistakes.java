@@ -16,7 +16,10 @@ final class EndpointMistakes {
                     "unixs?:.*",
                     "is a Unix socket, which is not supported",
                     "Use an HTTP or HTTPS URL from etcd's --listen-client-urls"),
-            mistake("dns\\+srv:.*", "refers to SRV records", "Call discover(SrvDiscovery.under(domain)) on the builder instead"),
+            mistake(
+                    "dns\\+srv:.*",
+                    "refers to SRV records",
+                    "Call discover(SrvDiscovery.under(domain)) on the builder instead"),
             mistake("https?://(https?://.*)", "has two schemes", "Did you mean \"PART\"?"),
             mistake(
                     "https?(?!:\\d+(?:/|$))(?::/?|//)([^/].*)",
@@ -37,7 +40,10 @@ final class EndpointMistakes {
                     "SCHEME[^/?#]*[\\s\\p{Z};|].*",
                     "contains whitespace or an unsupported separator",
                     "Separate endpoints with commas"),
-            mistake("SCHEME[^/?#]*,.*", "contains several endpoints in one URI", "Pass a separate URI for each endpoint"),
+            mistake(
+                    "SCHEME[^/?#]*,.*",
+                    "contains several endpoints in one URI",
+                    "Pass a separate URI for each endpoint"),
             mistake(
                     "SCHEME[^/?#\\[]*:[^/?#]*:.*",
                     "has too many colons",

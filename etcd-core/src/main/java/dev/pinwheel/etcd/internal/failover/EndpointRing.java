@@ -34,7 +34,8 @@ public record EndpointRing(List<URI> endpoints, int pin, Set<URI> suspects, List
         suspects = Set.copyOf(suspects);
         bootstrap = List.copyOf(bootstrap);
         if (pin < 0 || pin >= endpoints.size()) {
-            throw new IllegalArgumentException("pin " + pin + " is out of range for " + endpoints.size() + " endpoints");
+            throw new IllegalArgumentException(
+                    "pin " + pin + " is out of range for " + endpoints.size() + " endpoints");
         }
     }
 

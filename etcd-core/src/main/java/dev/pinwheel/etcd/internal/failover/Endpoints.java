@@ -54,7 +54,8 @@ public final class Endpoints {
 
     private static List<URI> parse(Collection<?> given, Function<String, List<String>> split, boolean usesTls) {
         if (given.isEmpty()) {
-            throw new IllegalArgumentException("endpoints must not be empty. Pass at least one, such as http://localhost:2379");
+            throw new IllegalArgumentException(
+                    "endpoints must not be empty. Pass at least one, such as http://localhost:2379");
         }
         try {
             return given.stream()
@@ -150,7 +151,8 @@ public final class Endpoints {
         }
         int number = port.length() > 9 ? Integer.MAX_VALUE : Integer.parseInt(port);
         if (number < 1 || number > 65_535) {
-            throw EndpointMistakes.refused(text, "has an invalid port: " + port, "Use a port from 1 to 65535 (etcd's default is 2379)");
+            throw EndpointMistakes.refused(
+                    text, "has an invalid port: " + port, "Use a port from 1 to 65535 (etcd's default is 2379)");
         }
         return ":" + number;
     }

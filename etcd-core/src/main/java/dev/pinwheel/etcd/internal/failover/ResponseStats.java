@@ -98,7 +98,9 @@ public final class ResponseStats {
 
     /** Returns whether the connection has responded recently, and its response time is far below {@code time}. */
     public boolean isMuchFasterThan(long time, long now) {
-        return hasResponded && now - lastAt < FailoverPolicy.PROBE_MEMORY && FailoverPolicy.OVERTAKE_FACTOR * took < time;
+        return hasResponded
+                && now - lastAt < FailoverPolicy.PROBE_MEMORY
+                && FailoverPolicy.OVERTAKE_FACTOR * took < time;
     }
 
     /** Returns how many connections in a row before this one have never responded; 0 once this connection answers. */

@@ -26,11 +26,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FailureCauseTest {
     @Test
     void deadlineBetweenRounds_reportsWhyTheLastEndpointFailed() {
-        FakeNetwork network = new FakeNetwork(at -> request -> at.equals("a") ? grpcError(14, "etcdserver: no leader") : refuse());
+        FakeNetwork network =
+                new FakeNetwork(at -> request -> at.equals("a") ? grpcError(14, "etcdserver: no leader") : refuse());
         try (EtcdClient client = network.client("http://a:1", "http://b:1").build()) {
-            DeadlineExceededException late = catchThrowableOfType(DeadlineExceededException.class, () -> client.withDeadline(ofMillis(950)).kv().get("k"));
+            DeadlineExceededException late = catchThrowableOfType(
+                    DeadlineExceededException.class,
+                    () -> client.withDeadline(ofMillis(950)).kv().get("k"));
 
-            assertThat(late).hasMessageContaining("(2 of 2 endpoints tried). Last attempt: http://b:1: cannot connect").hasMessageNotContaining("waiting");
+            assertThat(late)
+                    .hasMessageContaining("(2 of 2 endpoints tried). Last attempt: http://b:1: cannot connect")
+                    .hasMessageNotContaining("waiting");
             assertThat(late.getSuppressed()[0]).hasMessageContaining("no leader");
         }
     }
@@ -40,7 +45,10 @@ class FailureCauseTest {
     void errorFromEtcd_isNotReportedAsSilence(int code, String error) {
         FakeNetwork network = new FakeNetwork(at -> request -> grpcError(code, error));
         try (EtcdClient client = network.client("http://a:1").build()) {
-            assertThatThrownBy(() -> client.kv().get("k")).isInstanceOf(ClusterException.class).hasMessageStartingWith("get \"k\" failed (1 of 1 endpoints tried)\n").hasMessageContaining(error);
+            assertThatThrownBy(() -> client.kv().get("k"))
+                    .isInstanceOf(ClusterException.class)
+                    .hasMessageStartingWith("get \"k\" failed (1 of 1 endpoints tried)\n")
+                    .hasMessageContaining(error);
         }
     }
 
@@ -50,8 +58,10 @@ class FailureCauseTest {
                 {"errorCode":300,"message":"Raft Internal Error","cause":"nodePath /1/dir : Not a file ()","index":0}""";
         ScriptedTransport transport = new ScriptedTransport().on("a", etcd(500, error));
         try (EtcdV2Client client = clientOf(transport, "a").build()) {
-            assertThatThrownBy(() -> client.keys().refresh("/dir", ofSeconds(60))).isInstanceOf(ClusterException.class)
-                    .hasMessageStartingWith("PUT /v2/keys/dir failed and was not retried, because etcd may have received it (")
+            assertThatThrownBy(() -> client.keys().refresh("/dir", ofSeconds(60)))
+                    .isInstanceOf(ClusterException.class)
+                    .hasMessageStartingWith(
+                            "PUT /v2/keys/dir failed and was not retried, because etcd may have received it (")
                     .hasMessageContaining("directory's TTL");
         }
     }
@@ -59,10 +69,14 @@ class FailureCauseTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void memberThatHangsBeforeTheRequestIsSent_mentionsTheHandshake(boolean hasResponseTimeout) {
-        EtcdClient.Builder builder = new FakeNetwork(at -> request -> silenceWhileConnecting()).client("http://a:1").deadline(ofSeconds(30));
+        EtcdClient.Builder builder = new FakeNetwork(at -> request -> silenceWhileConnecting())
+                .client("http://a:1")
+                .deadline(ofSeconds(30));
         try (EtcdClient client = (hasResponseTimeout ? builder.responseTimeout(ofSeconds(25)) : builder).build()) {
-            assertThatThrownBy(() -> client.kv().get("k")).isInstanceOf(ClusterException.class)
-                    .hasMessageContaining((hasResponseTimeout ? "timed out after 25 s" : "timed out") + " while connecting or waiting for the server's handshake");
+            assertThatThrownBy(() -> client.kv().get("k"))
+                    .isInstanceOf(ClusterException.class)
+                    .hasMessageContaining((hasResponseTimeout ? "timed out after 25 s" : "timed out")
+                            + " while connecting or waiting for the server's handshake");
         }
     }
 }

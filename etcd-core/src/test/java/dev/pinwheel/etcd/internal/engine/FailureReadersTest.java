@@ -37,7 +37,8 @@ class FailureReadersTest {
 
     @Test // F5.1
     void writeAbortedByAnElection_doesNotMoveThePin() {
-        FakeNetwork network = new FakeNetwork(at -> request -> FakeMember.is(request, "Put") ? silence() : member.apply(request));
+        FakeNetwork network =
+                new FakeNetwork(at -> request -> FakeMember.is(request, "Put") ? silence() : member.apply(request));
         try (EtcdClient client = network.client("http://a:1", "http://b:1").build()) {
             client.kv().get("k");
             member.term = 3;
@@ -45,24 +46,37 @@ class FailureReadersTest {
             member.term = 4;
             assertThatThrownBy(() -> client.kv().put("k", "v")).isInstanceOf(ClusterException.class);
 
-            assertThat(network.transport().sent()).filteredOn(request -> FakeMember.is(request, "Put")).extracting(request -> request.uri().getHost()).containsExactly("a", "a");
+            assertThat(network.transport().sent())
+                    .filteredOn(request -> FakeMember.is(request, "Put"))
+                    .extracting(request -> request.uri().getHost())
+                    .containsExactly("a", "a");
         }
     }
 
     @Test // F18
     void failureAtOneAddress_isRecognizedByTheLog() {
         URI endpoint = URI.create("http://two-addresses:1");
-        FakeNetwork network = new FakeNetwork(at -> request -> refuse()).name("two-addresses", "127.0.0.1", "127.0.0.2");
+        FakeNetwork network =
+                new FakeNetwork(at -> request -> refuse()).name("two-addresses", "127.0.0.1", "127.0.0.2");
         List<String> lines = new CopyOnWriteArrayList<>();
         Logger log = Logger.getLogger("dev.pinwheel.etcd");
         try (EtcdClient client = network.client(endpoint.toString()).build()) {
-            var failure = catchThrowableOfType(ClusterException.class, () -> client.kv().get("k")).failures().get(0);
+            var failure = catchThrowableOfType(
+                            ClusterException.class, () -> client.kv().get("k"))
+                    .failures()
+                    .get(0);
             log.setFilter(line -> lines.add(line.getMessage()));
 
-            new ClientEvents(List.of(), Runnable::run, List::of, network.transport().runtime()).failedOver("a read", endpoint, Duration.ZERO, List.of(failure));
+            new ClientEvents(
+                            List.of(),
+                            Runnable::run,
+                            List::of,
+                            network.transport().runtime())
+                    .failedOver("a read", endpoint, Duration.ZERO, List.of(failure));
 
             assertThat(lines).anyMatch(line -> line.contains(endpoint + ": " + failure.description()));
-            assertThat(ClientEvents.describe(Targets.of(endpoint, "127.0.0.1"), failure.description())).startsWith(endpoint + " at 127.0.0.1: cannot connect");
+            assertThat(ClientEvents.describe(Targets.of(endpoint, "127.0.0.1"), failure.description()))
+                    .startsWith(endpoint + " at 127.0.0.1: cannot connect");
         } finally {
             log.setFilter(null);
         }
@@ -71,12 +85,16 @@ class FailureReadersTest {
     @ParameterizedTest // E5
     @CsvSource({"14, etcdserver: request timed out", "8, etcdserver: mvcc: database space exceeded"})
     void leaseGrantInDoubt_doesNotClaimThatThePutMayHaveBeenApplied(int code, String error) {
-        FakeNetwork network = new FakeNetwork(at -> request -> FakeMember.is(request, "LeaseGrant") ? grpcError(code, error) : member.apply(request));
+        FakeNetwork network = new FakeNetwork(
+                at -> request -> FakeMember.is(request, "LeaseGrant") ? grpcError(code, error) : member.apply(request));
         try (EtcdClient client = network.client("http://a:1").build()) {
-            EtcdException failure = catchThrowableOfType(EtcdException.class, () -> client.kv().put(Put.of("k", "v").withTtl(ofSeconds(60))));
+            EtcdException failure = catchThrowableOfType(
+                    EtcdException.class, () -> client.kv().put(Put.of("k", "v").withTtl(ofSeconds(60))));
 
             assertThat(failure.getSuppressed()[0]).hasMessageContainingAll("UNKNOWN", "may have been applied");
-            assertThat(failure).hasMessageContaining(error).hasMessageNotContainingAny("UNKNOWN", "may have been applied");
+            assertThat(failure)
+                    .hasMessageContaining(error)
+                    .hasMessageNotContainingAny("UNKNOWN", "may have been applied");
             assertThat(failure.outcome()).isEqualTo(Outcome.NOT_APPLIED);
         }
     }
@@ -85,12 +103,14 @@ class FailureReadersTest {
     void restatedHeadline_keepsTheMessage_andListsEachEndpointOnce() {
         FakeNetwork network = new FakeNetwork(at -> request -> refuse());
         try (EtcdClient client = network.client("http://a:1", "http://b:1").build()) {
-            ClusterException failure = catchThrowableOfType(ClusterException.class, () -> client.kv().put("two\nlines", "v"));
+            ClusterException failure = catchThrowableOfType(
+                    ClusterException.class, () -> client.kv().put("two\nlines", "v"));
 
             String headline = RestatedFailures.headline(failure);
 
             assertThat(headline).endsWith("outcome NOT_APPLIED)");
-            assertThat(RestatedFailures.of(failure, headline, failure.outcome())).hasMessage(failure.getMessage());
+            assertThat(RestatedFailures.of(failure, headline, failure.outcome()))
+                    .hasMessage(failure.getMessage());
         }
     }
 
@@ -98,6 +118,7 @@ class FailureReadersTest {
     void lineBreakInAProtocolError_doesNotTruncateTheHeadline() {
         InvalidResponse invalid = InvalidResponse.notHttp(URI.create("http://a:1"), new IOException("first\nsecond"));
 
-        assertThat(RestatedFailures.headline(CallExceptions.of(Request.read("/"), invalid))).endsWith("first.second");
+        assertThat(RestatedFailures.headline(CallExceptions.of(Request.read("/"), invalid)))
+                .endsWith("first.second");
     }
 }

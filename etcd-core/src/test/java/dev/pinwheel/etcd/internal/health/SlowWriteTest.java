@@ -41,7 +41,10 @@ class SlowWriteTest {
         EtcdClient.Builder builder = network.client("http://a:1").responseTimeout(Duration.ofSeconds(1));
         try (EtcdClient client = builder.build()) {
             client.kv().get("k");
-            assertTakes(1_000, () -> assertInDoubt(client.async().kv().put("k", "v"), "timed out after 1 s waiting for response headers"));
+            assertTakes(
+                    1_000,
+                    () -> assertInDoubt(
+                            client.async().kv().put("k", "v"), "timed out after 1 s waiting for response headers"));
         }
     }
 
