@@ -42,7 +42,8 @@ public final class MemberUrls {
             LOG.log(
                     Level.WARNING,
                     "skipping malformed URLs: " + ServerText.printable(String.join(", ", skipped))
-                            + ". Fix peer URLs with members().update(...) and client URLs with --advertise-client-urls");
+                            + ". Fix peer URLs with members().update(...)"
+                            + " and client URLs with --advertise-client-urls");
         }
     }
 

@@ -55,7 +55,8 @@ class FailureCauseTest {
     @Test
     void v2DirectoryTtlError_isNotReportedAsSilence() {
         String error = """
-                {"errorCode":300,"message":"Raft Internal Error","cause":"nodePath /1/dir : Not a file ()","index":0}""";
+                {"errorCode":300,"message":"Raft Internal Error",
+                 "cause":"nodePath /1/dir : Not a file ()","index":0}""";
         ScriptedTransport transport = new ScriptedTransport().on("a", etcd(500, error));
         try (EtcdV2Client client = clientOf(transport, "a").build()) {
             assertThatThrownBy(() -> client.keys().refresh("/dir", ofSeconds(60)))
