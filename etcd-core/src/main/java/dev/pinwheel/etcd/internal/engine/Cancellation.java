@@ -9,14 +9,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The cancellation of one call, either by request or because its deadline has passed (F12). Only the first cause
- * counts. If a wait of the call ends just as the call is cancelled, this class lets exactly one of the two events take
- * effect. Thread-safe.
+ * counts. If the end of a wait races with the cancellation, exactly one of them takes effect. Thread-safe.
  */
 final class Cancellation {
-    /** The reason if the client is closed. It completes the message "... was cancelled, because ". */
+    /** The cancellation reason when the client closes. It completes the message "... was cancelled because ". */
     static final String CLOSED = "the client was closed";
 
-    /** Why the call is cancelled. The message of the exception is the name of the request, plus the description. */
+    /** Why the call was cancelled. In the exception message, the description follows the request's name. */
     record Cause(Reason reason, String description) {
         boolean isDeadline() {
             return reason == Reason.DEADLINE;
@@ -25,7 +24,7 @@ final class Cancellation {
 
     private final Consumer<Cause> stopCall;
     private final AtomicReference<@Nullable Cause> cause = new AtomicReference<>();
-    private final AtomicReference<@Nullable Consumer<Cause>> leaveWait = new AtomicReference<>();
+    private final AtomicReference<@Nullable Consumer<Cause>> cancelWait = new AtomicReference<>();
 
     /** Creates the cancellation of a new call. The first thread that cancels the call runs {@code stopCall}. */
     Cancellation(Consumer<Cause> stopCall) {
@@ -33,17 +32,17 @@ final class Cancellation {
     }
 
     void cancel(String reason) {
-        request(new Cause(Reason.CANCELLED, "was cancelled, because " + reason));
+        request(new Cause(Reason.CANCELLED, "was cancelled because " + reason));
     }
 
     void expire(Deadline passed) {
-        request(new Cause(Reason.DEADLINE, "did not end within its deadline of " + Durations.text(passed.allowed())));
+        request(new Cause(Reason.DEADLINE, "exceeded its " + Durations.text(passed.allowed()) + " deadline"));
     }
 
     private void request(Cause why) {
         if (cause.compareAndSet(null, why)) {
             stopCall.accept(why);
-            leaveWaitIfRequested();
+            cancelWaitIfRequested();
         }
     }
 
@@ -58,31 +57,31 @@ final class Cancellation {
     }
 
     /**
-     * Registers a wait of the call, and returns the action that ends the wait and runs {@code next}. If the call is
+     * Marks the call as waiting, and returns the action that ends the wait and runs {@code next}. If the call is
      * cancelled first, {@code ifEnded} runs instead, and the returned action does nothing. A call has only one wait at
      * a time.
      */
     Runnable beginWait(Runnable next, Consumer<Cause> ifEnded) {
-        waitForEnd(ifEnded);
+        onCancel(ifEnded);
         return () -> {
-            if (leaveWait.compareAndSet(ifEnded, null)) {
+            if (cancelWait.compareAndSet(ifEnded, null)) {
                 next.run();
             }
         };
     }
 
     /** Arranges for {@code then} to run when the call is cancelled. Runs it now if that has already happened. */
-    private void waitForEnd(Consumer<Cause> then) {
-        leaveWait.set(then);
-        leaveWaitIfRequested();
+    private void onCancel(Consumer<Cause> then) {
+        cancelWait.set(then);
+        cancelWaitIfRequested();
     }
 
-    private void leaveWaitIfRequested() {
+    private void cancelWaitIfRequested() {
         Cause why = cause.get();
         if (why == null) {
             return;
         }
-        Consumer<Cause> leave = leaveWait.getAndSet(null);
+        Consumer<Cause> leave = cancelWait.getAndSet(null);
         if (leave != null) {
             leave.accept(why);
         }

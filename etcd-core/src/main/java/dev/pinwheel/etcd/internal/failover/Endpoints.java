@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Parses endpoints and normalizes them, so that different spellings of one endpoint become equal URIs (F1). */
 public final class Endpoints {
-    /** The longest endpoint, in characters. The limit leaves room for a key in the HTTP request line. */
+    /** The maximum length of an endpoint, in characters. It leaves room for a key in the HTTP request line. */
     private static final int MAX_LENGTH = 1_000;
 
     /**
@@ -32,8 +32,8 @@ public final class Endpoints {
     private Endpoints() {}
 
     /**
-     * Parses the endpoints that a user gives: URLs, or {@code host:port} and {@code host} as etcd's own tools take
-     * them. Each text can be a list with commas.
+     * Parses user-supplied endpoints. Like etcd's own tools, this accepts a URL, {@code host:port} or {@code host}.
+     * Each string may be a comma-separated list.
      *
      * @param usesTls whether an endpoint without a scheme is an https endpoint
      * @return the distinct endpoints, in order
@@ -45,7 +45,8 @@ public final class Endpoints {
     }
 
     /**
-     * Parses like {@link #parse(Collection, boolean)}, but each URI is one endpoint: its path keeps commas and quotes.
+     * Like {@link #parse(Collection, boolean)}, but treats each URI as one endpoint, preserving any commas and quotes
+     * in its path.
      */
     public static List<URI> parseUris(Collection<? extends @Nullable URI> uris, boolean usesTls) {
         return parse(uris, List::of, usesTls);
@@ -53,7 +54,8 @@ public final class Endpoints {
 
     private static List<URI> parse(Collection<?> given, Function<String, List<String>> split, boolean usesTls) {
         if (given.isEmpty()) {
-            throw new IllegalArgumentException("endpoints is empty; give at least one, such as http://localhost:2379");
+            throw new IllegalArgumentException(
+                    "endpoints must not be empty. Pass at least one, such as http://localhost:2379");
         }
         try {
             return given.stream()
@@ -67,7 +69,7 @@ public final class Endpoints {
     }
 
     /**
-     * Parses a URL that a server or a program gives. Unlike a user's text, the URL must have a scheme.
+     * Parses a URL supplied by a server or by application code. Unlike a configured endpoint, it must have a scheme.
      *
      * @throws IllegalArgumentException if the URL is not usable; the message quotes the URL and suggests a fix
      */
@@ -76,7 +78,7 @@ public final class Endpoints {
         try {
             URI endpoint = read(text, "http");
             if (!text.contains("://")) {
-                throw EndpointMistakes.refused(text, "has no scheme", "did you mean " + endpoint + " ?");
+                throw EndpointMistakes.refused(text, "has no scheme", "Did you mean \"" + endpoint + "\"?");
             }
             return endpoint;
         } catch (IllegalArgumentException refused) {
@@ -85,8 +87,9 @@ public final class Endpoints {
     }
 
     /**
-     * Returns {@code refused}, or an exception that hides the user info if the text may have a password. A password can
-     * contain any character, so any part of such a text that {@code refused} quotes could belong to the password.
+     * Returns {@code refused}, unless the input may contain a password, in which case it returns an exception that
+     * masks the user info. A password can contain any character, so anything that {@code refused} quotes could be part
+     * of it.
      */
     private static IllegalArgumentException withoutPassword(String text, IllegalArgumentException refused) {
         return text.contains("@") ? EndpointMistakes.userInfo(text) : refused;
@@ -94,7 +97,7 @@ public final class Endpoints {
 
     private static String text(@Nullable Object endpoint) {
         if (endpoint == null) {
-            throw new IllegalArgumentException("the endpoint is null; is the variable set?");
+            throw new IllegalArgumentException("endpoint must not be null. Check for an unset variable or property");
         }
         return endpoint.toString();
     }
@@ -115,7 +118,7 @@ public final class Endpoints {
     private static URI read(String text, String defaultScheme) {
         if (text.length() > MAX_LENGTH) {
             throw EndpointMistakes.refused(
-                    text, "has more than " + MAX_LENGTH + " characters", "give the address of a server");
+                    text, "is longer than " + MAX_LENGTH + " characters", "Pass only the server's address");
         }
         EndpointMistakes.check(text);
         Matcher parts = ENDPOINT.matcher(text);
@@ -130,8 +133,8 @@ public final class Endpoints {
     private static String host(String text, Matcher parts) {
         String host = parts.group("host").toLowerCase(Locale.ROOT);
         String zone = parts.group("zone");
-        // A URL writes the percent sign before an IPv6 zone as %25. The zone keeps its case, because names of network
-        // interfaces are case-sensitive.
+        // In a URL, the percent sign before an IPv6 zone is escaped as %25. Preserve the zone's case, because network
+        // interface names are case-sensitive.
         if (zone != null) {
             return host.substring(0, host.indexOf('%') + 1) + zone + "]";
         }
@@ -148,7 +151,8 @@ public final class Endpoints {
         }
         int number = port.length() > 9 ? Integer.MAX_VALUE : Integer.parseInt(port);
         if (number < 1 || number > 65_535) {
-            throw EndpointMistakes.refused(text, "has the port " + port, "give one from 1 to 65535; etcd's is 2379");
+            throw EndpointMistakes.refused(
+                    text, "has an invalid port: " + port, "Use a port from 1 to 65535 (etcd's default is 2379)");
         }
         return ":" + number;
     }
@@ -163,11 +167,11 @@ public final class Endpoints {
         try {
             uri = new URI(normal);
         } catch (URISyntaxException unusable) {
-            throw EndpointMistakes.refused(text, "is not a valid URI", "correct this: " + unusable.getReason());
+            throw EndpointMistakes.refused(text, "is not a valid URI", unusable.getReason());
         }
         if (!uri.normalize().equals(uri)) {
             throw EndpointMistakes.refused(
-                    text, "has a path with empty, '.' or '..' segments", "write the path without them");
+                    text, "has a path with empty, '.' or '..' segments", "Remove those segments");
         }
         return uri;
     }
@@ -175,7 +179,7 @@ public final class Endpoints {
     private static IllegalArgumentException unusableHost(String text) {
         return EndpointMistakes.refused(
                 text,
-                "has no usable host",
-                "give a host name of letters, digits, '-', '_' and '.', or an IP address, IPv6 in brackets");
+                "has an invalid host",
+                "Use a hostname (letters, digits, '-', '_' and '.'), an IPv4 address, or an IPv6 address in brackets");
     }
 }

@@ -7,18 +7,15 @@ import java.time.Duration;
  * one counts all responses, and one counts only responses that need a leader. Times are readings of one monotonic
  * clock, in nanoseconds. Thread-safe, but concurrent updates can lose a measurement.
  *
- * <p>Every call updates these stats, and a volatile read costs less than a write when many threads share a field. So
- * the methods for calls write a field only if the difference matters.
+ * <p>Every call updates these stats, and a volatile read costs less than a write when many threads share a field.
+ * Updates from calls are therefore skipped unless the change is significant.
  */
 public final class ResponseStats {
-    /**
-     * A call updates a recorded time only if the time changes by more than this. The waits of the failover are far
-     * longer, so no decision depends on a smaller change.
-     */
+    /** Calls skip updates smaller than this. Failover timeouts are far longer, so the error affects no decision. */
     private static final long RESOLUTION = Duration.ofMillis(1).toNanos();
 
     private final int predecessors;
-    private volatile boolean isAny;
+    private volatile boolean hasResponded;
     private volatile long lastAt;
     private volatile long took;
     private volatile long overtakenUntil;
@@ -36,44 +33,44 @@ public final class ResponseStats {
 
     /** Returns the response stats for the connection that replaces this one. */
     ResponseStats next(long now) {
-        ResponseStats next = new ResponseStats(now, isAny ? 0 : predecessors + 1);
+        ResponseStats next = new ResponseStats(now, hasResponded ? 0 : predecessors + 1);
         next.took = took;
         return next;
     }
 
-    /** Records that a part of a response has arrived. */
+    /** Records that part of a response has arrived. */
     public void arrived(long now) {
-        if (!isAny || now - lastAt > RESOLUTION) {
+        if (!hasResponded || now - lastAt > RESOLUTION) {
             lastAt = now;
-            isAny = true;
+            hasResponded = true;
         }
     }
 
     /**
      * Records the response to a call. A call can lower the recorded response time, but never raises it: a slow call may
-     * have had much to do, and so says nothing about the connection.
+     * simply be expensive, which says nothing about the connection.
      */
     void callAnswered(long sentAt, long now) {
         if (now - sentAt < took - RESOLUTION) {
             took = now - sentAt;
         }
-        if (overtakes(sentAt, now) - overtakenUntil > FailoverPolicy.MIN_STEP) {
-            overtakenUntil = overtakes(sentAt, now);
+        if (overtakeCutoff(sentAt, now) - overtakenUntil > FailoverPolicy.MIN_STEP) {
+            overtakenUntil = overtakeCutoff(sentAt, now);
         }
     }
 
     void probePassed(long sentAt, long now) {
         took = now - sentAt;
-        overtakenUntil = overtakes(sentAt, now);
+        overtakenUntil = overtakeCutoff(sentAt, now);
     }
 
     /**
-     * Returns a time such that a request which was sent by then, and still waits, counts as overtaken
-     * ({@link #hasOvertaken}). For example, the connection has just answered a request in 10 ms. That request has
-     * overtaken all that were sent at least 200 ms ({@link FailoverPolicy#BY_FAR} times 10 ms) before it.
+     * Returns the cutoff for {@link #hasOvertaken}: any pending request sent at or before this time has been overtaken.
+     * For example, a request that completes in 10 ms overtakes all requests sent at least 200 ms
+     * ({@link FailoverPolicy#OVERTAKE_FACTOR} times 10 ms) before it.
      */
-    private static long overtakes(long sentAt, long now) {
-        return sentAt - FailoverPolicy.BY_FAR * (now - sentAt);
+    private static long overtakeCutoff(long sentAt, long now) {
+        return sentAt - FailoverPolicy.OVERTAKE_FACTOR * (now - sentAt);
     }
 
     /** Returns when the last response arrived, or when the connection was created if there was no response. */
@@ -81,14 +78,14 @@ public final class ResponseStats {
         return lastAt;
     }
 
-    /** Returns the connection's response time: that of the last successful probe, or of a quicker call since then. */
+    /** Returns the connection's latency, as measured by the last successful probe or by any faster call since. */
     public long took() {
         return took;
     }
 
-    /** Returns the response time of the previous connections to the target; 0 once this connection has answered. */
+    /** Returns the response time of the previous connections to the target; 0 once this connection has responded. */
     long inheritedTime() {
-        return isAny ? 0 : took;
+        return hasResponded ? 0 : took;
     }
 
     /**
@@ -99,13 +96,15 @@ public final class ResponseStats {
         return overtakenUntil - sentAt >= 0;
     }
 
-    /** Returns whether the connection has answered recently, and its response time is far below {@code time}. */
-    public boolean isQuickerByFar(long time, long now) {
-        return isAny && now - lastAt < FailoverPolicy.PROBE_MEMORY && FailoverPolicy.BY_FAR * took < time;
+    /** Returns whether the connection has responded recently, and its response time is far below {@code time}. */
+    public boolean isMuchFasterThan(long time, long now) {
+        return hasResponded
+                && now - lastAt < FailoverPolicy.PROBE_MEMORY
+                && FailoverPolicy.OVERTAKE_FACTOR * took < time;
     }
 
-    /** Returns how many connections in a row before this one have never answered; 0 once this connection answers. */
+    /** Returns how many connections in a row before this one have never responded; 0 once this connection answers. */
     int silentPredecessors() {
-        return isAny ? 0 : predecessors;
+        return hasResponded ? 0 : predecessors;
     }
 }
