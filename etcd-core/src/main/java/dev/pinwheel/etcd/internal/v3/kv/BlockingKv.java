@@ -38,7 +38,7 @@ public record BlockingKv(Calls calls, KvView view) implements Kv {
 
     @Override
     public Scan scan(Get get) {
-        return new PagedScan(calls, view.operations(), view.firstPage(get));
+        return new PagedScan(calls, view.scanning(get), view.firstPage(get));
     }
 
     @Override
@@ -145,7 +145,7 @@ public record BlockingKv(Calls calls, KvView view) implements Kv {
 
     @Override
     public Mirror mirror(KeyRange range) {
-        return view.services().watches().mirror(view.watched(range, calls), calls);
+        return view.services().watches().mirror(view.mirrored(range, calls), calls);
     }
 
     private boolean write(ConditionalWrite write) {

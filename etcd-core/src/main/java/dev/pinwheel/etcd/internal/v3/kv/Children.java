@@ -72,13 +72,14 @@ record Children(KvView view, String prefix) {
     }
 
     private Steps<Found> request(Get[] reads) {
+        KvOperations operations = view.operations().named(() -> "children(" + Bytes.utf8(prefix) + ")");
         if (reads.length == 1) {
-            return view.operations()
+            return operations
                     .get(reads[0])
                     .map(result -> new Found(
                             List.of(result), result.revision(), result.header().clusterId()));
         }
-        return view.operations()
+        return operations
                 .read(reads)
                 .map(all -> new Found(
                         IntStream.range(0, reads.length).mapToObj(all::get).toList(),

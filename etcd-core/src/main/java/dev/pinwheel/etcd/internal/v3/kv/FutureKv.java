@@ -48,7 +48,7 @@ public record FutureKv(Calls calls, KvView view) implements AsyncKv {
         return new EventPublisher<>(
                 calls.callbacks(),
                 calls.runtime(),
-                listener -> new ScanSource(calls, view.operations(), first, listener));
+                listener -> new ScanSource(calls, view.scanning(get), first, listener));
     }
 
     @Override
@@ -148,7 +148,7 @@ public record FutureKv(Calls calls, KvView view) implements AsyncKv {
 
     @Override
     public CompletableFuture<Mirror> mirror(KeyRange range) {
-        return view.services().watches().startMirror(view.watched(range, calls), calls);
+        return view.services().watches().startMirror(view.mirrored(range, calls), calls);
     }
 
     private <T> CompletableFuture<T> startRead(Get get, Steps<T> read) {

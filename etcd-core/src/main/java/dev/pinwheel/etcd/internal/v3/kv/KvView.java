@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.v3.kv;
 
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Steps;
+import dev.pinwheel.etcd.internal.v3.KeyText;
 import dev.pinwheel.etcd.internal.v3.watch.WatchedRange;
 import dev.pinwheel.etcd.v3.kv.Condition;
 import dev.pinwheel.etcd.v3.kv.Delete;
@@ -47,8 +48,21 @@ public record KvView(
         return Page.Request.first(get, services.guards().within(get.range(), operations.namespace()));
     }
 
+    KvOperations scanning(Get get) {
+        return operations.named(() -> "scan of " + KeyText.of(get.range()));
+    }
+
     WatchedRange watched(KeyRange range, Calls calls) {
-        return RangeReads.of(range, calls, operations, services.guards().within(range, operations.namespace()));
+        return watchedAs("watch on ", range, calls);
+    }
+
+    WatchedRange mirrored(KeyRange range, Calls calls) {
+        return watchedAs("mirror of ", range, calls);
+    }
+
+    private WatchedRange watchedAs(String operation, KeyRange range, Calls calls) {
+        KvOperations reads = operations.named(() -> operation + KeyText.of(range));
+        return RangeReads.of(range, calls, reads, services.guards().within(range, operations.namespace()));
     }
 
     Steps<Get.Result> get(Get get) {

@@ -5,9 +5,11 @@ import dev.pinwheel.etcd.internal.engine.BackgroundWork;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import dev.pinwheel.etcd.internal.runtime.Pauses;
+import dev.pinwheel.etcd.internal.v3.KeyText;
 import dev.pinwheel.etcd.internal.v3.Retries;
 import dev.pinwheel.etcd.internal.v3.hold.HeldPlace;
 import dev.pinwheel.etcd.internal.v3.hold.Queues;
+import dev.pinwheel.etcd.internal.v3.kv.KvOperations;
 import dev.pinwheel.etcd.provider.QueueRules;
 import dev.pinwheel.etcd.provider.RecipeSupport;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
@@ -91,7 +93,8 @@ record RecipeServices(Queues queues) implements RecipeSupport {
     @Override
     public Mirror mirror(KeyRange range) {
         Calls calls = queues.calls().withoutWaiting();
-        return queues.watches().mirror(queues.operations().watched(range, calls).asInternal(), calls);
+        KvOperations reads = queues.operations().named(() -> "mirror of " + KeyText.of(range));
+        return queues.watches().mirror(reads.watched(range, calls).asInternal(), calls);
     }
 
     @Override

@@ -1,0 +1,49 @@
+package dev.pinwheel.etcd.internal.v3;
+
+import dev.pinwheel.etcd.v3.kv.Condition;
+import dev.pinwheel.etcd.v3.kv.Delete;
+import dev.pinwheel.etcd.v3.kv.Get;
+import dev.pinwheel.etcd.v3.kv.KeyRange;
+import dev.pinwheel.etcd.v3.kv.Operation;
+import dev.pinwheel.etcd.v3.kv.Txn;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * Formats ranges and operations for messages. The result matches their {@code toString()}, which is public and must not
+ * change, except that a prefix appears as {@code prefix "a/"} rather than {@code ["a/", "a0")}.
+ */
+public final class KeyText {
+    /** Keeps a long transaction from burying the cause that follows it in a message. */
+    private static final int MAX_SHOWN = 4;
+
+    private KeyText() {}
+
+    /** Describes a key, a prefix or any other range. */
+    public static String of(KeyRange range) {
+        return range.equals(KeyRange.prefix(range.start())) ? "prefix " + range.start() : range.toString();
+    }
+
+    static String of(Operation operation) {
+        if (operation instanceof Get get) {
+            return "get " + of(get.range());
+        } else if (operation instanceof Delete delete) {
+            return "delete " + of(delete.range());
+        } else if (operation instanceof Txn txn) {
+            List<Operation> otherwise = txn.otherwiseBranch();
+            return "transaction: when " + abbreviate(txn.conditions(), KeyText::of)
+                    + " then " + abbreviate(txn.thenBranch(), KeyText::of)
+                    + (otherwise.isEmpty() ? "" : " otherwise " + abbreviate(otherwise, KeyText::of));
+        }
+        return operation.toString();
+    }
+
+    private static String of(Condition condition) {
+        return condition.toString().replace(condition.range().toString(), of(condition.range()));
+    }
+
+    private static <T> String abbreviate(List<T> parts, Function<T, String> format) {
+        List<String> shown = parts.stream().limit(MAX_SHOWN).map(format).toList();
+        return shown + (parts.size() > MAX_SHOWN ? " and " + (parts.size() - MAX_SHOWN) + " more" : "");
+    }
+}
