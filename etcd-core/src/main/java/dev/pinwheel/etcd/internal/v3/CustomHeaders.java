@@ -36,15 +36,15 @@ public record CustomHeaders(Headers headers) {
         if (!NAME.matcher(key).matches()) {
             // Don't quote the name, because it may be a whole header line, including the secret.
             throw new IllegalArgumentException(
-                    "the header name is invalid; use only letters, digits, '-', '_' and '.'");
+                    "header name must contain only letters, digits, '-', '_' and '.'");
         }
         if (RESERVED.matcher(key).matches()) {
-            String fix = key.equals("token") ? "use tokenFrom(…)" : "choose another name";
-            throw new IllegalArgumentException("the header " + key + " is reserved; " + fix);
+            String fix = key.equals("token") ? "Use tokenFrom(...) instead" : "Use a different name";
+            throw new IllegalArgumentException("header \"" + key + "\" is reserved. " + fix);
         }
         if (!VALUE.matcher(value.strip()).matches()) {
             throw new IllegalArgumentException(
-                    "the value of the header " + key + " is empty or invalid; use printable ASCII");
+                    "the value of header \"" + key + "\" must be non-empty printable ASCII");
         }
         Headers others = new Headers(headers.fields().stream()
                 .filter(field -> !field.name().equalsIgnoreCase(key))

@@ -86,6 +86,6 @@ record GrpcStatus(int code, String text) {
 
     /** One line for messages, such as "etcdserver: no leader (code 14)". */
     String describe() {
-        return (text.isEmpty() ? "an error without a text" : ServerText.printable(text)) + " (code " + code + ")";
+        return (text.isEmpty() ? "an error with no message" : ServerText.printable(text)) + " (code " + code + ")";
     }
 }

@@ -127,7 +127,7 @@ public final class GrpcStream {
     public End invalid(MalformedMessageException malformed) {
         targets.failed(endpoint());
         InvalidResponse response = new InvalidResponse(
-                stream.endpoint(), 0, "a message that is not etcd's: " + malformed.getMessage(), "", false, malformed);
+                stream.endpoint(), 0, "a malformed etcd message: " + malformed.getMessage(), "", false, malformed);
         return new End(End.Kind.INVALID, () -> stream.exception(response));
     }
 
@@ -205,7 +205,7 @@ public final class GrpcStream {
         }
 
         private RuntimeException completed(Response response) {
-            return stream.exception(InvalidResponse.of(response, "the end of the stream", null));
+            return stream.exception(InvalidResponse.of(response, "an unexpected end of stream", null));
         }
     }
 }

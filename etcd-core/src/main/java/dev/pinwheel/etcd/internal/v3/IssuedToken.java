@@ -20,7 +20,7 @@ public record IssuedToken(String value) implements Secret {
     public IssuedToken {
         if (value.isEmpty() || value.chars().anyMatch(one -> one < ' ' || one > '~')) {
             throw new IllegalArgumentException(
-                    "the token is empty, or has a character that is not printable ASCII; return only the token's text");
+                    "token must be non-empty printable ASCII. Return only the token itself from the supplier");
         }
     }
 
@@ -38,9 +38,9 @@ public record IssuedToken(String value) implements Secret {
         if (meaning == ErrorMeaning.TOKEN_REFUSED || meaning == ErrorMeaning.RIGHTS_CHANGED) {
             throw new RefusedException(
                     RefusedException.Reason.WRONG_PASSWORD,
-                    response.endpoint() + " refused " + this + ": " + status.describe()
-                            + "; let the supplier return a token that etcd can verify, that has not expired, and that"
-                            + " was issued after the last change of users and roles");
+                    response.endpoint() + " rejected " + this + ": " + status.describe()
+                            + ". The supplier must return an unexpired token that etcd can verify and that"
+                            + " was issued after the last change to users or roles");
         }
         return value;
     }
@@ -53,6 +53,6 @@ public record IssuedToken(String value) implements Secret {
     /** Returns what messages call the token and its login. */
     @Override
     public String toString() {
-        return "the token of tokenFrom";
+        return "the token supplied by tokenFrom";
     }
 }

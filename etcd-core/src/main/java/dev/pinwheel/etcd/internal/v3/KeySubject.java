@@ -17,7 +17,7 @@ public record KeySubject(Supplier<String> name, Namespace namespace, String advi
     public static KeySubject of(Operation operation, Namespace namespace) {
         boolean isUnlimited =
                 operation instanceof Get get && get.limit() == 0 && !get.isCountOnly() && !get.range().isSingleKey();
-        String advice = isUnlimited ? "if the range has many keys, use scan, which reads it page by page" : "";
+        String advice = isUnlimited ? "if the range has many keys, use scan to read it page by page" : "";
         return new KeySubject(() -> KeyText.of(operation), namespace, advice);
     }
 

@@ -22,7 +22,7 @@ public final class WorkFailures {
 
     /** Returns a failure like the given one, for work that may have changed something before it failed. */
     public static EtcdException unknown(Throwable failure) {
-        String earlier = "; but the outcome of the whole call is UNKNOWN: a part of it may have been applied";
+        String earlier = ". However, the outcome of the whole call is UNKNOWN: part of it may have been applied";
         if (failure instanceof EtcdException known) {
             return known.outcome() == Outcome.UNKNOWN
                     ? known
@@ -36,6 +36,6 @@ public final class WorkFailures {
     /** Returns the exception for work of which a step has thrown. */
     public static EtcdException internalError(String work, Throwable cause, Outcome outcome) {
         return new CallCancelledException(
-                work + " was cancelled, because the client has failed: " + cause, outcome, cause);
+                work + " was cancelled because of an internal client error: " + cause, outcome, cause);
     }
 }

@@ -18,7 +18,7 @@ class RefusalsTest {
         try (EtcdClient client = etcd.client()) {
             assertThatThrownBy(() -> client.members().addLearner("http://d:2380"))
                     .isInstanceOf(RefusedException.class)
-                    .hasMessageContaining("start or remove the members that are down");
+                    .hasMessageContaining("Start or remove any members that are down");
         }
     }
 }

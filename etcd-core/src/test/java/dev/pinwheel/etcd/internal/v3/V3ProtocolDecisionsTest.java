@@ -111,7 +111,7 @@ class V3ProtocolDecisionsTest {
     @Test // E9
     void login_withOnlyAPasswordAsTheName_hidesIt() {
         assertThat(protocol.proof(new Credentials(":secret", "other")).request())
-                .hasToString("the login of :***");
+                .hasToString("the login for user :***");
     }
 
     @Test

@@ -33,7 +33,7 @@ class V3ProtocolTest {
         Request login =
                 new V3Protocol().proof(new Credentials("shop:secret", "other")).request();
 
-        assertThat(login.toString()).isEqualTo("the login of shop:***");
+        assertThat(login.toString()).isEqualTo("the login for user shop:***");
         assertThat(new String(requireNonNull(login.body()).bytes(), StandardCharsets.UTF_8))
                 .contains("shop:secret");
     }

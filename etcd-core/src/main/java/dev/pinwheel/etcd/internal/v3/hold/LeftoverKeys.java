@@ -43,7 +43,7 @@ record LeftoverKeys(Calls calls, ManagedLease lease, long entryRevision) {
                 // DEBUG is enough, because the renewals already report an outage or an ended lease.
                 LOG.log(
                         System.Logger.Level.DEBUG,
-                        "checking the keys of " + LeaseOperations.name(lease.id()) + " fails",
+                        "failed to check " + LeaseOperations.name(lease.id()) + " for leftover keys",
                         failure);
                 checkLater();
             }

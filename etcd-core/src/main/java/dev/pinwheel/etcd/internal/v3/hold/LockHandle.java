@@ -113,8 +113,7 @@ public class LockHandle implements Lock, Guard {
     public void close() {
         if (!closeForApplication() && !isLossReported) {
             throw new LockLostException(
-                    "the " + hold
-                            + " was lost before it was closed, so another process may have worked at the same time: "
+                    hold + " was lost before it was closed, so another process may have held it at the same time: "
                             + hold.lossReason().orElseThrow(),
                     Outcome.NOT_APPLIED);
         }

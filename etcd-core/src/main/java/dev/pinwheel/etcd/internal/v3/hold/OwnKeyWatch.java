@@ -115,7 +115,7 @@ final class OwnKeyWatch {
     private void check(Optional<KeyValue> entry) {
         if (entry.filter(own::isIntact).isEmpty()) {
             boolean isSameKey = entry.isPresent() && entry.get().createRevision() == own.created();
-            loss.complete(isSameKey ? "its key was overwritten, and has left its lease" : "its key was deleted");
+            loss.complete(isSameKey ? "its key was overwritten and detached from its lease" : "its key was deleted");
         }
     }
 
@@ -129,7 +129,7 @@ final class OwnKeyWatch {
 
     private void onInternalError(Throwable thrown) {
         loss.completeExceptionally(
-                WorkFailures.internalError("the watch of " + Bytes.utf8(own.key()), thrown, Outcome.NOT_APPLIED));
+                WorkFailures.internalError("watch on " + Bytes.utf8(own.key()), thrown, Outcome.NOT_APPLIED));
         Futures.log(thrown);
     }
 }

@@ -55,7 +55,7 @@ record ConditionalWrite(Txn txn, KeyValue read, Optional<Put> put) {
             try {
                 return new Answer(commit.reader().read(request, response), response.isRepeated());
             } catch (RefusedException refused) {
-                throw response.isRepeated() ? inDoubt("the next one was refused", refused) : refused;
+                throw response.isRepeated() ? inDoubt("the retry was rejected", refused) : refused;
             }
         });
         return answered.then(answer -> answer.result().succeeded() || !answer.isRepeated()
@@ -119,7 +119,7 @@ record ConditionalWrite(Txn txn, KeyValue read, Optional<Put> put) {
             }
         };
         return history.then(result -> then.apply(result.first()), failure -> {
-            throw inDoubt("the history of " + read.keyBytes() + " cannot be read", failure);
+            throw inDoubt("the history of " + read.keyBytes() + " could not be read", failure);
         });
     }
 
@@ -130,7 +130,7 @@ record ConditionalWrite(Txn txn, KeyValue read, Optional<Put> put) {
                 : change.isEmpty();
         if (isOurs) {
             throw inDoubt(
-                    read.keyBytes() + " has changed as this call changes it, which another client may have done",
+                    read.keyBytes() + " shows the intended change, but another client may have made it",
                     List.of());
         }
         return Steps.done(false);
@@ -148,7 +148,7 @@ record ConditionalWrite(Txn txn, KeyValue read, Optional<Put> put) {
 
     private ClusterException inDoubt(String why, List<EndpointFailure> failures) {
         return new ClusterException(
-                txn + " may have been applied: an attempt was not answered, and " + why + "; exactlyOnce() avoids this",
+                txn + " may have been applied: an attempt got no response, and " + why + "; exactlyOnce() avoids this",
                 failures,
                 Outcome.UNKNOWN);
     }

@@ -17,7 +17,7 @@ public interface Guard {
             return of(wrapper.wrapped());
         }
         throw new IllegalArgumentException(
-                lock + " cannot guard writes; pass what locks() or elections() of an EtcdClient returned");
+                lock + " cannot guard writes. Pass a lock obtained from EtcdClient.locks() or elections()");
     }
 
     /** Returns the key, with all namespaces. */

@@ -32,7 +32,7 @@ public record KvServices(
         leases.loss(put.leaseId()).ifPresent(loss -> {
             throw new RefusedException(
                     Reason.LEASE_NOT_FOUND,
-                    "put " + put.keyBytes() + " was not sent, because its " + loss + "; grant a new lease");
+                    "put " + put.keyBytes() + " was not sent because its " + loss + ". Grant a new lease");
         });
     }
 }

@@ -92,7 +92,7 @@ public record KvView(
     Steps<Boolean> putIfAbsent(Put put) {
         if (put.keepsValue()) {
             throw new IllegalArgumentException(
-                    put + " keeps the value, but putIfAbsent writes only if there is none; give one with Put.of");
+                    "putIfAbsent requires a value, but " + put + " uses keepValue. Create it with Put.of");
         }
         // This is no ConditionalWrite, because a deletion of the key makes the condition true again (K3.8).
         Txn txn = Txn.when(Condition.missing(KeyRange.key(put.keyBytes()))).then(put);

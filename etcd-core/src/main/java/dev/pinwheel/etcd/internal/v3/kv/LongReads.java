@@ -43,8 +43,8 @@ final class LongReads {
         if (!expected.equals(UNKNOWN_CLUSTER) && !expected.equals(found)) {
             throw new RefusedException(
                     Reason.COMPACTED,
-                    "the read has begun in cluster " + expected + ", and the client now uses another cluster, " + found
-                            + "; read the range again");
+                    "the client switched from cluster " + expected + " to cluster " + found
+ + " during the read. Read the range again");
         }
         return found;
     }

@@ -47,8 +47,8 @@ record Page(List<KeyValue> entries, WatchPosition position, Optional<Request> ne
 
         static Request first(Get get, Optional<KeyRange> hidden) {
             if (get.isCountOnly() || get.sortKey() != Get.SortKey.KEY || get.sortOrder() != Get.SortOrder.ASCENDING) {
-                throw new IllegalArgumentException("a scan reads entries in key order; leave out countOnly() and"
-                        + " sortBy(), or use get, which returns everything in one response");
+                throw new IllegalArgumentException("scan returns entries in key order and does not support countOnly()"
+ + " or sortBy(). Remove them, or use get to read everything in one response");
             }
             return new Request(get, FIRST_SIZE, 0, PageWidth.UNKNOWN, hidden, LongReads.UNKNOWN_CLUSTER);
         }

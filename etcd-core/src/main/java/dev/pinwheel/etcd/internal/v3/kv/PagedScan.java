@@ -66,7 +66,7 @@ final class PagedScan implements Scan {
         @Override
         public KeyValue next() {
             if (!hasNext()) {
-                throw new NoSuchElementException("the scan has no more entries; ask hasNext() first");
+                throw new NoSuchElementException("the scan has no more entries. Check hasNext() first");
             }
             return page.next();
         }

@@ -121,13 +121,13 @@ final class PutAll {
         if (isFirst && (isLast || failure.outcome() == Outcome.NOT_APPLIED)) {
             return failure;
         }
-        String message = "putAll may be written in part, outcome UNKNOWN: its first " + written
-                + " puts are written, and then: " + RestatedFailures.headline(failure);
+        String message = "putAll may have been partially applied, outcome UNKNOWN: the first " + written
+                + " puts were written before this failure: " + RestatedFailures.headline(failure);
         CompletableFuture<Boolean> wasApplied = failure.wasApplied().thenApply(isApplied -> {
             if (isApplied ? isLast : isFirst) {
                 return isApplied;
             }
-            throw new IllegalStateException("putAll has written some of its puts, but not all; call it again");
+            throw new IllegalStateException("putAll was only partially applied. Call it again");
         });
         return RestatedFailures.of(failure, message, wasApplied);
     }

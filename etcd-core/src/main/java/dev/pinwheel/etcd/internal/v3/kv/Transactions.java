@@ -86,7 +86,7 @@ final class Transactions {
     }
 
     private static EtcdException explained(DeadlineExceededException late, int conflicts) {
-        String text = "the transaction was repeated " + conflicts + " times, because other clients changed keys that it"
+        String text = "the transaction was retried " + conflicts + " times because other clients changed keys that it"
                 + " had read; " + late.getMessage();
         return late.outcome() == Outcome.UNKNOWN
                 ? RestatedFailures.of(late, text, late.wasApplied())

@@ -59,7 +59,7 @@ record CandidatePage(int nameLength, KeyRange rest, long size) {
         }
         Bytes start = nextPossible(entries.get(entries.size() - 1).keyBytes().toByteArray());
         if (start.compareTo(rest.start()) <= 0) {
-            throw new IllegalStateException("the response to a read of " + rest + " has a key outside of that range");
+            throw new IllegalStateException("the response to a read of " + rest + " contains a key outside that range");
         }
         long bytes = entries.stream()
                 .mapToLong(

@@ -36,7 +36,7 @@ final class LeaderObservation implements Elections.Observation {
         this.queues = queues;
         this.queue = queue;
         this.listener = requireNonNull(listener, "listener");
-        this.retries = new Retries("observing the " + queue, queues.calls());
+        this.retries = new Retries("observing " + queue, queues.calls());
     }
 
     /**

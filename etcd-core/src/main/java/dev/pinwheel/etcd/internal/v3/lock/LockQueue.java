@@ -13,7 +13,7 @@ import dev.pinwheel.etcd.v3.kv.KeyValue;
 record LockQueue(String kind, String name) {
     LockQueue {
         if (name.isEmpty()) {
-            throw new IllegalArgumentException("the name of the " + kind + " is empty; give at least one character");
+            throw new IllegalArgumentException(kind + " name must not be empty");
         }
     }
 

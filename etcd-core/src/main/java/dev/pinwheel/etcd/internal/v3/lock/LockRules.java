@@ -93,8 +93,8 @@ record LockRules(LockQueue queue) implements QueueRules {
         if (!queue.isContender(entry)) {
             throw new RefusedException(
                     RefusedException.Reason.ALREADY_EXISTS,
-                    this + " cannot be acquired, because of the key " + entry.keyBytes() + ": all keys below \""
-                            + queue.prefix() + "\" must belong to the lock; choose another name, or delete the key");
+                    this + " cannot be acquired because of unrelated key " + entry.keyBytes() + ": all keys under \""
+                            + queue.prefix() + "\" must belong to the lock. Use a different name, or delete the key");
         }
     }
 

@@ -101,7 +101,7 @@ record RecipeServices(Queues queues) implements RecipeSupport {
     public OwnLease lease(Duration ttl) {
         return queues.calls()
                 .await(BackgroundWork.acquiring(
-                        "the grant of a lease",
+                        "lease grant",
                         () -> queues.leases().grant(queues.calls(), ttl),
                         lease -> new WorkerLease(queues, lease),
                         queues.leases()::discard));

@@ -88,7 +88,7 @@ class LockRulesTest {
     void keys_haveTheFormatOfGosConcurrencyPackage() {
         assertThat(LockQueue.lock("a").keyOf(0x0abcL)).isEqualTo("a/abc");
         assertThat(LockQueue.lock("a").isContender(HOLDER)).isTrue();
-        assertThatThrownBy(() -> LockQueue.lock("")).hasMessageContaining("the name of the lock is empty");
+        assertThatThrownBy(() -> LockQueue.lock("")).hasMessageContaining("lock name must not be empty");
     }
 
     private static void assertWaitsForNext(Step step) {

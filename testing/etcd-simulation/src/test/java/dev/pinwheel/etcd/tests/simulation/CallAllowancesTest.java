@@ -51,7 +51,7 @@ class CallAllowancesTest extends AllowanceScenarios {
         }
         Run.Result result = allowed(steps.toArray(Step[]::new));
         Call call = result.journal().calls.get(0);
-        assertThat(call.failure.orElseThrow()).hasMessageStartingWith("the transaction was repeated");
+        assertThat(call.failure.orElseThrow()).hasMessageStartingWith("the transaction was retried");
 
         for (Duration quietFrom : List.of(Duration.ZERO, Duration.ofMillis(2400))) {
             List<Past.Entry> earlier = result.past().entries().stream()

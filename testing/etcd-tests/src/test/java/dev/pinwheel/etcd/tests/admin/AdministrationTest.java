@@ -48,13 +48,13 @@ class AdministrationTest {
                 EtcdClient ann =
                         client(cluster.endpoints()).credentials("ann", "annpw").build()) {
             assertThat(root.auth().isEnabled()).isFalse();
-            assertRefused(open.auth()::enable, Reason.NOT_FOUND, "add a user \"root\" with the role \"root\" first");
+            assertRefused(open.auth()::enable, Reason.NOT_FOUND, "Add a \"root\" user with the \"root\" role first");
             addUsers(open.auth());
             open.auth().enable();
 
             assertThat(List.of(open, root, ann))
                     .allMatch(client -> client.auth().isEnabled());
-            assertRefused(open.auth().users()::list, Reason.PERMISSION_DENIED, "give credentials(user, password)");
+            assertRefused(open.auth().users()::list, Reason.PERMISSION_DENIED, "Set credentials(user, password)");
             root.kv().put("config/color", "blue");
             assertThat(ann.kv().get("config/color").map(KeyValue::value)).contains("blue");
             assertRefused(() -> ann.kv().put("config/color", "red"), Reason.PERMISSION_DENIED, "permission denied");
@@ -114,7 +114,7 @@ class AdministrationTest {
             Member added = members.addLearner(peer.toString());
             assertThat(added.isLearner()).isTrue();
             assertThat(added.hasStarted()).isFalse();
-            assertRefused(() -> members.promote(added.id()), Reason.OTHER, "try again when it has caught up");
+            assertRefused(() -> members.promote(added.id()), Reason.OTHER, "retry once it has caught up");
 
             URI learner = cluster.join(peer, Timeouts.STABLE_LEADER).endpoint();
             await().ignoreExceptionsInstanceOf(RefusedException.class).until(() -> {

@@ -49,7 +49,7 @@ class TransactionLimitsTest {
                 .isInstanceOfSatisfying(
                         RefusedException.class,
                         refused -> assertThat(refused.reason()).isEqualTo(Reason.TOO_LARGE))
-                .hasMessageContaining("raise --max-txn-ops of the servers");
+                .hasMessageContaining("raise etcd's --max-txn-ops");
     }
 
     private static Put[] puts(int count) {

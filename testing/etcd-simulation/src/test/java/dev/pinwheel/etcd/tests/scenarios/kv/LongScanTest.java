@@ -141,7 +141,7 @@ class LongScanTest {
                     .putAll(KEYS.stream().map(key -> Put.of(key, LARGE)).toList());
             client.awaitAvailable(Duration.ofMinutes(2));
 
-            assertThatThrownBy(() -> keys(scan)).hasMessageContaining("another cluster");
+            assertThatThrownBy(() -> keys(scan)).hasMessageContaining("switched from cluster");
             assertThat(keys(client.kv().scan(ALL))).isEqualTo(KEYS);
         });
     }

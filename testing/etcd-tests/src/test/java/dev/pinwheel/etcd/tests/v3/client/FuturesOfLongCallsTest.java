@@ -124,7 +124,7 @@ class FuturesOfLongCallsTest {
                 .isInstanceOfSatisfying(
                         EtcdException.class,
                         failure -> assertThat(failure.outcome()).isEqualTo(Outcome.UNKNOWN))
-                .hasMessageContaining("its first 127 puts are written");
+                .hasMessageContaining("the first 127 puts were written");
     }
 
     @ParameterizedTest
