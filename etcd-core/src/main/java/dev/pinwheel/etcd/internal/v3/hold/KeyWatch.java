@@ -24,7 +24,7 @@ public final class KeyWatch {
      * (etcd issue 17529), and a deletion before 3.4.36 and 3.5.18 (etcd issues 18089 and 19179). Later releases need
      * the read, too, because a watch can miss a restore from a backup.
      */
-    private static final Duration MAX_WAIT = Duration.ofSeconds(30);
+    private static final Duration REREAD_INTERVAL = Duration.ofSeconds(30);
 
     private final LeaseServices services;
     private final WatchedRange range;
@@ -126,8 +126,8 @@ public final class KeyWatch {
     }
 
     private void readRegularly() {
-        long elapsed = isAligned ? Math.floorMod(services.environment().nanoTime(), MAX_WAIT.toNanos()) : 0;
-        readAfter(MAX_WAIT.minusNanos(elapsed), true);
+        long elapsed = isAligned ? Math.floorMod(services.environment().nanoTime(), REREAD_INTERVAL.toNanos()) : 0;
+        readAfter(REREAD_INTERVAL.minusNanos(elapsed), true);
     }
 
     private void readAfter(Duration pause, boolean isRegular) {

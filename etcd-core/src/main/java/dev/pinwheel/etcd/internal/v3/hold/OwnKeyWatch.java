@@ -36,7 +36,7 @@ final class OwnKeyWatch {
     // Only the mailbox's tasks use the fields below.
     private final KeyWatch watch;
     private Timer.Task start = Timer.Task.NEVER;
-    private boolean hasBegun;
+    private boolean hasStarted;
     private boolean isStopped;
 
     OwnKeyWatch(Queues queues, OwnKey own) {
@@ -80,11 +80,11 @@ final class OwnKeyWatch {
 
     private void watchSoon(Duration delay, long revision) {
         Runnable follow = () -> {
-            hasBegun = true;
+            hasStarted = true;
             watch.onKeySeen(new WatchPosition(ApiVersion.V3, "", revision));
         };
         start.cancel();
-        if (hasBegun) {
+        if (hasStarted) {
             follow.run();
         } else {
             start = queues.calls().timer().after(delay, () -> unlessStopped(follow));

@@ -21,11 +21,11 @@ import java.util.TreeSet;
  */
 final class ChildSearch {
     private static final byte SEPARATOR = '/';
-    private static final int MAX_KEYS_OF_READ = 100;
-    private static final int MAX_KEYS_OF_REQUEST = 4000;
+    private static final int MAX_KEYS_PER_READ = 100;
+    private static final int MAX_KEYS_PER_REQUEST = 4000;
 
     /** Each byte that names share can cost a read, so ranges are divided only within the first ones. */
-    private static final int MAX_CUT = 128;
+    private static final int MAX_SPLIT_DEPTH = 128;
 
     private final int prefixLength;
     private final Queue<Get> unread = new ArrayDeque<>();
@@ -34,7 +34,7 @@ final class ChildSearch {
     /** Searches ranges whose keys are all longer than the prefix, and begin with it. */
     ChildSearch(Bytes prefix, List<KeyRange> ranges) {
         this.prefixLength = prefix.length();
-        ranges.forEach(range -> add(range, MAX_KEYS_OF_READ));
+        ranges.forEach(range -> add(range, MAX_KEYS_PER_READ));
     }
 
     /** Returns the reads of the next request; none if the search is complete. */
@@ -43,7 +43,7 @@ final class ChildSearch {
         long keys = 0;
         for (Get read : unread) {
             keys += read.limit();
-            if (reads.size() == maxReads || keys > MAX_KEYS_OF_REQUEST) {
+            if (reads.size() == maxReads || keys > MAX_KEYS_PER_REQUEST) {
                 break;
             }
             reads.add(read);
@@ -65,8 +65,8 @@ final class ChildSearch {
         }
         if (result.hasMore() && !keys.isEmpty()) {
             // Reads grow only as long as they find names, and not the keys below them.
-            int limit = Math.max(2, Math.min(MAX_KEYS_OF_READ, 2 * (names.size() - known)));
-            goOnAfter(keys.get(keys.size() - 1).toByteArray(), range, result.count() - keys.size(), limit);
+            int limit = Math.max(2, Math.min(MAX_KEYS_PER_READ, 2 * (names.size() - known)));
+            continueAfter(keys.get(keys.size() - 1).toByteArray(), range, result.count() - keys.size(), limit);
         }
     }
 
@@ -75,7 +75,7 @@ final class ChildSearch {
         return names.stream().map(Bytes::utf8).toList();
     }
 
-    private void goOnAfter(byte[] key, KeyRange range, long keysLeft, int limit) {
+    private void continueAfter(byte[] key, KeyRange range, long keysLeft, int limit) {
         int end = endOfName(key);
         // Other names can lie between the key "a" and the keys below it, such as "a-b".
         Bytes start = end == key.length ? withByte(key, end, 0) : withByte(key, end, SEPARATOR + 1);
@@ -83,10 +83,10 @@ final class ChildSearch {
             return;
         }
         if (keysLeft > limit) {
-            for (Bytes cut : cuts(range.start().toByteArray(), key, end)) {
-                if (cut.compareTo(start) > 0 && range.contains(cut)) {
-                    add(new KeyRange(start, cut), limit);
-                    start = cut;
+            for (Bytes splitPoint : splitPoints(range.start().toByteArray(), key, end)) {
+                if (splitPoint.compareTo(start) > 0 && range.contains(splitPoint)) {
+                    add(new KeyRange(start, splitPoint), limit);
+                    start = splitPoint;
                 }
             }
         }
@@ -98,18 +98,18 @@ final class ChildSearch {
      * start of the read does, or in an earlier one. From "job-10" to "job-13", the cuts are "job-14", "job-15",
      * "job-17" and so on, and then "job-2", "job.", "joc", "jp" and "k".
      */
-    private SortedSet<Bytes> cuts(byte[] start, byte[] key, int endOfName) {
+    private SortedSet<Bytes> splitPoints(byte[] start, byte[] key, int endOfName) {
         int differs = Math.max(prefixLength, Arrays.mismatch(start, key));
-        int deepest = Math.min(Math.min(differs, endOfName - 1), prefixLength + MAX_CUT);
-        SortedSet<Bytes> cuts = new TreeSet<>();
+        int deepest = Math.min(Math.min(differs, endOfName - 1), prefixLength + MAX_SPLIT_DEPTH);
+        SortedSet<Bytes> splitPoints = new TreeSet<>();
         for (int index = prefixLength; index <= deepest; index++) {
             int value = Byte.toUnsignedInt(key[index]);
             int maxStep = index == deepest ? 64 : 1;
             for (int step = 1; step <= maxStep && value + step <= 0xff; step *= 2) {
-                cuts.add(withByte(key, index, value + step));
+                splitPoints.add(withByte(key, index, value + step));
             }
         }
-        return cuts;
+        return splitPoints;
     }
 
     private int endOfName(byte[] key) {

@@ -29,9 +29,9 @@ record Children(KvView view, String prefix) {
 
     /** Each request has the deadline of the calls. */
     Steps<List<String>> steps(Calls calls) {
-        return LongReads.againIfCompacted(() -> {
+        return LongReads.restartIfCompacted(() -> {
             ChildSearch search = new ChildSearch(Bytes.utf8(prefix), ranges());
-            return readOn(calls, search, 0, LongReads.UNKNOWN_CLUSTER, MAX_READS);
+            return readRemaining(calls, search, 0, LongReads.UNKNOWN_CLUSTER, MAX_READS);
         });
     }
 
@@ -48,7 +48,7 @@ record Children(KvView view, String prefix) {
                 .orElseGet(() -> List.of(below));
     }
 
-    private Steps<List<String>> readOn(Calls calls, ChildSearch search, long revision, String cluster, int maxReads) {
+    private Steps<List<String>> readRemaining(Calls calls, ChildSearch search, long revision, String cluster, int maxReads) {
         Get[] reads = search.next(maxReads).stream()
                 .map(read -> read.atRevision(revision))
                 .toArray(Get[]::new);
@@ -60,14 +60,14 @@ record Children(KvView view, String prefix) {
                 found -> {
                     String source = LongReads.requireCluster(cluster, found.cluster());
                     found.results().forEach(search::found);
-                    return readOn(calls, search, revision == 0 ? found.revision() : revision, source, maxReads);
+                    return readRemaining(calls, search, revision == 0 ? found.revision() : revision, source, maxReads);
                 },
                 failure -> {
                     if (reads.length == 1 || !Refusals.is(failure, Reason.TOO_LARGE)) {
                         throw failure;
                     }
                     // The servers accept less than usual.
-                    return readOn(calls, search, revision, cluster, reads.length / 2);
+                    return readRemaining(calls, search, revision, cluster, reads.length / 2);
                 });
     }
 

@@ -73,7 +73,7 @@ record ConditionalWrite(Txn txn, KeyValue read, Optional<Put> put) {
         return stateAt(
                 operations,
                 changed,
-                state -> isAsRead(state)
+                state -> isUnchanged(state)
                         ? Steps.done(false) // The condition of another key has failed.
                         : search(operations, read.modRevision(), changed, state));
     }
@@ -92,18 +92,18 @@ record ConditionalWrite(Txn txn, KeyValue read, Optional<Put> put) {
         boolean isFirst =
                 changed <= same + 1 || (state.isPresent() && state.get().version() == read.version() + 1);
         if (isFirst) {
-            return judge(state);
+            return requireOtherWriter(state);
         }
         long middle = same + (changed - same) / 2;
         return stateAt(
                 operations,
                 middle,
-                found -> isAsRead(found)
+                found -> isUnchanged(found)
                         ? search(operations, middle, changed, state)
                         : search(operations, same, middle, found));
     }
 
-    private boolean isAsRead(Optional<KeyValue> state) {
+    private boolean isUnchanged(Optional<KeyValue> state) {
         return state.isPresent() && state.get().modRevision() == read.modRevision();
     }
 
@@ -124,11 +124,11 @@ record ConditionalWrite(Txn txn, KeyValue read, Optional<Put> put) {
     }
 
     /** Decides by the first change. Only a change that this transaction cannot have made proves anything. */
-    private Steps<Boolean> judge(Optional<KeyValue> change) {
-        boolean isOurs = put.isPresent()
+    private Steps<Boolean> requireOtherWriter(Optional<KeyValue> change) {
+        boolean mayBeOurs = put.isPresent()
                 ? change.filter(entry -> isWrittenBy(put.get(), entry)).isPresent()
                 : change.isEmpty();
-        if (isOurs) {
+        if (mayBeOurs) {
             throw inDoubt(
                     read.keyBytes() + " shows the intended change, but another client may have made it",
                     List.of());

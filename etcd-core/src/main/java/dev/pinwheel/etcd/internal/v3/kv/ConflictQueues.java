@@ -13,11 +13,11 @@ import java.util.stream.Stream;
  * came. Thread-safe.
  */
 public final class ConflictQueues {
-    private static final int LINES = 64; // Keys share a line if their hashes do.
+    private static final int QUEUE_COUNT = 64; // Keys share a line if their hashes do.
 
     private final ClientRuntime runtime;
-    private final List<Queue<Turn>> lines = Stream.<Queue<Turn>>generate(ConcurrentLinkedQueue::new)
-            .limit(LINES)
+    private final List<Queue<Turn>> queues = Stream.<Queue<Turn>>generate(ConcurrentLinkedQueue::new)
+            .limit(QUEUE_COUNT)
             .toList();
 
     public ConflictQueues(ClientRuntime runtime) {
@@ -27,16 +27,16 @@ public final class ConflictQueues {
     /** A place in a line. The first one may go on. */
     final class Turn {
         private final Thread thread = Thread.currentThread();
-        private final Queue<Turn> line;
+        private final Queue<Turn> queue;
 
-        private Turn(Queue<Turn> line) {
-            this.line = line;
+        private Turn(Queue<Turn> queue) {
+            this.queue = queue;
         }
 
         /** Leaves the line. */
         void end() {
-            line.remove(this);
-            Turn first = line.peek();
+            queue.remove(this);
+            Turn first = queue.peek();
             if (first != null) {
                 runtime.unpark(first.thread);
             }
@@ -45,11 +45,11 @@ public final class ConflictQueues {
 
     /** Waits for the turn of a key, with its namespace. Empty if the time is over or the thread is interrupted. */
     Optional<Turn> await(Bytes key, long nanos) {
-        Queue<Turn> line = lines.get(Math.floorMod(key.hashCode(), LINES));
-        Turn mine = new Turn(line);
+        Queue<Turn> queue = queues.get(Math.floorMod(key.hashCode(), QUEUE_COUNT));
+        Turn mine = new Turn(queue);
         long start = runtime.nanoTime();
-        line.add(mine);
-        while (!mine.equals(line.peek())) {
+        queue.add(mine);
+        while (!mine.equals(queue.peek())) {
             long left = nanos - (runtime.nanoTime() - start);
             if (left <= 0 || Thread.currentThread().isInterrupted()) {
                 mine.end();

@@ -11,13 +11,13 @@ final class LongReads {
     /** The id of the cluster before the first response. */
     static final String UNKNOWN_CLUSTER = "";
 
-    private static final int ATTEMPTS = 3;
+    private static final int MAX_ATTEMPTS = 3;
 
     private LongReads() {}
 
     /** Returns a read that begins again if the cluster has compacted the revision of its first request. */
-    static <T> Steps<T> againIfCompacted(Supplier<Steps<T>> read) {
-        return attempt(read, ATTEMPTS);
+    static <T> Steps<T> restartIfCompacted(Supplier<Steps<T>> read) {
+        return attempt(read, MAX_ATTEMPTS);
     }
 
     private static <T> Steps<T> attempt(Supplier<Steps<T>> read, int attemptsLeft) {

@@ -40,7 +40,7 @@ record Page(List<KeyValue> entries, WatchPosition position, Optional<Request> ne
         private static final int MAX_SIZE = 10_000;
         private static final int TARGET_BYTES = 1024 * 1024;
         private static final int MAX_BYTES = 3 * TARGET_BYTES; // Unless the page has a single entry.
-        private static final int BYTES_BESIDE_TEXT = 32; // Revisions, version and lease.
+        private static final int ENTRY_OVERHEAD_BYTES = 32; // Revisions, version and lease.
 
         /** For so few pages, counting the rest each time costs less than avoiding it. */
         private static final int FEW_PAGES = 4;
@@ -62,15 +62,15 @@ record Page(List<KeyValue> entries, WatchPosition position, Optional<Request> ne
         }
 
         private Steps<Page> read(KvOperations operations, Get get, Optional<Bytes> end) {
-            ApiCall<Get.Result> whole = operations.get(get.limit(asked()));
+            ApiCall<Get.Result> whole = operations.get(get.limit(pageLimit()));
             Steps<Optional<Get.Result>> bounded =
-                    asked() == 1 ? whole.map(Optional::of) : GrpcCalls.upTo(MAX_BYTES, whole);
+                    pageLimit() == 1 ? whole.map(Optional::of) : GrpcCalls.upTo(MAX_BYTES, whole);
             return bounded.then(
                     read -> read.isPresent()
                             ? Steps.done(page(read.get(), end))
                             : smaller().steps(operations),
                     failure -> {
-                        if (asked() > 1 && isTooLarge(failure)) {
+                        if (pageLimit() > 1 && isTooLarge(failure)) {
                             return smaller().steps(operations);
                         }
                         if (get.isSerializable() && Refusals.isFutureRevision(failure)) {
@@ -81,12 +81,12 @@ record Page(List<KeyValue> entries, WatchPosition position, Optional<Request> ne
                     });
         }
 
-        private long asked() {
+        private long pageLimit() {
             return rest.limit() == 0 ? size : Math.min(size, rest.limit());
         }
 
         private Request smaller() {
-            return new Request(rest, Math.max(1, asked() / 8), keysLeft, width, hidden, cluster);
+            return new Request(rest, Math.max(1, pageLimit() / 8), keysLeft, width, hidden, cluster);
         }
 
         /** Says whether a proxy has not taken the response, or the client has stopped waiting for it. */
@@ -133,7 +133,7 @@ record Page(List<KeyValue> entries, WatchPosition position, Optional<Request> ne
         /** Returns how many entries like these make a page. */
         private static long fitting(List<KeyValue> entries) {
             long bytes = entries.stream()
-                    .mapToLong(entry -> BYTES_BESIDE_TEXT
+                    .mapToLong(entry -> ENTRY_OVERHEAD_BYTES
                             + entry.keyBytes().length()
                             + entry.valueBytes().length())
                     .sum();

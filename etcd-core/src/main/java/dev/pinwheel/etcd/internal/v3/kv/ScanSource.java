@@ -21,8 +21,8 @@ final class ScanSource implements Source {
     // Only the steps use the fields below.
     private Iterator<KeyValue> page = Collections.emptyIterator();
     private Optional<Page.Request> next;
-    private long wanted;
-    private boolean isBegun;
+    private long demand;
+    private boolean hasStarted;
 
     ScanSource(Calls calls, KvOperations operations, Page.Request first, Listener<KeyValue> listener) {
         this.calls = calls;
@@ -34,7 +34,7 @@ final class ScanSource implements Source {
     @Override
     public void start() {
         steps.add(() -> {
-            if (!isBegun) { // A request can come before the start.
+            if (!hasStarted) { // A request can come before the start.
                 next.ifPresent(this::read); // So a failure is reported without a request.
             }
         });
@@ -43,7 +43,7 @@ final class ScanSource implements Source {
     @Override
     public void request(int entries) {
         steps.add(() -> {
-            wanted += entries;
+            demand += entries;
             deliver();
         });
     }
@@ -54,8 +54,8 @@ final class ScanSource implements Source {
     }
 
     private void deliver() {
-        while (wanted > 0 && page.hasNext()) {
-            wanted--;
+        while (demand > 0 && page.hasNext()) {
+            demand--;
             listener.event(page.next());
         }
         if (page.hasNext() || !steps.isIdle()) {
@@ -64,14 +64,14 @@ final class ScanSource implements Source {
         if (next.isEmpty()) {
             steps.end();
             listener.completed();
-        } else if (wanted > 0) {
+        } else if (demand > 0) {
             read(next.get());
         }
     }
 
     private void read(Page.Request request) {
-        String name = isBegun ? V3Names.KV_SCAN_PAGE : V3Names.KV_SCAN;
-        isBegun = true;
+        String name = hasStarted ? V3Names.KV_SCAN_PAGE : V3Names.KV_SCAN;
+        hasStarted = true;
         page = Collections.emptyIterator(); // Frees its memory for the next one.
         CompletableFuture<Page> started =
                 calls.observeFuture(name, request.rest(), on -> on.start(request.steps(operations)));

@@ -75,7 +75,7 @@ record CandidatePage(int nameLength, KeyRange rest, long size) {
     /** Returns where the search continues after {@code key}. Skips only keys that cannot belong to a candidate. */
     private Bytes nextPossible(byte[] key) {
         int end = Math.min(nameLength, key.length);
-        while (end < key.length && end < nameLength + MAX_ID_LENGTH && isDigit(key[end])) {
+        while (end < key.length && end < nameLength + MAX_ID_LENGTH && isHexDigit(key[end])) {
             end++;
         }
         int other = end < key.length ? Byte.toUnsignedInt(key[end]) : 0;
@@ -87,7 +87,7 @@ record CandidatePage(int nameLength, KeyRange rest, long size) {
         return Bytes.of(next);
     }
 
-    private static boolean isDigit(byte next) {
+    private static boolean isHexDigit(byte next) {
         return (next >= '0' && next <= '9') || (next >= 'a' && next <= 'f');
     }
 }

@@ -30,7 +30,7 @@ final class LeaderObservation implements Elections.Observation {
     // The fields below need no lock: only one mirror is open at a time, and its callbacks never overlap.
     private final Retries retries;
     private Optional<Bytes> last = Optional.empty(); // Different binary values can decode to the same text.
-    private boolean isTold;
+    private boolean hasNotified;
 
     private LeaderObservation(Queues queues, LockQueue queue, Consumer<Optional<String>> listener) {
         this.queues = queues;
@@ -81,8 +81,8 @@ final class LeaderObservation implements Elections.Observation {
         }
         Optional<Bytes> value = Candidates.leaderOf(queue, entries.stream()).map(KeyValue::valueBytes);
         Optional<String> leader = value.map(Candidates::textOf);
-        if (!isTold) {
-            isTold = true;
+        if (!hasNotified) {
+            hasNotified = true;
             last = value;
             listener.accept(leader);
         } else if (!value.equals(last)) {
