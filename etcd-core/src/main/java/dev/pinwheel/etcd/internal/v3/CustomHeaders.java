@@ -24,7 +24,7 @@ public record CustomHeaders(Headers headers) {
     private static final Pattern RESERVED = Pattern.compile("(grpc|pinwheel|content)-.*|token|hasleader|user-agent|host"
             + "|te|trailer|expect|accept(-encoding)?|(proxy-)?connection|keep-alive|transfer-encoding|upgrade");
 
-    /** Bounds the cost of masking. Messages quote far less of an error page. */
+    /** How many bytes of an error page to mask and keep. This bounds the cost; messages quote far less. */
     private static final int MAX_ERROR_PAGE = 64 * 1024;
 
     /** Short values, such as "0" or "no", occur in other words by chance, so they are masked only as whole words. */

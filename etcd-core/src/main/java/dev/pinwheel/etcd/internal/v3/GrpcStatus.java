@@ -24,7 +24,7 @@ record GrpcStatus(int code, String text) {
     private static final int UNKNOWN = 2;
     private static final Optional<GrpcStatus> SUCCESS = Optional.of(new GrpcStatus(0, ""));
 
-    /** The names of the codes, in their order. */
+    /** The gRPC status names, indexed by code. */
     private static final List<String> CODES = List.of(
             "OK",
             "Canceled",
@@ -46,7 +46,7 @@ record GrpcStatus(int code, String text) {
 
     private static final Pattern PREFIXES = Pattern.compile("^(rpc error: code = \\w+ desc = )?(etcdserver: |auth: )*");
 
-    /** Reads the status; empty if the response has none, as if its connection was broken. */
+    /** Reads the status from the trailers or headers. Returns empty if there is none, as in a truncated response. */
     static Optional<GrpcStatus> of(Response response) {
         Optional<String> inTrailers = response.trailers().first(STATUS);
         if (inTrailers.orElse("").equals("0")) {
@@ -61,13 +61,16 @@ record GrpcStatus(int code, String text) {
                 });
     }
 
-    /** Decodes the header {@code grpc-message}. Unlike in a form, a plus and a percent sign without digits stay. */
+    /**
+     * Percent-decodes the {@code grpc-message} header. Unlike form decoding, this preserves "+", and any "%" that is
+     * not followed by two hex digits.
+     */
     static String decode(String header) {
         String asInForm = PLAIN_PERCENT.matcher(header).replaceAll("%25").replace("+", "%2B");
         return URLDecoder.decode(asInForm, StandardCharsets.UTF_8);
     }
 
-    /** Reads the text of a refusal that came in a message, such as "rpc error: code = Unauthenticated desc = …". */
+    /** Parses an error that arrived inside a stream message, such as "rpc error: code = Unauthenticated desc = ...". */
     static GrpcStatus ofRefusal(String text) {
         Matcher parts = IN_MESSAGE.matcher(text);
         return parts.matches()

@@ -27,13 +27,15 @@ import java.util.function.Supplier;
  */
 public final class GrpcStream {
 
-    /** Gets the messages and the end, one call at a time. Must not block. */
+    /** Receives the stream's messages and its end. Callbacks never overlap, and must not block. */
     public interface Listener {
 
         /** Delivers a message, without gRPC's prefix. */
         void received(byte[] message);
 
-        /** A part of the response was read, and the messages that it completes were delivered. */
+        /**
+         * Called after each chunk of the response body, once all messages completed by that chunk have been delivered.
+         */
         default void partRead() {}
 
         /** The stream has ended, and all messages were delivered. Not called after {@link GrpcStream#close}. */
@@ -41,24 +43,24 @@ public final class GrpcStream {
     }
 
     /**
-     * How a stream has ended.
+     * How a stream ended.
      *
-     * @param exception creates the exception for a caller that cannot go on without the stream
+     * @param exception creates the exception for a caller that cannot continue without the stream
      */
     public record End(Kind kind, Supplier<RuntimeException> exception) {
 
-        /** What follows from the end. */
+        /** Why the stream ended, which determines whether opening another one can help. */
         public enum Kind {
             /** The member has completed its response. */
             COMPLETED,
             /**
-             * The member has stopped, is cut off, or has refused a token that was replaced since. Another stream may
+             * The member stopped, is partitioned, or rejected a token that has since been replaced. A new stream may
              * work.
              */
             LOST,
-            /** The response is not one of etcd. Another endpoint may do better. */
+            /** The response is not a valid etcd response. Another endpoint may work. */
             INVALID,
-            /** etcd refuses the request, as other members would. Or code of the client has thrown. */
+            /** etcd rejected the request, as any member would, or the client hit an internal error. */
             REFUSED
         }
     }
@@ -79,7 +81,7 @@ public final class GrpcStream {
         stream.open();
     }
 
-    /** Returns the target that was asked: one of {@link GrpcStreams#endpoints()}. */
+    /** Returns the stream's target, which is one of {@link GrpcStreams#endpoints()}. */
     public URI endpoint() {
         return stream.target();
     }
@@ -89,7 +91,10 @@ public final class GrpcStream {
         stream.send(message);
     }
 
-    /** Ends the request, because the listener has all that it needs. It still hears of the end, whatever its kind. */
+    /**
+     * Half-closes the stream once the listener has everything it needs. {@link Listener#ended} is still called, however
+     * the stream ends.
+     */
     public void finish() {
         isFinished = true;
         stream.finish();
@@ -100,17 +105,18 @@ public final class GrpcStream {
         stream.fetch(parts);
     }
 
-    /** Ends the stream. The listener hears nothing more, apart from a call that has begun. */
+    /** Closes the stream. A listener callback that is already running may finish, but no new one starts. */
     public void close() {
         isClosed = true;
         stream.close();
     }
 
     /**
-     * Explains a refusal that has come in a message, while the stream goes on. If the token was refused, logs in first.
+     * Classifies an error that arrived inside a message and left the stream open. If etcd rejected the auth token, logs
+     * in again first.
      *
-     * @param refusal etcd's text
-     * @param then gets LOST if the request may succeed on another stream
+     * @param refusal etcd's error message
+     * @param then receives the result, which is {@code LOST} if the request may succeed on another stream
      */
     public void explain(String refusal, Consumer<End> then) {
         GrpcStatus status = GrpcStatus.ofRefusal(refusal);
@@ -123,7 +129,7 @@ public final class GrpcStream {
         }
     }
 
-    /** Returns the end of a stream that has delivered something else than etcd's messages. */
+    /** Marks the endpoint as failed after a malformed message, and returns the corresponding {@link End}. */
     public End invalid(MalformedMessageException malformed) {
         targets.failed(endpoint());
         InvalidResponse response = new InvalidResponse(
@@ -158,7 +164,7 @@ public final class GrpcStream {
         }
     }
 
-    /** Gets the response as it arrives. */
+    /** Reassembles gRPC messages from the response chunks, and passes them to the listener. */
     private final class Parts implements MessageStream.Listener {
         @Override
         public boolean received(ByteBuffer part) {
@@ -201,7 +207,7 @@ public final class GrpcStream {
         }
 
         private GrpcStatus statusOf(Response response) {
-            return GrpcStatus.of(response).orElseThrow(); // Otherwise the protocol has called it invalid.
+            return GrpcStatus.of(response).orElseThrow(); // V3Protocol only accepts responses with a status.
         }
 
         private RuntimeException completed(Response response) {

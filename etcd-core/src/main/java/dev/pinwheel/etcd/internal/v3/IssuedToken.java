@@ -9,14 +9,14 @@ import dev.pinwheel.etcd.internal.protocol.Response;
 import dev.pinwheel.etcd.internal.protocol.Secret;
 
 /**
- * A token of the application's supplier (K4.8).
+ * An auth token from the application's {@code tokenFrom} supplier (K4.8).
  *
- * <p>Its login is a read with this token. So a refused token has the same effect on calls, watches and leases as a
- * wrong password.
+ * <p>The client "logs in" by sending a read with the token, so a rejected token affects calls, watches and leases in
+ * the same way as a wrong password.
  */
 public record IssuedToken(String value) implements Secret {
 
-    /** Checks that the token fits into a header. */
+    /** Checks that the token is a valid header value. */
     public IssuedToken {
         if (value.isEmpty() || value.chars().anyMatch(one -> one < ' ' || one > '~')) {
             throw new IllegalArgumentException(
@@ -31,7 +31,7 @@ public record IssuedToken(String value) implements Secret {
         return new Login(check, (sent, response) -> accepted(response));
     }
 
-    /** A user who may not read the key still has a valid token. */
+    /** Returns the token unless etcd rejected it. "Permission denied" still means that the token is valid. */
     private String accepted(Response response) {
         GrpcStatus status = GrpcStatus.of(response).orElseThrow();
         ErrorMeaning meaning = ErrorMeaning.of(status);
@@ -50,7 +50,7 @@ public record IssuedToken(String value) implements Secret {
         return true;
     }
 
-    /** Returns what messages call the token and its login. */
+    /** Describes the token and its login in messages, without revealing the token. */
     @Override
     public String toString() {
         return "the token supplied by tokenFrom";

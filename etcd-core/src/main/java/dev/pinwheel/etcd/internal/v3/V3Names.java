@@ -1,9 +1,11 @@
 package dev.pinwheel.etcd.internal.v3;
 
 /**
- * The names of the v3 API's gRPC methods, and of the operations that observers see. Users' metrics have them as tags,
- * so they never change. An operation has the name of its method where it can; those of leases differ from their methods
- * ({@code LEASE_RPC_…}). The methods for users and roles are named where they are called.
+ * The v3 API's gRPC method names, and the operation names that observers see. They appear as tags in users' metrics, so
+ * they must never change.
+ *
+ * <p>Most operations are named after their gRPC method. Lease operations are not, so their methods have separate
+ * {@code LEASE_RPC_*} constants. Most user and role methods are named at their call sites.
  */
 public final class V3Names {
     public static final String AUTH_STATUS = "Auth/AuthStatus";
@@ -26,7 +28,7 @@ public final class V3Names {
     public static final String KV_PUT = "KV/Put";
     public static final String KV_PUT_ALL = "KV/PutAll";
     public static final String KV_RANGE = "KV/Range";
-    // Observers see each page: the application may read slowly, or never reach the end of a scan.
+    // Each page is observed as a separate call, because the application may consume a scan slowly or abandon it.
     public static final String KV_SCAN = "KV/Scan";
     public static final String KV_SCAN_PAGE = "KV/ScanPage";
     public static final String KV_TRANSACT = "KV/Transact";

@@ -4,23 +4,23 @@ import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.Outcome;
 
-/** Makes the exceptions of work that takes several requests. Their outcome speaks of the whole work. */
+/** Creates exceptions for work that spans several requests. Their outcome covers the work as a whole. */
 public final class WorkFailures {
     private WorkFailures() {}
 
-    /** Whether a write with this failure may have been applied. Wrong use is refused before anything is sent. */
+    /** Returns whether a failed write may have been applied. API misuse is rejected before anything is sent. */
     public static boolean mayBeApplied(Throwable failure) {
         return failure instanceof EtcdException known
                 ? known.outcome() == Outcome.UNKNOWN
                 : !(failure instanceof IllegalStateException || failure instanceof IllegalArgumentException);
     }
 
-    /** Whether a copy of a write with this failure may still reach etcd. */
+    /** Returns whether an attempt of the failed write may still be in flight and reach etcd later. */
     public static boolean mayArriveLate(Throwable failure) {
         return mayBeApplied(failure) && !Refusals.hasNoLateCopy(failure);
     }
 
-    /** Returns a failure like the given one, for work that may have changed something before it failed. */
+    /** Restates a failure with outcome {@code UNKNOWN}, for work whose earlier requests may have changed something. */
     public static EtcdException unknown(Throwable failure) {
         String earlier = ". However, the outcome of the whole call is UNKNOWN: part of it may have been applied";
         if (failure instanceof EtcdException known) {
@@ -33,7 +33,7 @@ public final class WorkFailures {
                 : internalError("the call", failure, Outcome.UNKNOWN);
     }
 
-    /** Returns the exception for work of which a step has thrown. */
+    /** Returns the exception for work that was aborted because the client's own code threw. */
     public static EtcdException internalError(String work, Throwable cause, Outcome outcome) {
         return new CallCancelledException(
                 work + " was cancelled because of an internal client error: " + cause, outcome, cause);

@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KeyWatch {
     /**
-     * The key is read after this time, even without an event. A compaction can drop any event before 3.4.31 and 3.5.13
-     * (etcd issue 17529), and a deletion before 3.4.36 and 3.5.18 (etcd issues 18089 and 19179). Later releases need
-     * the read, too, because a watch can miss a restore from a backup.
+     * The key is reread at this interval even without an event. A compaction can drop any event before 3.4.31 and
+     * 3.5.13 (etcd issue 17529), and a deletion before 3.4.36 and 3.5.18 (etcd issues 18089 and 19179). Later releases
+     * also need the read, because a watch can miss a restore from a backup.
      */
     private static final Duration REREAD_INTERVAL = Duration.ofSeconds(30);
 
@@ -37,7 +37,10 @@ public final class KeyWatch {
     private Timer.Task next = Timer.Task.NEVER;
     private long responseRevision;
 
-    /** A read is due if this exceeds {@link #responseRevision}. A write's event can arrive before its response. */
+    /**
+     * The revision of the last relevant event. A read is due only if it exceeds {@link #responseRevision}, because the
+     * event for the owner's own write can arrive before that write's response.
+     */
     private long eventRevision;
 
     private boolean isDue;
@@ -45,10 +48,10 @@ public final class KeyWatch {
     private int failures;
 
     /**
-     * Creates a watch that starts with the first call of {@link #onKeySeen}.
+     * Creates a watch that starts on the first call to {@link #onKeySeen}.
      *
-     * @param isAligned whether to time the periodic reads like those of other keys, so that they can be batched
-     * @param isRelevant decides in the mailbox whether an event makes a read due
+     * @param isAligned whether to align the periodic reads with other keys' reads, so that they can be batched
+     * @param isRelevant runs in the mailbox, and returns whether an event requires a read
      * @param whenDue runs in the mailbox when a read may have become due
      */
     public KeyWatch(
@@ -77,7 +80,10 @@ public final class KeyWatch {
         return wasDue;
     }
 
-    /** Records the position at which a response has shown the key. Starts the watch there, unless it is running. */
+    /**
+     * Records the position of a response that showed the key's state, and starts watching from there if not already
+     * watching.
+     */
     public void onKeySeen(WatchPosition position) {
         responseRevision = position.revision();
         isReadDenied = false;
@@ -108,9 +114,9 @@ public final class KeyWatch {
     }
 
     /**
-     * Returns whether the caller may test the permission to read now, with a conditional write. After
-     * {@link #onReadDenied}, the result is false until the next periodic read is due. That read stays due, unless the
-     * caller reports another denial.
+     * Returns whether the caller may now retest its read permission by sending a conditional write. After
+     * {@link #onReadDenied}, returns false until the next periodic read is due. Unlike {@link #beginRead}, this leaves
+     * that read pending, unless the caller reports another denial.
      */
     public boolean beginCheck() {
         isReadDenied &= !isDue;

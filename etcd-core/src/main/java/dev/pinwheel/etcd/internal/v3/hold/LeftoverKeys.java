@@ -51,7 +51,8 @@ record LeftoverKeys(Calls calls, ManagedLease lease, long entryRevision) {
     }
 
     /**
-     * Deletes those keys that are older than the contender's first key. That condition also makes a late request safe.
+     * Deletes the keys that predate the contender's first key. etcd checks that condition, so a delayed request is
+     * harmless.
      */
     private Steps<Boolean> delete(Iterator<Bytes> keys) {
         if (!keys.hasNext()) {

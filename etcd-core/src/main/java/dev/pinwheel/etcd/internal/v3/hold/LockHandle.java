@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public class LockHandle implements Lock, Guard {
-    /** How the lock of a job has ended. */
+    /** What had happened to a job's lock by the time the job finished. */
     public enum End {
         /** The lock was held until the job ended. */
         RELEASED,
@@ -37,10 +37,10 @@ public class LockHandle implements Lock, Guard {
     private volatile @Nullable Thread closer;
 
     /**
-     * Gives a hold to the application.
+     * Creates a handle for a hold.
      *
-     * @param release removes the key, and waits for that with {@link Hold#startCloseWait}, even if interrupted. Returns
-     *     false if etcd shows that the key was lost
+     * @param release deletes the key and waits for etcd, uninterruptibly, as long as {@link Hold#startCloseWait}
+     *     allows. Returns false if the key turns out to have been lost
      */
     public LockHandle(LeaseServices services, Hold hold, BooleanSupplier release) {
         this.services = services;
@@ -49,8 +49,8 @@ public class LockHandle implements Lock, Guard {
     }
 
     /**
-     * Arranges a warning in case the application drops the lock without closing it. The warning shows the stack trace
-     * of {@code openedHere}.
+     * Enables leak detection: logs a warning with the stack trace of {@code openedHere} if the application drops the
+     * lock without closing it.
      */
     public final void reportIfForgotten(BooleanSupplier isOpen, Throwable openedHere) {
         tracking = services.unclosed().report(this, "the " + hold, isOpen, openedHere);

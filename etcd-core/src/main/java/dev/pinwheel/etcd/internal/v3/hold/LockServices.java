@@ -9,7 +9,7 @@ public record LockServices(LeaseServices lease, LeasePool pool, OpenLocks open) 
     /** Creates the services of a client. */
     public static LockServices of(LeaseServices lease, Calls calls) {
         LeasePool pool = new LeasePool(lease.leases(), calls.within(Duration.ofSeconds(10)));
-        // Do not reuse a lease to which the application attaches a key, because that key has to end with the lock.
+        // Never reuse a lease that the application attaches a key to: releasing the lock must delete that key.
         lease.leases().onAttaching(pool::retire);
         return new LockServices(lease, pool, new OpenLocks());
     }

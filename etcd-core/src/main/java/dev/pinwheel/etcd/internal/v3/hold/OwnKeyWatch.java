@@ -20,12 +20,15 @@ import java.util.concurrent.CompletableFuture;
 /** Watches a contender's own key, and reports when it is deleted or detached from its lease. Thread-safe. */
 final class OwnKeyWatch {
     /**
-     * A holder's watch begins after this time. Most holds end sooner, and their release shows whether the key was still
-     * there.
+     * The delay before a holder starts watching its key. Most locks are released sooner and need no watch, because the
+     * release shows whether the key was still there.
      */
     private static final Duration SHORT_HOLD = Duration.ofMillis(50);
 
-    /** A waiter's watch begins after this time. After a shorter wait, the recheck of the queue verifies the key. */
+    /**
+     * The delay before a waiter starts watching its key. Shorter waits need no watch, because rechecking the queue also
+     * verifies the key.
+     */
     private static final Duration SHORT_WAIT = Duration.ofMillis(500);
 
     private final Queues queues;

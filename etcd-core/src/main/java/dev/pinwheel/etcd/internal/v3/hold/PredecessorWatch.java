@@ -14,13 +14,13 @@ import java.util.function.Supplier;
 /**
  * Wakes a contender when a key that it waits for is deleted. Thread-safe.
  *
- * <p>etcd can take 100 ms to serve a watch that starts at a past revision. So this watch starts at the current
+ * <p>etcd can take 100 ms to serve a watch that starts at a past revision, so this watch starts at the current
  * revision, and a read finds the deletions since the contender last read the queue.
  */
 final class PredecessorWatch implements Source.Listener<WatchEvent> {
     /**
-     * The pause before an ended watch wakes the contender. Without it, a contender whose watches etcd refuses would
-     * read the queue in a tight loop.
+     * The delay before waking the contender after its watch fails. Without it, the contender would reread the queue in
+     * a tight loop if etcd kept rejecting the watch.
      */
     private static final Duration AFTER_ENDED_WATCH = Duration.ofMillis(500);
 
@@ -36,8 +36,8 @@ final class PredecessorWatch implements Source.Listener<WatchEvent> {
     }
 
     /**
-     * Returns a future that completes when a key that was in the range at a revision is deleted, or may have been.
-     * Cancel it to stop watching.
+     * Returns a future that completes when any key that was in {@code range} at {@code revision} has been deleted, or
+     * may have been. Cancel it to stop watching.
      */
     static CompletableFuture<Void> deletionIn(Queues queues, KeyRange range, long revision) {
         PredecessorWatch listener = new PredecessorWatch(queues, range, revision);

@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Divides writes into transactions that etcd accepts: not too many, not too large, and each key only once. */
+/** Splits puts into transactions that respect etcd's limits on operation count, request size and duplicate keys. */
 final class Batches {
-    private static final int MAX_WRITES = 127; // One less than etcd accepts, for the guard of exactly-once writes.
+    private static final int MAX_WRITES = 127; // etcd's default limit, minus one for the exactly-once guard.
     private static final long MAX_BYTES = 1024 * 1024;
 
     private final Iterator<Put> puts;

@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Reads at one revision, and keeps the writes until the end. For one thread. */
+/** A transaction that reads at a single revision and buffers its writes until the commit. Not thread-safe. */
 final class BufferedTransaction implements Transaction {
     private final Function<Get, Get.Result> reader;
     private final Map<Bytes, Optional<KeyValue>> reads = new LinkedHashMap<>();
@@ -27,7 +27,7 @@ final class BufferedTransaction implements Transaction {
     /** The last write of each key; empty for a deletion. */
     private final Map<Bytes, Optional<Put>> writes = new LinkedHashMap<>();
 
-    /** The position of the reads. Before the first one, it is earlier than any other. */
+    /** The position shared by all reads. Its revision is 0 until the first read. */
     private WatchPosition position = new WatchPosition(ApiVersion.V3, "", 0);
 
     BufferedTransaction(Function<Get, Get.Result> reader) {
@@ -98,7 +98,10 @@ final class BufferedTransaction implements Transaction {
         return this;
     }
 
-    /** Replaces "as it is" by what this transaction has read or written, so that its later reads see it. */
+    /**
+     * Resolves {@code keepValue} and {@code keepLease} against this transaction's reads and buffered writes, so that
+     * later reads see the result.
+     */
     private Put withKept(Put put) {
         Bytes key = put.keyBytes();
         Optional<Put> last = writes.getOrDefault(key, Optional.of(put));
@@ -122,7 +125,7 @@ final class BufferedTransaction implements Transaction {
         return reads.getOrDefault(key, Optional.empty()).isPresent();
     }
 
-    /** Returns the first key that was read. Only a transaction that has read can meet a conflict. */
+    /** Returns the first key that was read. A transaction without reads cannot conflict. */
     Optional<Bytes> firstRead() {
         return reads.keySet().stream().findFirst();
     }
@@ -136,12 +139,12 @@ final class BufferedTransaction implements Transaction {
         return writes.isEmpty();
     }
 
-    /** Gives the keys with a time to live their leases. */
+    /** Assigns a lease ID to each buffered put that has a TTL. */
     void lease(TimedKeys timed) {
         writes.replaceAll((key, put) -> put.map(timed::lease));
     }
 
-    /** Returns the transaction that writes everything, if no key has changed that was read. */
+    /** Returns a transaction that applies the buffered writes if none of the keys that were read has changed. */
     Txn txn() {
         Condition[] conditions = reads.entrySet().stream()
                 .map(read -> read.getValue()

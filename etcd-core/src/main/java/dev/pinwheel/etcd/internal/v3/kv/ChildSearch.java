@@ -13,25 +13,29 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Decides which ranges to read to find the names one level below a prefix (K5.1). For one thread at a time.
+ * Decides which ranges to read to find the direct children of a prefix (K5.1). Not thread-safe.
  *
- * <p>A read takes the first keys of a range, and the search goes on after the subtree of the last one. etcd counts all
- * keys of a range, whatever the limit, so reading on to the end would count them again for each name. Instead the rest
- * is divided where further names are likely to begin, and one request reads many of these parts.
+ * <p>Each read fetches the first keys of a range, and the search resumes after the last key's subtree. etcd counts
+ * every key in a range regardless of the limit, so always reading to the end would recount the remaining keys for each
+ * child. Instead, the search splits the remainder where more children are likely to start, and reads many of these
+ * subranges in one request.
  */
 final class ChildSearch {
     private static final byte SEPARATOR = '/';
     private static final int MAX_KEYS_PER_READ = 100;
     private static final int MAX_KEYS_PER_REQUEST = 4000;
 
-    /** Each byte that names share can cost a read, so ranges are divided only within the first ones. */
+    /**
+     * Ranges are split only within this many leading bytes of a name, because each byte that names have in common can
+     * cost a read.
+     */
     private static final int MAX_SPLIT_DEPTH = 128;
 
     private final int prefixLength;
     private final Queue<Get> unread = new ArrayDeque<>();
     private final SortedSet<Bytes> names = new TreeSet<>();
 
-    /** Searches ranges whose keys are all longer than the prefix, and begin with it. */
+    /** Creates a search. Every key in {@code ranges} must start with {@code prefix} and be longer than it. */
     ChildSearch(Bytes prefix, List<KeyRange> ranges) {
         this.prefixLength = prefix.length();
         ranges.forEach(range -> add(range, MAX_KEYS_PER_READ));
@@ -51,12 +55,12 @@ final class ChildSearch {
         return reads;
     }
 
-    /** Takes the result of the oldest read that has none yet. */
+    /** Records the result of the oldest pending read. */
     void found(Get.Result result) {
         KeyRange range = unread.remove().range();
         List<Bytes> keys = result.entries().stream()
                 .map(KeyValue::keyBytes)
-                .filter(range::contains) // A broken server must not lead the search back.
+                .filter(range::contains) // A faulty server must not move the search backwards.
                 .toList();
         int known = names.size();
         for (Bytes key : keys) {
@@ -64,7 +68,7 @@ final class ChildSearch {
             names.add(Bytes.of(bytes, prefixLength, endOfName(bytes)));
         }
         if (result.hasMore() && !keys.isEmpty()) {
-            // Reads grow only as long as they find names, and not the keys below them.
+            // Size the next read by the number of new children found, so that a large subtree does not inflate it.
             int limit = Math.max(2, Math.min(MAX_KEYS_PER_READ, 2 * (names.size() - known)));
             continueAfter(keys.get(keys.size() - 1).toByteArray(), range, result.count() - keys.size(), limit);
         }
@@ -77,7 +81,7 @@ final class ChildSearch {
 
     private void continueAfter(byte[] key, KeyRange range, long keysLeft, int limit) {
         int end = endOfName(key);
-        // Other names can lie between the key "a" and the keys below it, such as "a-b".
+        // Skip a child's subtree only once inside it, because siblings such as "a-b" sort between "a" and "a/".
         Bytes start = end == key.length ? withByte(key, end, 0) : withByte(key, end, SEPARATOR + 1);
         if (!range.contains(start)) {
             return;
@@ -94,9 +98,9 @@ final class ChildSearch {
     }
 
     /**
-     * Returns where to divide the keys after a name. The next names probably differ from it in the same byte as the
-     * start of the read does, or in an earlier one. From "job-10" to "job-13", the cuts are "job-14", "job-15",
-     * "job-17" and so on, and then "job-2", "job.", "joc", "jp" and "k".
+     * Returns the split points for the keys after a child. Later names probably differ from this child at the same byte
+     * as {@code start} does, or at an earlier one. For a read from "job-10" to "job-13", the split points are "job-14",
+     * "job-15", "job-17" and so on, followed by "job-2", "job.", "joc", "jp" and "k".
      */
     private SortedSet<Bytes> splitPoints(byte[] start, byte[] key, int endOfName) {
         int differs = Math.max(prefixLength, Arrays.mismatch(start, key));

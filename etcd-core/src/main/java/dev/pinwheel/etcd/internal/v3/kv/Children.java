@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * One call of {@code Kv.children}: sends the reads of a {@link ChildSearch}, all at the revision of the first.
+ * Runs one {@code Kv.children} call: sends a {@link ChildSearch}'s reads, all at the first response's revision.
  *
  * @param prefix empty, or ends with a slash
  */
@@ -27,7 +27,7 @@ record Children(KvView view, String prefix) {
         return new Children(view, isComplete ? prefix : prefix + "/");
     }
 
-    /** Each request has the deadline of the calls. */
+    /** Returns the steps of the search. Each request gets a new deadline from {@code calls}. */
     Steps<List<String>> steps(Calls calls) {
         return LongReads.restartIfCompacted(() -> {
             ChildSearch search = new ChildSearch(Bytes.utf8(prefix), ranges());
@@ -35,7 +35,7 @@ record Children(KvView view, String prefix) {
         });
     }
 
-    /** Leaves out the prefix itself, and the guards of exactly-once writes. */
+    /** Returns the ranges to search, excluding the prefix itself and the guard keys of exactly-once writes. */
     private List<KeyRange> ranges() {
         KeyRange below = prefix.isEmpty()
                 ? KeyRange.all()
@@ -66,7 +66,7 @@ record Children(KvView view, String prefix) {
                     if (reads.length == 1 || !Refusals.is(failure, Reason.TOO_LARGE)) {
                         throw failure;
                     }
-                    // The servers accept less than usual.
+                    // The server's limits are below the defaults, so retry with half as many reads.
                     return readRemaining(calls, search, revision, cluster, reads.length / 2);
                 });
     }

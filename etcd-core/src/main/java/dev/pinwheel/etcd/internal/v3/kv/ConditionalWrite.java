@@ -21,19 +21,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * A transaction that changes a key only if the key is still as it was read. None of its conditions can become true
- * again, so it can be sent again after an attempt without a response. If a condition then fails, that attempt may have
- * been the reason (K3).
+ * A transaction that modifies a key only if the key is unchanged since it was read. Once false, its conditions can
+ * never become true again, so it is safe to retry after a lost response. If the retry's conditions fail, however, the
+ * earlier attempt may be what changed the key (K3).
  *
- * @param read the entry of a key that the transaction changes, as it was read
- * @param put how the transaction writes that key; empty if it deletes the key
+ * @param read the previously read entry of a key that the transaction modifies
+ * @param put the transaction's write to that key; empty if it deletes the key
  */
 record ConditionalWrite(Txn txn, KeyValue read, Optional<Put> put) {
 
     /**
-     * How the last copy of the transaction has ended.
+     * The result of the last attempt.
      *
-     * @param isRepeated whether an earlier copy was not answered
+     * @param isRepeated whether an earlier attempt got no response
      */
     private record Answer(Txn.Result result, boolean isRepeated) {}
 
@@ -48,7 +48,7 @@ record ConditionalWrite(Txn txn, KeyValue read, Optional<Put> put) {
         return new ConditionalWrite(txn, read, Optional.empty());
     }
 
-    /** Returns how to apply the transaction. The result says whether it wrote. */
+    /** Returns the steps that commit the transaction. The result reports whether it was applied. */
     Steps<Txn.Result> steps(KvOperations operations) {
         ApiCall<Txn.Result> commit = operations.commitRepeatably(txn);
         ApiCall<Answer> answered = new ApiCall<>(commit.request(), (request, response) -> {
@@ -65,9 +65,10 @@ record ConditionalWrite(Txn txn, KeyValue read, Optional<Put> put) {
     }
 
     /**
-     * Looks for the first change of the key since it was read, and proves that the transaction did not write, or fails.
+     * Proves that no earlier attempt was applied, by inspecting the key's first change since it was read. Fails with
+     * outcome {@code UNKNOWN} if there is no proof.
      *
-     * @param changed the last revision to look at
+     * @param changed the last revision to inspect
      */
     private Steps<Boolean> proveNotWritten(KvOperations operations, long changed) {
         return stateAt(
@@ -79,11 +80,11 @@ record ConditionalWrite(Txn txn, KeyValue read, Optional<Put> put) {
     }
 
     /**
-     * Halves the range of revisions until the first change is found.
+     * Finds the key's first change by binary search over revisions.
      *
-     * @param same a revision at which the key was still as it was read
-     * @param changed a later one at which it had changed
-     * @param state the entry at that later revision
+     * @param same a revision at which the key was still unchanged
+     * @param changed a later revision at which it had changed
+     * @param state the entry at revision {@code changed}
      */
     private Steps<Boolean> search(KvOperations operations, long same, long changed, Optional<KeyValue> state) {
         if (state.isPresent() && state.get().createRevision() > read.createRevision()) {
@@ -114,7 +115,7 @@ record ConditionalWrite(Txn txn, KeyValue read, Optional<Put> put) {
         Steps<Get.Result> history = options -> {
             try {
                 return get.start(options);
-            } catch (IllegalStateException closed) { // That would say that nothing was sent.
+            } catch (IllegalStateException closed) { // Rethrowing it would imply that nothing was sent.
                 return CompletableFuture.failedFuture(inDoubt("the client was closed", closed));
             }
         };
@@ -123,7 +124,10 @@ record ConditionalWrite(Txn txn, KeyValue read, Optional<Put> put) {
         });
     }
 
-    /** Decides by the first change. Only a change that this transaction cannot have made proves anything. */
+    /**
+     * Returns false if this transaction cannot have made the key's first change. Otherwise fails with outcome
+     * {@code UNKNOWN}, because another client could have made an identical change.
+     */
     private Steps<Boolean> requireOtherWriter(Optional<KeyValue> change) {
         boolean mayBeOurs = put.isPresent()
                 ? change.filter(entry -> isWrittenBy(put.get(), entry)).isPresent()

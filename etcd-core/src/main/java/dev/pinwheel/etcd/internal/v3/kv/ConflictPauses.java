@@ -8,20 +8,22 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The pauses of a transaction after conflicts. It first waits for its turn among those of this client, but not for
- * ever: the one before it may be slow. Then it only has to avoid the attempts of other clients. For one thread.
+ * Delays a transaction's retries after conflicts. Not thread-safe.
+ *
+ * <p>The transaction first queues behind this client's other conflicting transactions, with a timeout in case one of
+ * them is slow. Once it is first in the queue, it uses a random backoff to avoid colliding with other clients.
  */
 final class ConflictPauses implements AutoCloseable {
     private static final BackOff PAUSES = new BackOff(Duration.ofMillis(4), Duration.ofMillis(512));
     private static final long MAX_WAIT = Duration.ofSeconds(1).toNanos();
-    private static final int ATTEMPTS_LEFT = 4; // At least these fit into the time until the deadline.
+    private static final int ATTEMPTS_LEFT = 4; // Leave time for this many attempts before the deadline.
 
     private final Supplier<Optional<Duration>> timeLeft;
     private final ConflictQueues turns;
     private Optional<ConflictQueues.Turn> turn = Optional.empty();
     private int conflicts;
 
-    /** No conflict yet. */
+    /** Creates the backoff state for one {@code transact} call. */
     ConflictPauses(Supplier<Optional<Duration>> timeLeft, ConflictQueues turns) {
         this.timeLeft = timeLeft;
         this.turns = turns;
@@ -31,7 +33,7 @@ final class ConflictPauses implements AutoCloseable {
         return conflicts;
     }
 
-    /** An interrupt ends the pause, and the next call reports it. */
+    /** Waits before the next attempt. An interrupt ends the wait and leaves the flag set, so the next request fails. */
     void pauseAfter(Bytes conflictingKey) {
         Optional<Duration> left = timeLeft.get();
         if (turn.isEmpty()) {
@@ -52,8 +54,8 @@ final class ConflictPauses implements AutoCloseable {
     }
 
     /**
-     * Returns the limit of a random pause in nanoseconds. It grows with the conflicts, so that the attempts of many
-     * writers do not meet. Near the deadline it shrinks, so that transactions that have waited long get their turn.
+     * Returns the upper bound of the random backoff, in nanoseconds. It grows with each conflict to spread out
+     * competing writers, and shrinks near the deadline to favor transactions that have waited longest.
      */
     static long maxPause(int conflicts, Optional<Duration> left) {
         return limited(PAUSES.pause(conflicts + 1).toNanos(), left);
@@ -63,7 +65,7 @@ final class ConflictPauses implements AutoCloseable {
         return left.map(time -> Math.min(pause, time.toNanos() / ATTEMPTS_LEFT)).orElse(pause);
     }
 
-    /** Lets the next transaction of this client go on. */
+    /** Leaves the queue, so that this client's next transaction can proceed. */
     @Override
     public void close() {
         turn.ifPresent(ConflictQueues.Turn::end);

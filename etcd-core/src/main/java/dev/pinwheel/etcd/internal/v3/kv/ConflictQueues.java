@@ -8,12 +8,9 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
 
-/**
- * Lets those transactions of a client that have met a conflict go on one after the other, in the order in which they
- * came. Thread-safe.
- */
+/** Queues a client's conflicting transactions, so that they retry one at a time in FIFO order. Thread-safe. */
 public final class ConflictQueues {
-    private static final int QUEUE_COUNT = 64; // Keys share a line if their hashes do.
+    private static final int QUEUE_COUNT = 64; // Keys are assigned to queues by hash.
 
     private final ClientRuntime runtime;
     private final List<Queue<Turn>> queues = Stream.<Queue<Turn>>generate(ConcurrentLinkedQueue::new)
@@ -24,7 +21,7 @@ public final class ConflictQueues {
         this.runtime = runtime;
     }
 
-    /** A place in a line. The first one may go on. */
+    /** A transaction's place in a queue. Only the head of the queue may proceed. */
     final class Turn {
         private final Thread thread = Thread.currentThread();
         private final Queue<Turn> queue;
@@ -33,7 +30,7 @@ public final class ConflictQueues {
             this.queue = queue;
         }
 
-        /** Leaves the line. */
+        /** Leaves the queue, and wakes the thread at its head. */
         void end() {
             queue.remove(this);
             Turn first = queue.peek();
@@ -43,7 +40,10 @@ public final class ConflictQueues {
         }
     }
 
-    /** Waits for the turn of a key, with its namespace. Empty if the time is over or the thread is interrupted. */
+    /**
+     * Waits to reach the head of the queue for {@code key}, which includes the namespace. Returns empty on a timeout or
+     * an interrupt.
+     */
     Optional<Turn> await(Bytes key, long nanos) {
         Queue<Turn> queue = queues.get(Math.floorMod(key.hashCode(), QUEUE_COUNT));
         Turn mine = new Turn(queue);

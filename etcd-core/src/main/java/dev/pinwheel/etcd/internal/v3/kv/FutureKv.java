@@ -28,7 +28,7 @@ import java.util.concurrent.Flow;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** The API for keys and values with futures. Thread-safe. */
+/** The asynchronous key-value API. Thread-safe. */
 public record FutureKv(Calls calls, KvView view) implements AsyncKv {
 
     @Override

@@ -6,10 +6,10 @@ import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.provider.RecipeSupport;
 import dev.pinwheel.etcd.v3.lock.Lock;
 
-/** A lock that guards writes: etcd applies them only while the lock's key is that of the holder (L4). Thread-safe. */
+/** A lock that guards writes: etcd applies them only while the holder still owns the lock's key (L4). Thread-safe. */
 public interface Guard {
 
-    /** Returns what a lock guards writes with. */
+    /** Returns the guard behind a lock, unwrapping recipe locks if necessary. */
     static Guard of(Lock lock) {
         if (lock instanceof Guard guard) {
             return guard;
@@ -20,10 +20,13 @@ public interface Guard {
                 lock + " cannot guard writes. Pass a lock obtained from EtcdClient.locks() or elections()");
     }
 
-    /** Returns the key, with all namespaces. */
+    /** Returns the lock's full key, including its namespace. */
     Bytes guardKey();
 
-    /** Returns the id of the holder's lease. A put that overwrites the key keeps its create revision, but not this. */
+    /**
+     * Returns the holder's lease ID. Writes also check the lease, because overwriting the key can detach it from the
+     * lease without changing its create revision.
+     */
     long guardLease();
 
     /**
@@ -33,6 +36,6 @@ public interface Guard {
      */
     long fencingToken();
 
-    /** Returns the exception for a write that etcd has not applied, because the key is not that of the holder. */
+    /** Marks the lock as lost after a write's lock condition failed, and returns the exception for that write. */
     LockLostException lost(Outcome outcome);
 }

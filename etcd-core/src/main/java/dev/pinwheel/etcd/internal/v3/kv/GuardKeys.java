@@ -8,24 +8,27 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Where the guards of exactly-once writes are: outside of all namespaces. Applications that read or delete everything
- * do not mean them.
+ * Locates the guard keys of exactly-once writes, whose prefix is never namespaced. It is used to exclude them from
+ * ranges, because an application that reads or deletes all keys means only its own.
  */
 public record GuardKeys(Bytes prefix) {
 
-    /** Returns the guards as a namespace sees them; empty if they are outside of it. */
+    /** Returns the guard range relative to a namespace; empty if it is outside the namespace. */
     private Optional<KeyRange> in(Namespace namespace) {
         return namespace.inside(prefix).filter(inside -> !inside.isEmpty()).map(KeyRange::prefix);
     }
 
-    /** Returns the guards that a range of a namespace has. Empty if there are none, or nothing but guards. */
+    /**
+     * Returns the guard range to exclude from {@code range}. Empty if the two do not overlap, or if {@code range}
+     * covers only guards.
+     */
     public Optional<KeyRange> within(KeyRange range, Namespace namespace) {
         return in(namespace)
                 .filter(guards -> overlap(range, guards))
                 .filter(guards -> !around(range, guards).isEmpty());
     }
 
-    /** Returns whether a range of a namespace has nothing but guards. */
+    /** Returns whether {@code range}, which is relative to the namespace, covers only guard keys. */
     public boolean areAll(KeyRange range, Namespace namespace) {
         return in(namespace)
                 .filter(guards ->

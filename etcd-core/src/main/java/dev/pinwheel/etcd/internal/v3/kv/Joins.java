@@ -5,16 +5,17 @@ import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.Put;
 import java.util.Optional;
 
-/** Lets calls that wait at the same time share a transaction. Thread-safe. */
+/** Batches concurrent calls into shared transactions. Thread-safe. */
 public interface Joins {
 
-    /** Returns how to read. A range gets a request of its own. */
+    /** Returns the steps for a get. Only single-key gets are batched. */
     Steps<Get.Result> get(KvOperations view, Get get);
 
     /**
-     * Returns how to write a key with one attempt.
+     * Returns the steps for a plain put, which is not retried if it may have been applied.
      *
-     * @param grants grants the lease that the put needs. The put has its place among those of its key meanwhile
+     * @param grants grants the put's lease. While it waits for the grant, the put keeps its place among the puts to the
+     *     same key
      */
     Steps<Put.Result> put(KvOperations view, Put put, Optional<Steps<?>> grants);
 }

@@ -4,7 +4,7 @@ import dev.pinwheel.etcd.internal.engine.Steps;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Grants the leases of keys with a time to live. Thread-safe. */
+/** Manages the leases of keys that are written with a TTL. Thread-safe. */
 public interface KeyLeases {
 
     /** Returns an id that no other client chooses. */
@@ -13,10 +13,10 @@ public interface KeyLeases {
     /** Returns when and why the client has lost a lease that it kept alive; empty if it has not, or does not know. */
     Optional<String> loss(long id);
 
-    /** The application writes a key with this lease; 0 for none. */
+    /** Reports that the application is attaching a key to this lease. An ID of 0 means no lease. */
     void attaching(long id);
 
-    /** Returns how to grant a lease that is not kept alive. */
+    /** Returns the steps that grant a lease without keeping it alive. */
     Steps<Duration> grant(long id, Duration ttl);
 
     /** Revokes a lease in the background. */

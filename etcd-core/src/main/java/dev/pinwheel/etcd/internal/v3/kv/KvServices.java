@@ -6,13 +6,13 @@ import dev.pinwheel.etcd.internal.v3.watch.Watches;
 import dev.pinwheel.etcd.v3.kv.Put;
 
 /**
- * What the keys and values of all views of a client share.
+ * The key-value services that all views of a client share.
  *
- * @param leases grants those of keys with a time to live
- * @param grants keeps those grants from holding up the writes
+ * @param leases manages the leases of keys with a TTL
+ * @param grants limits concurrent lease grants, so that they do not delay writes
  * @param once applies writes exactly once
- * @param joins lets gets and plain puts share transactions
- * @param turns of transactions that have met a conflict
+ * @param joins batches gets and plain puts into transactions
+ * @param turns queues transactions that are retrying after a conflict
  */
 public record KvServices(
         KeyLeases leases,
@@ -24,9 +24,9 @@ public record KvServices(
         ConflictQueues turns) {
 
     /**
-     * Checks that a put does not use a lease that the client has lost.
+     * Rejects a put whose lease the client has lost. Unlike etcd's "lease not found", the exception explains the loss.
      *
-     * @throws RefusedException if it does. etcd would only say that it does not know the lease
+     * @throws RefusedException if the lease is known to be lost
      */
     void requireLease(Put put) {
         leases.loss(put.leaseId()).ifPresent(loss -> {

@@ -17,16 +17,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The operations on keys of one view of a client, for both the blocking API and the one with futures.
+ * The key-value operations of one client view, shared by the blocking and asynchronous APIs.
  *
- * @param isOnce whether writes take effect exactly once. Otherwise each is a single call
- * @param joinsPuts whether such puts may share a transaction
- * @param isJoined whether gets and all puts may do that
+ * @param isOnce whether writes are applied exactly once, rather than sent as plain requests
+ * @param joinsPuts whether exactly-once puts may share a transaction
+ * @param isJoined whether gets and all kinds of puts may share transactions
  */
 public record KvView(
         KvServices services, KvOperations operations, boolean isOnce, boolean joinsPuts, boolean isJoined) {
 
-    /** The keys of a namespace, with writes that are single calls. */
+    /** Creates a view of a namespace with plain writes and no batching. */
     public KvView(KvServices services, String namespace) {
         this(services, KvOperations.of(namespace), false, false, false);
     }
@@ -35,7 +35,7 @@ public record KvView(
         return new KvView(services, operations.guardedBy(Guard.of(lock)), isOnce, joinsPuts, isJoined);
     }
 
-    @SuppressWarnings("deprecation") // Applications still give the option.
+    @SuppressWarnings("deprecation") // Applications may still pass JOIN_PUTS.
     KvView exactlyOnce(OnceOption... options) {
         return new KvView(services, operations, true, List.of(options).contains(OnceOption.JOIN_PUTS), isJoined);
     }
@@ -94,7 +94,7 @@ public record KvView(
             throw new IllegalArgumentException(
                     "putIfAbsent requires a value, but " + put + " uses keepValue. Create it with Put.of");
         }
-        // This is no ConditionalWrite, because a deletion of the key makes the condition true again (K3.8).
+        // ConditionalWrite would be unsafe here, because deleting the key makes the condition true again (K3.8).
         Txn txn = Txn.when(Condition.missing(KeyRange.key(put.keyBytes()))).then(put);
         return commit(txn).map(Txn.Result::succeeded);
     }

@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** What a write adds to its transaction, so that etcd applies it only while all its locks are held (L4). */
+/**
+ * The conditions and reads added to a guarded write, so that etcd applies it only while all its locks are held (L4).
+ */
 public final class LockConditions {
     private record Held(Guard lock, long token) {
 
@@ -22,7 +24,7 @@ public final class LockConditions {
                     Condition.lease(key).is(lock.guardLease()));
         }
 
-        /** A read of keys without their values may leave out the lease. */
+        /** Reads the lock's whole entry, because a keys-only read may omit the lease ID. */
         Get read() {
             return Get.range(KeyRange.key(lock.guardKey()));
         }
@@ -35,7 +37,7 @@ public final class LockConditions {
     private final List<Held> locks;
 
     /**
-     * Takes the tokens of the locks, of which there may be none.
+     * Captures the fencing token of each lock. The list may be empty.
      *
      * @throws LockLostException if a lock is known to be lost
      */
@@ -48,7 +50,7 @@ public final class LockConditions {
         return locks.isEmpty();
     }
 
-    /** Returns the conditions. Their keys belong to no namespace. */
+    /** Returns the conditions. They use full keys, so no namespace must be added. */
     public Condition[] conditions() {
         return locks.stream().flatMap(Held::conditions).toArray(Condition[]::new);
     }
@@ -59,9 +61,9 @@ public final class LockConditions {
     }
 
     /**
-     * Tells the lost locks of their loss, and returns the exception of the first one. The others stay held.
+     * Marks the locks whose conditions failed as lost, and returns the first one's exception. Other locks remain held.
      *
-     * @param found ends with the results of {@link #reads}
+     * @param found the transaction's results, which must end with the results of {@link #reads}
      */
     public LockLostException lost(List<OperationResult> found, Outcome outcome) {
         List<LockLostException> losses = IntStream.range(0, locks.size())

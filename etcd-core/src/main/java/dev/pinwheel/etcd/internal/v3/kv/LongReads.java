@@ -6,16 +6,18 @@ import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.v3.Refusals;
 import java.util.function.Supplier;
 
-/** Keeps a read of several requests at one revision of one cluster. */
+/** Keeps a read that spans several requests consistent: all responses must be from the same revision and cluster. */
 final class LongReads {
-    /** The id of the cluster before the first response. */
+    /** The placeholder cluster ID used until the first response arrives. */
     static final String UNKNOWN_CLUSTER = "";
 
     private static final int MAX_ATTEMPTS = 3;
 
     private LongReads() {}
 
-    /** Returns a read that begins again if the cluster has compacted the revision of its first request. */
+    /**
+     * Wraps a read so that it restarts if its revision is compacted, up to a total of {@link #MAX_ATTEMPTS} attempts.
+     */
     static <T> Steps<T> restartIfCompacted(Supplier<Steps<T>> read) {
         return attempt(read, MAX_ATTEMPTS);
     }
@@ -30,14 +32,14 @@ final class LongReads {
     }
 
     /**
-     * Returns the id that the next response must have. The client may follow another cluster between two requests
-     * (K5.4).
+     * Checks that a response is from the expected cluster, because the client may switch clusters between requests
+     * (K5.4). Returns the cluster ID to expect in the next response.
      *
-     * @throws RefusedException as after a compaction: another cluster does not know the state that the read has begun
-     *     with, even if it has a revision with that number
+     * @throws RefusedException with reason {@code COMPACTED} if the cluster changed. The new cluster does not have the
+     *     snapshot being read, even if it has a revision with the same number
      */
     static String requireCluster(String expected, String found) {
-        if (found.equals(UNKNOWN_CLUSTER) || found.equals("0")) { // Says nothing (C10.1).
+        if (found.equals(UNKNOWN_CLUSTER) || found.equals("0")) { // The response has no cluster ID (C10.1).
             return expected;
         }
         if (!expected.equals(UNKNOWN_CLUSTER) && !expected.equals(found)) {

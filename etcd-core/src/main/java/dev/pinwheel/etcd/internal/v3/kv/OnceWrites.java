@@ -8,17 +8,17 @@ import dev.pinwheel.etcd.v3.kv.Txn;
 public interface OnceWrites {
 
     /**
-     * Returns how to apply a transaction.
+     * Returns the steps that commit a transaction exactly once.
      *
-     * @param view has the namespace and the lock
-     * @param subject what messages call the transaction, by its {@code toString}
-     * @param grants grants the leases that the transaction needs. The write has its place in the order meanwhile
+     * @param view supplies the namespace and the guarding locks
+     * @param subject an object whose {@code toString} describes the transaction in messages
+     * @param grants grants the transaction's leases. The write keeps its place in the write order while it waits
      * @throws IllegalArgumentException if the transaction has too many operations
      */
     Steps<Txn.Result> commit(KvOperations view, Txn txn, Object subject, Steps<?> grants);
 
     /**
-     * Returns how to write a key, together with others if several puts wait.
+     * Returns the steps for a put that may share a transaction with other waiting puts.
      *
      * @param grants see {@link #commit}
      */

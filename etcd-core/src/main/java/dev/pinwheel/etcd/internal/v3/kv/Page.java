@@ -19,21 +19,21 @@ import java.util.Optional;
 /**
  * One page of a scan (K5).
  *
- * @param entries can be empty, also before the last page
- * @param position of the revision that the whole scan reads
- * @param next reads the next page; empty after the last one
+ * @param entries may be empty, even if more pages follow
+ * @param position the position at which the whole scan reads
+ * @param next the request for the next page; empty on the last page
  */
 record Page(List<KeyValue> entries, WatchPosition position, Optional<Request> next) {
 
     /**
-     * Reads a page. The first one decides the revision, and tells how many keys follow. If these are many, the next
-     * pages have a {@link PageWidth}.
+     * The request for one page. The first response fixes the scan's revision and reports how many keys remain. If there
+     * are many, {@link PageWidth} narrows the range of later pages.
      *
-     * @param rest everything that the scan has not read yet. Its limit is that of the scan.
-     * @param size how many entries to read at once
-     * @param keysLeft at most so many keys are in the rest; 0 before the first page
-     * @param hidden entries to leave out
-     * @param cluster the id of the cluster that the earlier pages come from
+     * @param rest a get for the unread part of the range, with what remains of the scan's limit
+     * @param size the maximum number of entries in this page
+     * @param keysLeft an upper bound on the number of keys in {@code rest}; 0 before the first page
+     * @param hidden the keys to omit from the results
+     * @param cluster the ID of the cluster that served the earlier pages
      */
     record Request(Get rest, long size, long keysLeft, PageWidth width, Optional<KeyRange> hidden, String cluster) {
         private static final int FIRST_SIZE = 250;
@@ -42,7 +42,10 @@ record Page(List<KeyValue> entries, WatchPosition position, Optional<Request> ne
         private static final int MAX_BYTES = 3 * TARGET_BYTES; // Unless the page has a single entry.
         private static final int ENTRY_OVERHEAD_BYTES = 32; // Revisions, version and lease.
 
-        /** For so few pages, counting the rest each time costs less than avoiding it. */
+        /**
+         * With at most this many pages left, letting etcd recount the remaining keys is cheaper than narrowing the
+         * range.
+         */
         private static final int FEW_PAGES = 4;
 
         static Request first(Get get, Optional<KeyRange> hidden) {
@@ -53,7 +56,7 @@ record Page(List<KeyValue> entries, WatchPosition position, Optional<Request> ne
             return new Request(get, FIRST_SIZE, 0, PageWidth.UNKNOWN, hidden, LongReads.UNKNOWN_CLUSTER);
         }
 
-        /** Returns how to read the page. If the response is too large, it asks for fewer entries. */
+        /** Returns the steps that read the page. They retry with fewer entries if the response is too large. */
         Steps<Page> steps(KvOperations operations) {
             Optional<Bytes> end = keysLeft > FEW_PAGES * size ? width.end(rest.range()) : Optional.empty();
             KeyRange range =
@@ -74,7 +77,7 @@ record Page(List<KeyValue> entries, WatchPosition position, Optional<Request> ne
                             return smaller().steps(operations);
                         }
                         if (get.isSerializable() && Refusals.isFutureRevision(failure)) {
-                            // This member lags behind the scan's revision. A quorum read waits for it.
+                            // This member is behind the scan's revision. A linearizable read waits until it catches up.
                             return read(operations, ScanGets.withQuorum(get, get.range()), end);
                         }
                         throw failure;
@@ -89,7 +92,9 @@ record Page(List<KeyValue> entries, WatchPosition position, Optional<Request> ne
             return new Request(rest, Math.max(1, pageLimit() / 8), keysLeft, width, hidden, cluster);
         }
 
-        /** Says whether a proxy has not taken the response, or the client has stopped waiting for it. */
+        /**
+         * Returns whether a smaller page may succeed: a proxy rejected the response's size, or the client aborted it.
+         */
         private static boolean isTooLarge(RuntimeException failure) {
             return Refusals.is(failure, Reason.TOO_LARGE)
                     || (failure instanceof ClusterException cluster
@@ -98,7 +103,10 @@ record Page(List<KeyValue> entries, WatchPosition position, Optional<Request> ne
                                             && interrupted.error().kind() == Kind.CANCELLED));
         }
 
-        /** Returns the page of a read that has reached to {@code end}, or without one to the end of the scan. */
+        /**
+         * Builds a page from a response. {@code end} is the end of the requested range, or empty if it was not
+         * narrowed.
+         */
         private Page page(Get.Result result, Optional<Bytes> end) {
             String source = LongReads.requireCluster(cluster, result.header().clusterId());
             List<KeyValue> all = result.entries();
@@ -113,7 +121,7 @@ record Page(List<KeyValue> entries, WatchPosition position, Optional<Request> ne
                     ? rest.after(all.get(all.size() - 1).keyBytes()).atRevision(result.revision())
                     : ScanGets.withRange(
                             rest, new KeyRange(end.orElseThrow(), rest.range().end()));
-            // Small values may be followed by the large ones that have made the page shrink, so it grows only slowly.
+            // Once the page size has been adjusted, at most double it, because large values may follow small ones.
             long maxSize = size == FIRST_SIZE ? MAX_SIZE : Math.min(MAX_SIZE, 2 * size);
             long fitting = all.isEmpty() ? size : Math.min(maxSize, fitting(all));
             Request request = new Request(
@@ -130,7 +138,7 @@ record Page(List<KeyValue> entries, WatchPosition position, Optional<Request> ne
             return hidden.filter(keys -> keys.contains(entry.keyBytes())).isPresent();
         }
 
-        /** Returns how many entries like these make a page. */
+        /** Returns how many entries of this average size fit in {@link #TARGET_BYTES}. */
         private static long fitting(List<KeyValue> entries) {
             long bytes = entries.stream()
                     .mapToLong(entry -> ENTRY_OVERHEAD_BYTES

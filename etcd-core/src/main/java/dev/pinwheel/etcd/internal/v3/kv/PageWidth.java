@@ -11,21 +11,22 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Decides where the range of the next page ends (K5.3). etcd counts all keys of a range, whatever the limit, so pages
- * that reach to the end of a scan cost the square of its size.
+ * Chooses the range end for a scan's next page (K5.3). etcd counts every key in a range regardless of the limit, so a
+ * scan would take quadratic time if each page's range extended to the end.
  *
- * <p>Keys count as numbers here, and the next page is assumed to be as dense as the last one. A wrong guess costs only
- * time: a range that is too wide has a limit, and one that is too narrow gives a short page.
+ * <p>Keys are treated as big-endian numbers, and the next page is assumed to be as dense as the last. A wrong estimate
+ * only costs time: a range that is too wide is truncated by the limit, and one that is too narrow yields a short page.
  *
  * @param width the distance from the start of the range to its end; zero if unknown
  * @param last the last key that was read
- * @param misses counts the empty pages since a known width was tried
- * @param gaps the lengths in bits of the distances that empty pages have crossed. Keys have a pattern, so these recur
+ * @param misses the number of consecutive empty pages; restarts at 1 when a known gap is tried
+ * @param gaps the bit lengths of the gaps between keys that have caused empty pages. Keys usually follow a pattern, so
+ *     similar gaps recur
  */
 record PageWidth(BigInteger width, BigInteger last, int misses, Set<Integer> gaps) {
     static final PageWidth UNKNOWN = new PageWidth(BigInteger.ZERO, BigInteger.ZERO, 0, Set.of());
 
-    /** Pages of keys that differ only after so many bytes get no end. */
+    /** How many leading bytes of a key are used. If keys differ only after that, their pages are not narrowed. */
     private static final int KEY_BYTES = 256;
 
     private static final int PRECISION_BITS = 16;
@@ -41,10 +42,10 @@ record PageWidth(BigInteger width, BigInteger last, int misses, Set<Integer> gap
     }
 
     /**
-     * Returns the width after a page.
+     * Returns the estimate for the next page, given the entries just read.
      *
-     * @param isFull whether the page has ended before its range
-     * @param size the number of entries that the next page should have
+     * @param isFull whether the page hit its limit before the end of its range
+     * @param size the desired number of entries in the next page
      */
     PageWidth after(List<KeyValue> entries, boolean isFull, long size) {
         if (entries.isEmpty()) {
@@ -63,7 +64,10 @@ record PageWidth(BigInteger width, BigInteger last, int misses, Set<Integer> gap
         return new PageWidth(next, newLast, 0, known);
     }
 
-    /** Tries the next known gap. Without one, the steps grow so fast that a dozen cross any gap. */
+    /**
+     * Widens the range after an empty page, to the next larger known gap. If there is none, the width grows fast enough
+     * to cross any gap in about a dozen requests.
+     */
     private PageWidth afterMiss() {
         return gaps.stream()
                 .filter(bits -> bits > width.bitLength())
@@ -81,7 +85,7 @@ record PageWidth(BigInteger width, BigInteger last, int misses, Set<Integer> gap
     }
 
     private static Bytes key(BigInteger number) {
-        byte[] bytes = number.setBit(KEY_BYTES * Byte.SIZE).toByteArray(); // A first byte keeps the leading zeros.
+        byte[] bytes = number.setBit(KEY_BYTES * Byte.SIZE).toByteArray(); // The extra bit preserves leading zeros.
         return Bytes.of(bytes, 1, bytes.length - number.getLowestSetBit() / Byte.SIZE);
     }
 }

@@ -55,7 +55,7 @@ final class PagedScan implements Scan {
         @Override
         public boolean hasNext() {
             while (!page.hasNext() && next.isPresent()) {
-                page = Collections.emptyIterator(); // Frees its memory for the next one.
+                page = Collections.emptyIterator(); // Release the old page before reading the next.
                 Page read = read(V3Names.KV_SCAN_PAGE, next.get());
                 page = read.entries().iterator();
                 next = read.next();

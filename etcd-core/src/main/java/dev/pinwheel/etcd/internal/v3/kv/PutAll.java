@@ -17,7 +17,7 @@ import dev.pinwheel.etcd.v3.kv.Txn;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** One call of {@code Kv.putAll}. The outcome of a failure speaks of all its puts. For one thread at a time. */
+/** Runs one {@code Kv.putAll} call. A failure's outcome covers all the puts, not just one batch. Not thread-safe. */
 final class PutAll {
     private final Calls calls;
     private final KvView view;
@@ -30,7 +30,7 @@ final class PutAll {
         this.batches = new Batches(puts);
     }
 
-    /** Writes all batches. This thread takes the puts, outside of any request. */
+    /** Writes all batches, blocking until done. The calling thread iterates over the puts between requests. */
     void run() {
         for (List<Operation> batch = nextBatch(); !batch.isEmpty(); batch = nextBatch()) {
             try {
@@ -41,7 +41,7 @@ final class PutAll {
         }
     }
 
-    /** Starts to write all batches. The thread that ends a batch takes the next. */
+    /** Writes all batches asynchronously. The thread that completes one batch builds the next. */
     @SuppressWarnings("NullAway") // Void has no other value.
     CompletableFuture<Void> start() {
         CompletableFuture<Boolean> all = calls.start(Steps.done(true).then(begun -> rest()));
@@ -64,7 +64,10 @@ final class PutAll {
                 : write(batch, !batches.hasLeftOver()).then(done -> rest());
     }
 
-    /** The puts may come from a scan, whose failure knows nothing of the batches before. */
+    /**
+     * Returns the next batch. The iterator may be backed by a scan, so its failures are restated to account for the
+     * batches already written.
+     */
     private List<Operation> nextBatch() {
         try {
             return batches.next();
@@ -73,10 +76,10 @@ final class PutAll {
         }
     }
 
-    /** Divides the batch if the servers accept less than usual. */
+    /** Writes a batch, and splits it in half if etcd rejects it as too large. */
     private Steps<Boolean> write(List<Operation> batch, boolean isLast) {
         Txn txn = Txn.when().then(batch.toArray(Operation[]::new));
-        // As a later step, the commit can throw at once that a lock is lost.
+        // Commit inside then(), so that a synchronous LockLostException also reaches the failure handler below.
         Steps<Txn.Result> commit = Steps.done(txn).then(this::commit);
         return commit.then(
                 result -> {
@@ -95,7 +98,7 @@ final class PutAll {
                 });
     }
 
-    /** The grants and the transaction have a deadline each (F11). */
+    /** Grants the batch's leases and then commits it, with a separate deadline for each phase (F11). */
     private Steps<Txn.Result> commit(Txn batch) {
         TimedKeys timed = new TimedKeys(view.services());
         Txn leased = timed.lease(batch);

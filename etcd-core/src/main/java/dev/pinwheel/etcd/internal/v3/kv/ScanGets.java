@@ -3,7 +3,7 @@ package dev.pinwheel.etcd.internal.v3.kv;
 import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
 
-/** Works on the reads of a scan, which return entries in key order. */
+/** Copies a scan's {@link Get} for another range. Sort options are not copied, because scans always use key order. */
 final class ScanGets {
 
     private ScanGets() {}
@@ -14,7 +14,7 @@ final class ScanGets {
         return get.isSerializable() ? other.serializable() : other;
     }
 
-    /** Returns a read of another range that needs a quorum, and otherwise has the same options. */
+    /** Like {@link #withRange}, but the result is always linearizable. */
     static Get withQuorum(Get get, KeyRange range) {
         Get other = Get.range(range);
         other = get.limit() == 0 ? other : other.limit(get.limit());

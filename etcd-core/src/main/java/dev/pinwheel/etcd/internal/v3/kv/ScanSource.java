@@ -18,7 +18,7 @@ final class ScanSource implements Source {
     private final Listener<KeyValue> listener;
     private final SourceSteps steps = new SourceSteps(this::fail);
 
-    // Only the steps use the fields below.
+    // Only tasks that run through SourceSteps use the fields below.
     private Iterator<KeyValue> page = Collections.emptyIterator();
     private Optional<Page.Request> next;
     private long demand;
@@ -34,8 +34,8 @@ final class ScanSource implements Source {
     @Override
     public void start() {
         steps.add(() -> {
-            if (!hasStarted) { // A request can come before the start.
-                next.ifPresent(this::read); // So a failure is reported without a request.
+            if (!hasStarted) { // request() may have been called before start().
+                next.ifPresent(this::read); // Read eagerly, to report a failure even without demand.
             }
         });
     }
@@ -72,7 +72,7 @@ final class ScanSource implements Source {
     private void read(Page.Request request) {
         String name = hasStarted ? V3Names.KV_SCAN_PAGE : V3Names.KV_SCAN;
         hasStarted = true;
-        page = Collections.emptyIterator(); // Frees its memory for the next one.
+        page = Collections.emptyIterator(); // Release the old page before reading the next.
         CompletableFuture<Page> started =
                 calls.observeFuture(name, request.rest(), on -> on.start(request.steps(operations)));
         steps.follow(started, this::pageRead, this::fail);
@@ -84,7 +84,7 @@ final class ScanSource implements Source {
         deliver();
     }
 
-    /** A read has failed, or a step has thrown, for example because the client is closed. */
+    /** Ends the scan after a read fails or a step throws, for example because the client is closed. */
     private void fail(Throwable reason) {
         steps.end();
         listener.ended(() -> Futures.unchecked(reason));

@@ -17,12 +17,15 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** One call of {@code Kv.transact}: runs the work until its transaction succeeds. For one thread. */
+/** Runs one {@code Kv.transact} call, retrying the application's function after each conflict. Not thread-safe. */
 final class Transactions {
     private final Calls calls;
     private final KvView view;
 
-    /** The last failure of the transaction's own reads, unlike those of other calls that the work makes. */
+    /**
+     * The last failure of a transactional read, kept to distinguish it from failures of other calls in the
+     * application's function.
+     */
     private @Nullable EtcdException ownFailure;
 
     /** All runs share the deadline of {@code calls}. */
@@ -46,7 +49,7 @@ final class Transactions {
                     if (refused.reason() != Reason.COMPACTED
                             || !refused.equals(ownFailure)
                             || transaction.firstRead().isEmpty()) {
-                        throw refused; // Also if the work has read an old revision by other means.
+                        throw refused; // Retry only if this transaction's own revision was compacted.
                     }
                 } catch (DeadlineExceededException late) {
                     throw pauses.conflicts() == 0 ? late : explained(late, pauses.conflicts());
@@ -67,7 +70,7 @@ final class Transactions {
         }
     }
 
-    /** Returns the position after the transaction; empty if another client has changed a key that it had read. */
+    /** Returns the position after the transaction; empty if there was a conflict. */
     private Optional<WatchPosition> write(BufferedTransaction transaction) {
         if (transaction.isReadOnly()) {
             return Optional.of(transaction.position()); // All reads belong to one revision.

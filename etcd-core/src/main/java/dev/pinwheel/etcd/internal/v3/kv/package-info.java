@@ -1,4 +1,4 @@
-/** Keys and values of the v3 API: makes the calls, and combines them where one is not enough. */
+/** The v3 key-value API: single requests, and operations that span several, such as scans and {@code transact}. */
 @NullMarked
 package dev.pinwheel.etcd.internal.v3.kv;
 

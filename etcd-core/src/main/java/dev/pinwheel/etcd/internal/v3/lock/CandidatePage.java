@@ -13,15 +13,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One page of the search for an election's candidates. Any number of other keys may share their prefix. Immutable,
- * without I/O.
+ * One page of the search for an election's candidates, whose prefix may also contain any number of unrelated keys.
+ * Immutable, and does no I/O.
  *
- * <p>The search reads in key order, because etcd loads all keys of a range to sort or filter them. It reads values,
- * too, because a keys-only read omits the lease ids from etcd 3.7.0 on (etcd commit 7624a8a2e). It skips keys that do
- * not end in a hexadecimal lease id.
+ * <p>The search reads in key order, because etcd loads the whole range to sort or filter it. It includes values,
+ * because keys-only reads omit lease IDs since etcd 3.7.0 (etcd commit 7624a8a2e). It skips keys that do not end in a
+ * hexadecimal lease ID.
  *
- * @param nameLength how many bytes of each key come before that id
- * @param rest the keys that are still to be searched
+ * @param nameLength the number of key bytes before the lease ID
+ * @param rest the range that remains to be searched
  * @param size how many entries to read
  */
 record CandidatePage(int nameLength, KeyRange rest, long size) {
@@ -40,7 +40,7 @@ record CandidatePage(int nameLength, KeyRange rest, long size) {
         return Get.range(rest).limit(size);
     }
 
-    /** Returns the same page with fewer entries, if the failure can come from the size of the response. */
+    /** Returns the same page with fewer entries, if the failure may be due to the response's size. */
     Optional<CandidatePage> smallerAfter(EtcdException failure) {
         boolean isCutOff = failure instanceof ClusterException cluster
                 && cluster.failures().stream()

@@ -11,7 +11,7 @@ import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Builds the operation that finds the leader among the keys below an election's name. */
+/** Finds the leader among the keys under an election's prefix. */
 record Candidates(LockQueue queue, KvOperations operations) {
     /** Returns the leader among some entries. */
     static Optional<KeyValue> leaderOf(LockQueue queue, Stream<KeyValue> entries) {

@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * The rules of an election for one candidate. They ignore keys below the election's name that belong to no candidate;
- * see {@link CandidatePage}.
+ * The queue rules for one candidate in an election. Unrelated keys under the election's prefix are ignored; see
+ * {@link CandidatePage}.
  */
 record ElectionRules(LockQueue queue, Bytes value) implements QueueRules {
     static ElectionRules of(String election, String candidate) {

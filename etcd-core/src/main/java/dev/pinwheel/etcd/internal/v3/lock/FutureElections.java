@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** The API for elections with futures. Thread-safe. */
+/** The asynchronous election API. Thread-safe. */
 public record FutureElections(Queues queues, Duration ttl) implements AsyncElections {
 
     @Override

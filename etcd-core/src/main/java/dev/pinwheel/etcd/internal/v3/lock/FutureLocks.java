@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** The API for locks with futures. Thread-safe. */
+/** The asynchronous lock API. Thread-safe. */
 public record FutureLocks(Queues queues, Duration ttl) implements AsyncLocks {
 
     @Override

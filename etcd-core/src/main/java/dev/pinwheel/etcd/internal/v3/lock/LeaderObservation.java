@@ -40,7 +40,7 @@ final class LeaderObservation implements Elections.Observation {
     }
 
     /**
-     * Starts the observation, and first calls the listener on this thread. If that call throws, the observation ends.
+     * Starts observing, and makes the first listener call on this thread. If that call throws, the observation ends.
      */
     static LeaderObservation start(Queues queues, LockQueue queue, Consumer<Optional<String>> listener) {
         LeaderObservation observation = new LeaderObservation(queues, queue, listener);
@@ -71,7 +71,10 @@ final class LeaderObservation implements Elections.Observation {
         }
     }
 
-    /** Tells the listener if the leader has changed. Uses the latest entries, so a slow listener skips past leaders. */
+    /**
+     * Notifies the listener if the leader changed. Uses the latest entries, so a slow listener may miss intermediate
+     * leaders.
+     */
     private void onCandidatesChanged(Mirror candidates) {
         List<KeyValue> entries;
         try {

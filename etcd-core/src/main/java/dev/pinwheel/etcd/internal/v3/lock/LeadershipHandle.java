@@ -28,7 +28,7 @@ final class LeadershipHandle extends LockHandle implements Elections.Leadership 
     private final Queues queues;
     private final OwnKey own;
 
-    /** The latest revision of the key that a response has shown. */
+    /** The key's highest mod revision seen in any response. */
     private final AtomicLong modified;
 
     LeadershipHandle(HeldPlace place) {

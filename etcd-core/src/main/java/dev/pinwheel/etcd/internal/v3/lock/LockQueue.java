@@ -5,7 +5,7 @@ import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 
 /**
- * The keys of a lock or an election. The format is that of Go's {@code concurrency} package: each contender has a key
+ * The keys of a lock or an election. The layout matches Go's {@code concurrency} package: each contender has a key
  * {@code name/lease-id}, and the oldest one is first (L3).
  *
  * @param kind "lock" or "election", for messages

@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * The rules of a lock. They fail the acquisition if they find a key below the lock's name that belongs to no contender,
- * because other etcd clients would wait for that key for ever.
+ * The queue rules for a lock. An acquisition fails if it finds an unrelated key under the lock's prefix, because other
+ * etcd clients would wait for that key forever.
  */
 record LockRules(LockQueue queue) implements QueueRules {
     static LockRules of(String name) {

@@ -1,9 +1,9 @@
 /**
  * Locks and elections of the v3 API (L3), and the services for {@code etcd-recipes}.
  *
- * <p>Locks and elections are queues: the contender with the oldest key below the queue's name is first.
+ * <p>Locks and elections are queues: the contender with the oldest key under the queue's prefix is first.
  * {@link dev.pinwheel.etcd.internal.v3.lock.LockRules} and {@link dev.pinwheel.etcd.internal.v3.lock.ElectionRules}
- * build the requests, and the package {@code hold} sends them.
+ * build the requests, and the {@code hold} package sends them.
  */
 @NullMarked
 package dev.pinwheel.etcd.internal.v3.lock;
