@@ -35,16 +35,14 @@ public record CustomHeaders(Headers headers) {
         String key = name.toLowerCase(Locale.ROOT);
         if (!NAME.matcher(key).matches()) {
             // Don't quote the name, because it may be a whole header line, including the secret.
-            throw new IllegalArgumentException(
-                    "header name must contain only letters, digits, '-', '_' and '.'");
+            throw new IllegalArgumentException("header name must contain only letters, digits, '-', '_' and '.'");
         }
         if (RESERVED.matcher(key).matches()) {
             String fix = key.equals("token") ? "Use tokenFrom(...) instead" : "Use a different name";
             throw new IllegalArgumentException("header \"" + key + "\" is reserved. " + fix);
         }
         if (!VALUE.matcher(value.strip()).matches()) {
-            throw new IllegalArgumentException(
-                    "the value of header \"" + key + "\" must be non-empty printable ASCII");
+            throw new IllegalArgumentException("the value of header \"" + key + "\" must be non-empty printable ASCII");
         }
         Headers others = new Headers(headers.fields().stream()
                 .filter(field -> !field.name().equalsIgnoreCase(key))

@@ -15,8 +15,10 @@ public record KeySubject(Supplier<String> name, Namespace namespace, String advi
 
     /** Describes a single request. For an unlimited range read, the advice suggests a scan. */
     public static KeySubject of(Operation operation, Namespace namespace) {
-        boolean isUnlimited =
-                operation instanceof Get get && get.limit() == 0 && !get.isCountOnly() && !get.range().isSingleKey();
+        boolean isUnlimited = operation instanceof Get get
+                && get.limit() == 0
+                && !get.isCountOnly()
+                && !get.range().isSingleKey();
         String advice = isUnlimited ? "if the range has many keys, use scan to read it page by page" : "";
         return new KeySubject(() -> KeyText.of(operation), namespace, advice);
     }

@@ -17,8 +17,12 @@ class DeniedRecipesTest extends WithCluster {
     void deniedAcquisition_namesTheRecipe() {
         cluster.faults().always().matching(TRANSACTIONS).inject(DENIED);
 
-        assertDenied("acquire semaphore \"s\" (keys under \"s/\")", () -> team.semaphore("s", 2).acquire().close());
-        assertDenied("acquire lock \"r\" (keys under \"r/\")", () -> team.reentrantLock("r").lock());
+        assertDenied(
+                "acquire semaphore \"s\" (keys under \"s/\")",
+                () -> team.semaphore("s", 2).acquire().close());
+        assertDenied(
+                "acquire lock \"r\" (keys under \"r/\")",
+                () -> team.reentrantLock("r").lock());
     }
 
     private static void assertDenied(String operation, ThrowingCallable call) {

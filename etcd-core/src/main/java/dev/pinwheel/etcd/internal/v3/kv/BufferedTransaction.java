@@ -110,7 +110,8 @@ final class BufferedTransaction implements Transaction {
         }
         Optional<Bytes> value = put.keepsValue() ? valueOf(key) : Optional.of(put.valueBytes());
         if (last.isEmpty() || value.isEmpty()) {
-            throw new RefusedException(Reason.NOT_FOUND, put + " cannot keep the current value or lease: the key does not exist");
+            throw new RefusedException(
+                    Reason.NOT_FOUND, put + " cannot keep the current value or lease: the key does not exist");
         }
         return withLeaseOf(put.keepsLease() ? last.get() : put, Put.of(key, value.get()));
     }

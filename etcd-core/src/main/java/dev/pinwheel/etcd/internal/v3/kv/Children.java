@@ -48,7 +48,8 @@ record Children(KvView view, String prefix) {
                 .orElseGet(() -> List.of(below));
     }
 
-    private Steps<List<String>> readRemaining(Calls calls, ChildSearch search, long revision, String cluster, int maxReads) {
+    private Steps<List<String>> readRemaining(
+            Calls calls, ChildSearch search, long revision, String cluster, int maxReads) {
         Get[] reads = search.next(maxReads).stream()
                 .map(read -> read.atRevision(revision))
                 .toArray(Get[]::new);

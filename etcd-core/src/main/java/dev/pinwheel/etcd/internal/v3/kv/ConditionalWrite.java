@@ -134,8 +134,7 @@ record ConditionalWrite(Txn txn, KeyValue read, Optional<Put> put) {
                 : change.isEmpty();
         if (mayBeOurs) {
             throw inDoubt(
-                    read.keyBytes() + " shows the intended change, but another client may have made it",
-                    List.of());
+                    read.keyBytes() + " shows the intended change, but another client may have made it", List.of());
         }
         return Steps.done(false);
     }

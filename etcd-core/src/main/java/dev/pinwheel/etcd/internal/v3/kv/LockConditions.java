@@ -71,7 +71,8 @@ public final class LockConditions {
                 .mapToObj(index -> locks.get(index).lock().lost(outcome))
                 .toList();
         if (losses.isEmpty()) {
-            return new LockLostException("a lock guarding this write is no longer held, but etcd did not report which one", outcome);
+            return new LockLostException(
+                    "a lock guarding this write is no longer held, but etcd did not report which one", outcome);
         }
         losses.stream().skip(1).forEach(losses.get(0)::addSuppressed);
         return losses.get(0);

@@ -46,7 +46,7 @@ final class LongReads {
             throw new RefusedException(
                     Reason.COMPACTED,
                     "the client switched from cluster " + expected + " to cluster " + found
- + " during the read. Read the range again");
+                            + " during the read. Read the range again");
         }
         return found;
     }

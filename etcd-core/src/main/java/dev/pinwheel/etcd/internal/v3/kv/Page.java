@@ -51,7 +51,7 @@ record Page(List<KeyValue> entries, WatchPosition position, Optional<Request> ne
         static Request first(Get get, Optional<KeyRange> hidden) {
             if (get.isCountOnly() || get.sortKey() != Get.SortKey.KEY || get.sortOrder() != Get.SortOrder.ASCENDING) {
                 throw new IllegalArgumentException("scan returns entries in key order and does not support countOnly()"
- + " or sortBy(). Remove them, or use get to read everything in one response");
+                        + " or sortBy(). Remove them, or use get to read everything in one response");
             }
             return new Request(get, FIRST_SIZE, 0, PageWidth.UNKNOWN, hidden, LongReads.UNKNOWN_CLUSTER);
         }

@@ -49,7 +49,9 @@ final class LeaderObservation implements Elections.Observation {
     }
 
     private WatchedRange range() {
-        return queues.operationsFor("observe", queue, queue.name()).watched(queue.contenders(), queues.calls()).asInternal();
+        return queues.operationsFor("observe", queue, queue.name())
+                .watched(queue.contenders(), queues.calls())
+                .asInternal();
     }
 
     private void follow(Mirror opened) {

@@ -53,7 +53,8 @@ final class LeadershipHandle extends LockHandle implements Elections.Leadership 
         Txn txn = own.ifIntact(Condition.modRevision(own.key()).is(seen))
                 .then(Put.of(own.key(), value).withLease(own.lease()))
                 .otherwise(Get.key(own.key()));
-        ApiCall<Answer> write = queues.operations().named(() -> "proclaim in " + this + " (key " + Bytes.utf8(own.key()) + ")")
+        ApiCall<Answer> write = queues.operations()
+                .named(() -> "proclaim in " + this + " (key " + Bytes.utf8(own.key()) + ")")
                 .commitRepeatably(txn)
                 .mapWithResponse((result, response) -> new Answer(result, response.isRepeated()));
         return write.then(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.tests.support.Transports;
+import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Condition;
@@ -30,7 +31,10 @@ class DeniedOperationsTest {
     private final EtcdClient team = app.withNamespace("team/");
 
     private EtcdClient connectAs(String user) {
-        return EtcdClient.builder().endpoints(cluster.endpoints()).credentials(user, "secret").build();
+        return V3Clients.builder()
+                .endpoints(cluster.endpoints())
+                .credentials(user, "secret")
+                .build();
     }
 
     @BeforeEach
@@ -71,24 +75,40 @@ class DeniedOperationsTest {
     @Test
     void deniedWatchOrMirror_isNotReportedAsAGet() {
         assertDenied("watch on all keys", () -> team.kv().watch(KeyRange.all()).close());
-        assertDenied("watch on prefix \"a/\"", () -> team.async().kv().watch(PREFIX, WatchOptions.fromNow(), event -> {}).join());
+        assertDenied(
+                "watch on prefix \"a/\"",
+                () -> team.async()
+                        .kv()
+                        .watch(PREFIX, WatchOptions.fromNow(), event -> {})
+                        .join());
         assertDenied("mirror of prefix \"a/\"", () -> team.kv().mirror(PREFIX).close());
-        assertDenied("mirror of prefix \"a/\"", () -> team.async().kv().mirror(PREFIX).join());
+        assertDenied(
+                "mirror of prefix \"a/\"",
+                () -> team.async().kv().mirror(PREFIX).join());
     }
 
     @Test
     void deniedLock_namesTheLockAndItsKeys() {
         String acquire = "acquire lock \"job\" (keys under \"job/\")";
         assertDenied(acquire, () -> team.locks().acquire("job").close());
-        assertDenied(acquire, () -> team.locks().tryAcquire("job", Duration.ZERO).orElseThrow().close());
+        assertDenied(
+                acquire,
+                () -> team.locks()
+                        .tryAcquire("job", Duration.ZERO)
+                        .orElseThrow()
+                        .close());
     }
 
     @Test
     void deniedElection_namesTheElectionAndItsKeys() {
         String election = "election \"e\" (keys under \"e/\")";
-        assertDenied("campaign in " + election, () -> team.elections().campaign("e", "me").close());
+        assertDenied(
+                "campaign in " + election,
+                () -> team.elections().campaign("e", "me").close());
         assertDenied("leader lookup for " + election, () -> team.elections().leader("e"));
-        assertDenied("observe " + election, () -> team.elections().observe("e", leader -> {}).close());
+        assertDenied(
+                "observe " + election,
+                () -> team.elections().observe("e", leader -> {}).close());
     }
 
     @Test
@@ -105,8 +125,12 @@ class DeniedOperationsTest {
 
     @Test
     void deniedV2Request_showsTheFullPath() {
-        try (EtcdV2Client guest = Transports.client().endpoints(cluster.endpoints()).build();
-                EtcdV2Client admin = Transports.client().endpoints(cluster.endpoints()).credentials("root", "secret").build()) {
+        try (EtcdV2Client guest =
+                        Transports.client().endpoints(cluster.endpoints()).build();
+                EtcdV2Client admin = Transports.client()
+                        .endpoints(cluster.endpoints())
+                        .credentials("root", "secret")
+                        .build()) {
             guest.auth().users().add("root", "secret");
             admin.auth().enable();
             admin.auth().roles().remove("guest");
