@@ -24,7 +24,7 @@ public record CustomHeaders(Headers headers) {
     private static final Pattern RESERVED = Pattern.compile("(grpc|pinwheel|content)-.*|token|hasleader|user-agent|host"
             + "|te|trailer|expect|accept(-encoding)?|(proxy-)?connection|keep-alive|transfer-encoding|upgrade");
 
-    /** Bounds the cost of masking. Messages quote far less of an error page. */
+    /** How many bytes of an error page to mask and keep. This bounds the cost; messages quote far less. */
     private static final int MAX_ERROR_PAGE = 64 * 1024;
 
     /** Short values, such as "0" or "no", occur in other words by chance, so they are masked only as whole words. */
@@ -35,16 +35,14 @@ public record CustomHeaders(Headers headers) {
         String key = name.toLowerCase(Locale.ROOT);
         if (!NAME.matcher(key).matches()) {
             // Don't quote the name, because it may be a whole header line, including the secret.
-            throw new IllegalArgumentException(
-                    "the header name is invalid; use only letters, digits, '-', '_' and '.'");
+            throw new IllegalArgumentException("header name must contain only letters, digits, '-', '_' and '.'");
         }
         if (RESERVED.matcher(key).matches()) {
-            String fix = key.equals("token") ? "use tokenFrom(…)" : "choose another name";
-            throw new IllegalArgumentException("the header " + key + " is reserved; " + fix);
+            String fix = key.equals("token") ? "Use tokenFrom(...) instead" : "Use a different name";
+            throw new IllegalArgumentException("header \"" + key + "\" is reserved. " + fix);
         }
         if (!VALUE.matcher(value.strip()).matches()) {
-            throw new IllegalArgumentException(
-                    "the value of the header " + key + " is empty or invalid; use printable ASCII");
+            throw new IllegalArgumentException("the value of header \"" + key + "\" must be non-empty printable ASCII");
         }
         Headers others = new Headers(headers.fields().stream()
                 .filter(field -> !field.name().equalsIgnoreCase(key))

@@ -43,7 +43,7 @@ record LeftoverKeys(Calls calls, ManagedLease lease, long entryRevision) {
                 // DEBUG is enough, because the renewals already report an outage or an ended lease.
                 LOG.log(
                         System.Logger.Level.DEBUG,
-                        "checking the keys of " + LeaseOperations.name(lease.id()) + " fails",
+                        "failed to check " + LeaseOperations.name(lease.id()) + " for leftover keys",
                         failure);
                 checkLater();
             }
@@ -51,7 +51,8 @@ record LeftoverKeys(Calls calls, ManagedLease lease, long entryRevision) {
     }
 
     /**
-     * Deletes those keys that are older than the contender's first key. That condition also makes a late request safe.
+     * Deletes the keys that predate the contender's first key. etcd checks that condition, so a delayed request is
+     * harmless.
      */
     private Steps<Boolean> delete(Iterator<Bytes> keys) {
         if (!keys.hasNext()) {

@@ -20,12 +20,15 @@ import java.util.concurrent.CompletableFuture;
 /** Watches a contender's own key, and reports when it is deleted or detached from its lease. Thread-safe. */
 final class OwnKeyWatch {
     /**
-     * A holder's watch begins after this time. Most holds end sooner, and their release shows whether the key was still
-     * there.
+     * The delay before a holder starts watching its key. Most locks are released sooner and need no watch, because the
+     * release shows whether the key was still there.
      */
     private static final Duration SHORT_HOLD = Duration.ofMillis(50);
 
-    /** A waiter's watch begins after this time. After a shorter wait, the recheck of the queue verifies the key. */
+    /**
+     * The delay before a waiter starts watching its key. Shorter waits need no watch, because rechecking the queue also
+     * verifies the key.
+     */
     private static final Duration SHORT_WAIT = Duration.ofMillis(500);
 
     private final Queues queues;
@@ -36,7 +39,7 @@ final class OwnKeyWatch {
     // Only the mailbox's tasks use the fields below.
     private final KeyWatch watch;
     private Timer.Task start = Timer.Task.NEVER;
-    private boolean hasBegun;
+    private boolean hasStarted;
     private boolean isStopped;
 
     OwnKeyWatch(Queues queues, OwnKey own) {
@@ -80,11 +83,11 @@ final class OwnKeyWatch {
 
     private void watchSoon(Duration delay, long revision) {
         Runnable follow = () -> {
-            hasBegun = true;
+            hasStarted = true;
             watch.onKeySeen(new WatchPosition(ApiVersion.V3, "", revision));
         };
         start.cancel();
-        if (hasBegun) {
+        if (hasStarted) {
             follow.run();
         } else {
             start = queues.calls().timer().after(delay, () -> unlessStopped(follow));
@@ -115,7 +118,7 @@ final class OwnKeyWatch {
     private void check(Optional<KeyValue> entry) {
         if (entry.filter(own::isIntact).isEmpty()) {
             boolean isSameKey = entry.isPresent() && entry.get().createRevision() == own.created();
-            loss.complete(isSameKey ? "its key was overwritten, and has left its lease" : "its key was deleted");
+            loss.complete(isSameKey ? "its key was overwritten and detached from its lease" : "its key was deleted");
         }
     }
 
@@ -129,7 +132,7 @@ final class OwnKeyWatch {
 
     private void onInternalError(Throwable thrown) {
         loss.completeExceptionally(
-                WorkFailures.internalError("the watch of " + Bytes.utf8(own.key()), thrown, Outcome.NOT_APPLIED));
+                WorkFailures.internalError("watch on " + Bytes.utf8(own.key()), thrown, Outcome.NOT_APPLIED));
         Futures.log(thrown);
     }
 }

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * One call of {@code Kv.children}: sends the reads of a {@link ChildSearch}, all at the revision of the first.
+ * Runs one {@code Kv.children} call: sends a {@link ChildSearch}'s reads, all at the first response's revision.
  *
  * @param prefix empty, or ends with a slash
  */
@@ -27,15 +27,15 @@ record Children(KvView view, String prefix) {
         return new Children(view, isComplete ? prefix : prefix + "/");
     }
 
-    /** Each request has the deadline of the calls. */
+    /** Returns the steps of the search. Each request gets a new deadline from {@code calls}. */
     Steps<List<String>> steps(Calls calls) {
-        return LongReads.againIfCompacted(() -> {
+        return LongReads.restartIfCompacted(() -> {
             ChildSearch search = new ChildSearch(Bytes.utf8(prefix), ranges());
-            return readOn(calls, search, 0, LongReads.UNKNOWN_CLUSTER, MAX_READS);
+            return readRemaining(calls, search, 0, LongReads.UNKNOWN_CLUSTER, MAX_READS);
         });
     }
 
-    /** Leaves out the prefix itself, and the guards of exactly-once writes. */
+    /** Returns the ranges to search, excluding the prefix itself and the guard keys of exactly-once writes. */
     private List<KeyRange> ranges() {
         KeyRange below = prefix.isEmpty()
                 ? KeyRange.all()
@@ -48,7 +48,8 @@ record Children(KvView view, String prefix) {
                 .orElseGet(() -> List.of(below));
     }
 
-    private Steps<List<String>> readOn(Calls calls, ChildSearch search, long revision, String cluster, int maxReads) {
+    private Steps<List<String>> readRemaining(
+            Calls calls, ChildSearch search, long revision, String cluster, int maxReads) {
         Get[] reads = search.next(maxReads).stream()
                 .map(read -> read.atRevision(revision))
                 .toArray(Get[]::new);
@@ -60,25 +61,26 @@ record Children(KvView view, String prefix) {
                 found -> {
                     String source = LongReads.requireCluster(cluster, found.cluster());
                     found.results().forEach(search::found);
-                    return readOn(calls, search, revision == 0 ? found.revision() : revision, source, maxReads);
+                    return readRemaining(calls, search, revision == 0 ? found.revision() : revision, source, maxReads);
                 },
                 failure -> {
                     if (reads.length == 1 || !Refusals.is(failure, Reason.TOO_LARGE)) {
                         throw failure;
                     }
-                    // The servers accept less than usual.
-                    return readOn(calls, search, revision, cluster, reads.length / 2);
+                    // The server's limits are below the defaults, so retry with half as many reads.
+                    return readRemaining(calls, search, revision, cluster, reads.length / 2);
                 });
     }
 
     private Steps<Found> request(Get[] reads) {
+        KvOperations operations = view.operations().named(() -> "children(" + Bytes.utf8(prefix) + ")");
         if (reads.length == 1) {
-            return view.operations()
+            return operations
                     .get(reads[0])
                     .map(result -> new Found(
                             List.of(result), result.revision(), result.header().clusterId()));
         }
-        return view.operations()
+        return operations
                 .read(reads)
                 .map(all -> new Found(
                         IntStream.range(0, reads.length).mapToObj(all::get).toList(),

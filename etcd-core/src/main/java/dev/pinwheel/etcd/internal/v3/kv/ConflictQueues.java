@@ -8,48 +8,48 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
 
-/**
- * Lets those transactions of a client that have met a conflict go on one after the other, in the order in which they
- * came. Thread-safe.
- */
+/** Queues a client's conflicting transactions, so that they retry one at a time in FIFO order. Thread-safe. */
 public final class ConflictQueues {
-    private static final int LINES = 64; // Keys share a line if their hashes do.
+    private static final int QUEUE_COUNT = 64; // Keys are assigned to queues by hash.
 
     private final ClientRuntime runtime;
-    private final List<Queue<Turn>> lines = Stream.<Queue<Turn>>generate(ConcurrentLinkedQueue::new)
-            .limit(LINES)
+    private final List<Queue<Turn>> queues = Stream.<Queue<Turn>>generate(ConcurrentLinkedQueue::new)
+            .limit(QUEUE_COUNT)
             .toList();
 
     public ConflictQueues(ClientRuntime runtime) {
         this.runtime = runtime;
     }
 
-    /** A place in a line. The first one may go on. */
+    /** A transaction's place in a queue. Only the head of the queue may proceed. */
     final class Turn {
         private final Thread thread = Thread.currentThread();
-        private final Queue<Turn> line;
+        private final Queue<Turn> queue;
 
-        private Turn(Queue<Turn> line) {
-            this.line = line;
+        private Turn(Queue<Turn> queue) {
+            this.queue = queue;
         }
 
-        /** Leaves the line. */
+        /** Leaves the queue, and wakes the thread at its head. */
         void end() {
-            line.remove(this);
-            Turn first = line.peek();
+            queue.remove(this);
+            Turn first = queue.peek();
             if (first != null) {
                 runtime.unpark(first.thread);
             }
         }
     }
 
-    /** Waits for the turn of a key, with its namespace. Empty if the time is over or the thread is interrupted. */
+    /**
+     * Waits to reach the head of the queue for {@code key}, which includes the namespace. Returns empty on a timeout or
+     * an interrupt.
+     */
     Optional<Turn> await(Bytes key, long nanos) {
-        Queue<Turn> line = lines.get(Math.floorMod(key.hashCode(), LINES));
-        Turn mine = new Turn(line);
+        Queue<Turn> queue = queues.get(Math.floorMod(key.hashCode(), QUEUE_COUNT));
+        Turn mine = new Turn(queue);
         long start = runtime.nanoTime();
-        line.add(mine);
-        while (!mine.equals(line.peek())) {
+        queue.add(mine);
+        while (!mine.equals(queue.peek())) {
             long left = nanos - (runtime.nanoTime() - start);
             if (left <= 0 || Thread.currentThread().isInterrupted()) {
                 mine.end();

@@ -30,17 +30,17 @@ final class LeaderObservation implements Elections.Observation {
     // The fields below need no lock: only one mirror is open at a time, and its callbacks never overlap.
     private final Retries retries;
     private Optional<Bytes> last = Optional.empty(); // Different binary values can decode to the same text.
-    private boolean isTold;
+    private boolean hasNotified;
 
     private LeaderObservation(Queues queues, LockQueue queue, Consumer<Optional<String>> listener) {
         this.queues = queues;
         this.queue = queue;
         this.listener = requireNonNull(listener, "listener");
-        this.retries = new Retries("observing the " + queue, queues.calls());
+        this.retries = new Retries("observing " + queue, queues.calls());
     }
 
     /**
-     * Starts the observation, and first calls the listener on this thread. If that call throws, the observation ends.
+     * Starts observing, and makes the first listener call on this thread. If that call throws, the observation ends.
      */
     static LeaderObservation start(Queues queues, LockQueue queue, Consumer<Optional<String>> listener) {
         LeaderObservation observation = new LeaderObservation(queues, queue, listener);
@@ -49,7 +49,9 @@ final class LeaderObservation implements Elections.Observation {
     }
 
     private WatchedRange range() {
-        return queues.operations().watched(queue.contenders(), queues.calls()).asInternal();
+        return queues.operationsFor("observe", queue, queue.name())
+                .watched(queue.contenders(), queues.calls())
+                .asInternal();
     }
 
     private void follow(Mirror opened) {
@@ -71,7 +73,10 @@ final class LeaderObservation implements Elections.Observation {
         }
     }
 
-    /** Tells the listener if the leader has changed. Uses the latest entries, so a slow listener skips past leaders. */
+    /**
+     * Notifies the listener if the leader changed. Uses the latest entries, so a slow listener may miss intermediate
+     * leaders.
+     */
     private void onCandidatesChanged(Mirror candidates) {
         List<KeyValue> entries;
         try {
@@ -81,8 +86,8 @@ final class LeaderObservation implements Elections.Observation {
         }
         Optional<Bytes> value = Candidates.leaderOf(queue, entries.stream()).map(KeyValue::valueBytes);
         Optional<String> leader = value.map(Candidates::textOf);
-        if (!isTold) {
-            isTold = true;
+        if (!hasNotified) {
+            hasNotified = true;
             last = value;
             listener.accept(leader);
         } else if (!value.equals(last)) {

@@ -28,7 +28,7 @@ final class LeadershipHandle extends LockHandle implements Elections.Leadership 
     private final Queues queues;
     private final OwnKey own;
 
-    /** The latest revision of the key that a response has shown. */
+    /** The key's highest mod revision seen in any response. */
     private final AtomicLong modified;
 
     LeadershipHandle(HeldPlace place) {
@@ -54,6 +54,7 @@ final class LeadershipHandle extends LockHandle implements Elections.Leadership 
                 .then(Put.of(own.key(), value).withLease(own.lease()))
                 .otherwise(Get.key(own.key()));
         ApiCall<Answer> write = queues.operations()
+                .named(() -> "proclaim in " + this + " (key " + Bytes.utf8(own.key()) + ")")
                 .commitRepeatably(txn)
                 .mapWithResponse((result, response) -> new Answer(result, response.isRepeated()));
         return write.then(
