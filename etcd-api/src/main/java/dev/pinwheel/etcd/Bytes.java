@@ -38,7 +38,7 @@ public final class Bytes implements Comparable<Bytes> {
     public static Bytes of(byte[] bytes, int from, int to) {
         if (from < 0 || to < from || to > bytes.length) {
             throw new IndexOutOfBoundsException(
-                    "an array of " + bytes.length + " bytes has no part " + from + " to " + to);
+                    "range [" + from + ", " + to + ") is out of bounds for length " + bytes.length);
         }
         if (from == to) {
             return EMPTY;
@@ -57,8 +57,7 @@ public final class Bytes implements Comparable<Bytes> {
         for (int i = 0; i < text.length(); ) {
             int character = text.codePointAt(i);
             if (character >= Character.MIN_SURROGATE && character <= Character.MAX_SURROGATE) {
-                throw new IllegalArgumentException("the text has an unpaired surrogate at index " + i
-                        + ", which UTF-8 cannot represent; fix the text, or pass bytes");
+                throw new IllegalArgumentException("text has an unpaired surrogate at index " + i + ", which UTF-8 cannot encode. Fix the string, or pass bytes instead");
             }
             i += Character.charCount(character);
         }
@@ -98,7 +97,7 @@ public final class Bytes implements Comparable<Bytes> {
     public String utf8() {
         String text = new String(bytes, UTF_8);
         if (text.indexOf(REPLACEMENT) >= 0 && !isUtf8()) {
-            throw new IllegalStateException("not text, but " + this + "; ask for the bytes");
+            throw new IllegalStateException("not valid UTF-8: " + this + ". Read it as bytes instead");
         }
         return text;
     }

@@ -100,7 +100,7 @@ public interface ClusterClient extends AutoCloseable {
      */
     default void awaitAvailable(Duration atMost) {
         throw new UnsupportedOperationException(
-                getClass().getName() + " does not implement awaitAvailable(); if it wraps a client, pass the call on");
+                getClass().getName() + " does not implement awaitAvailable(). If it wraps a client, delegate the call");
     }
 
     /**
@@ -112,7 +112,7 @@ public interface ClusterClient extends AutoCloseable {
      */
     default void addListener(ClientListener listener) {
         throw new UnsupportedOperationException(
-                getClass().getName() + " does not implement addListener(); if it wraps a client, pass the call on");
+                getClass().getName() + " does not implement addListener(). If it wraps a client, delegate the call");
     }
 
     /**
@@ -121,13 +121,13 @@ public interface ClusterClient extends AutoCloseable {
      */
     default void removeListener(ClientListener listener) {
         throw new UnsupportedOperationException(
-                getClass().getName() + " does not implement removeListener(); if it wraps a client, pass the call on");
+                getClass().getName() + " does not implement removeListener(). If it wraps a client, delegate the call");
     }
 
     /** Returns the client's current state without sending a request. Also works after {@link #close()}. */
     default ClientStats clientStats() {
         throw new UnsupportedOperationException(
-                getClass().getName() + " does not implement clientStats(); if it wraps a client, pass the call on");
+                getClass().getName() + " does not implement clientStats(). If it wraps a client, delegate the call");
     }
 
     /**

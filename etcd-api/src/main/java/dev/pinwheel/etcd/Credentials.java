@@ -36,7 +36,7 @@ public record Credentials(String userName, String password) {
         requireNonNull(password, "password");
         if (userName.isEmpty()) {
             throw new IllegalArgumentException(
-                    "userName is empty; give the user's name, or no credentials for a guest (etcd drops the connection)");
+                    "userName must not be empty. To connect anonymously, omit the credentials");
         }
     }
 

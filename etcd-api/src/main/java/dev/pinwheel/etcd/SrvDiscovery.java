@@ -39,14 +39,14 @@ public record SrvDiscovery(
     public SrvDiscovery {
         requireNonNull(nameServer, "nameServer");
         if (!NAME.matcher(domain).matches()) {
-            throw new IllegalArgumentException("domain is \"" + domain + "\"; give one such as \"example.com\"");
+            throw new IllegalArgumentException("domain must be a DNS name such as \"example.com\": \"" + domain + "\"");
         }
         if (!serviceName.isEmpty() && !NAME.matcher(serviceName).matches()) {
-            throw new IllegalArgumentException("serviceName is \"" + serviceName + "\"; give letters, digits and '-'");
+            throw new IllegalArgumentException("serviceName must be a DNS name (letters, digits and '-'): \"" + serviceName + "\"");
         }
         if (timeout.isNegative() || timeout.isZero()) {
             throw new IllegalArgumentException(
-                    "timeout is " + timeout + "; give a time above zero (5 s is the default)");
+                    "timeout must be positive: " + timeout + ". The default is 5 s");
         }
     }
 

@@ -28,7 +28,7 @@ class BytesTest {
         Bytes binary = Bytes.of(new byte[] {'a', (byte) 0xff});
         assertThatThrownBy(binary::utf8)
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessage("not text, but 2 bytes 0x61ff; ask for the bytes");
+                .hasMessage("not valid UTF-8: 2 bytes 0x61ff. Read it as bytes instead");
     }
 
     @Test

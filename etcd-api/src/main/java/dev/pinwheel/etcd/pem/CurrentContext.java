@@ -77,7 +77,7 @@ final class CurrentContext extends SSLContextSpi implements Supplier<SSLContext>
                     null);
             return new Version(trustNow, keyNow, context);
         } catch (GeneralSecurityException impossible) {
-            throw new IllegalStateException("every JDK has TLS", impossible);
+            throw new IllegalStateException("failed to create an SSLContext", impossible);
         }
     }
 
@@ -126,6 +126,6 @@ final class CurrentContext extends SSLContextSpi implements Supplier<SSLContext>
     @Override
     protected void engineInit(KeyManager[] keys, TrustManager[] trust, SecureRandom random)
             throws KeyManagementException {
-        throw new KeyManagementException("the certificates of this context come from files; create another context");
+        throw new KeyManagementException("cannot reinitialize an SSLContext that loads its certificates from files." + " Create a new context instead");
     }
 }

@@ -90,13 +90,13 @@ final class Der {
                 }
             }
             if (length < 0 || length > from.remaining()) {
-                throw new IllegalArgumentException("an element ends after the data");
+                throw new IllegalArgumentException("truncated DER element");
             }
             byte[] content = new byte[length];
             from.get(content);
             return new Element(tag, content);
         } catch (BufferUnderflowException early) {
-            throw new IllegalArgumentException("an element ends after the data", early);
+            throw new IllegalArgumentException("truncated DER element", early);
         }
     }
 }

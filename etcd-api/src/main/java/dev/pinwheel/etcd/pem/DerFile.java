@@ -56,7 +56,7 @@ final class DerFile {
             List<Integer> request = List.of(Der.INTEGER, Der.SEQUENCE, Der.SEQUENCE, Der.OPTIONAL);
             return first.equals(request) ? "CERTIFICATE REQUEST" : "CERTIFICATE";
         } catch (IllegalArgumentException | IndexOutOfBoundsException cutOff) {
-            throw new IllegalArgumentException(name + " is not complete; copy the whole file again", cutOff);
+            throw new IllegalArgumentException(name + " is truncated. Copy the whole file again", cutOff);
         }
     }
 

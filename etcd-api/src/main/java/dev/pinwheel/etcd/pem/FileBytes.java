@@ -23,23 +23,22 @@ final class FileBytes {
     static ByteBuffer read(Path file) {
         PemPaths.requireNoKey(file);
         if (Files.isDirectory(file)) {
-            throw new IllegalArgumentException(file + " is a directory; give the path of a file in it");
+            throw new IllegalArgumentException(file + " is a directory. Pass the path to a file");
         }
         try (InputStream content = Files.newInputStream(file)) {
             byte[] bytes = content.readNBytes(MAX_BYTES + 1);
             if (bytes.length > MAX_BYTES) {
-                throw new IllegalArgumentException(file + " is longer than 16 MiB, so it is no file for TLS");
+                throw new IllegalArgumentException(file + " is too large for a certificate or key file (over 16 MiB)");
             }
             return ByteBuffer.wrap(bytes);
         } catch (NoSuchFileException missing) {
-            throw new IllegalArgumentException("there is no file " + file.toAbsolutePath(), missing);
+            throw new IllegalArgumentException("file not found: " + file.toAbsolutePath(), missing);
         } catch (AccessDeniedException denied) {
             throw new IllegalArgumentException(
-                    "this process may not read " + file + "; let the user " + System.getProperty("user.name")
-                            + " read it",
+                    "cannot read " + file + ": permission denied. Grant read access to user " + System.getProperty("user.name"),
                     denied);
         } catch (IOException broken) {
-            throw new IllegalArgumentException(file + " cannot be read: " + broken, broken);
+            throw new IllegalArgumentException("cannot read " + file + ": " + broken, broken);
         }
     }
 

@@ -65,9 +65,9 @@ final class FileContent<T> {
             return get(); // Retry, because the thread that won the race may have read older content.
         }
         if (next.problem().isEmpty()) {
-            LOG.log(Level.INFO, "new connections use the changed content of {0}", files);
+            LOG.log(Level.INFO, "reloaded {0}; new connections will use the updated contents", files);
         } else {
-            LOG.log(Level.WARNING, "new connections use the earlier content of {0}: {1}", files, next.problem());
+            LOG.log(Level.WARNING, "failed to reload {0}, so new connections will use the previous contents: {1}", files, next.problem());
         }
         return next.value();
     }

@@ -13,9 +13,9 @@ import java.util.Locale;
 @SuppressWarnings("ArrayRecordComponent") // Never compared.
 record PemBlock(String type, byte[] content, int line) {
 
-    /** Returns the type and the location, such as "certificate that begins in line 1". */
+    /** Returns the type and the location, such as "certificate starting at line 1". */
     String description() {
-        return readable(type) + (line == 0 ? "" : " that begins in line " + line);
+        return readable(type) + (line == 0 ? "" : " starting at line " + line);
     }
 
     static String readable(String type) {

@@ -27,7 +27,7 @@ public final class PemContexts {
         try {
             return Authorities.trustManager(null);
         } catch (GeneralSecurityException broken) {
-            throw new IllegalStateException("the platform's certificate authorities cannot be read", broken);
+            throw new IllegalStateException("failed to load the JVM's default CA certificates", broken);
         }
     }
 
@@ -65,9 +65,7 @@ public final class PemContexts {
     private static ClientKey clientKey(PemFile certificate, PemFile privateKey) {
         List<X509Certificate> certificates = Certificates.in(certificate);
         return ClientKey.of(PrivateKeys.in(privateKey), certificates)
-                .orElseThrow(() -> new IllegalArgumentException("the private key in " + privateKey.name()
-                        + " does not belong to the certificate in " + certificate.name() + ", "
-                        + Certificates.names(certificates)));
+                .orElseThrow(() -> new IllegalArgumentException("the private key in " + privateKey.name() + " does not match the certificate in " + certificate.name() + " (" + Certificates.names(certificates) + ")"));
     }
 
     /**

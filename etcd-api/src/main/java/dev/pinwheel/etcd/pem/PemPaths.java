@@ -56,6 +56,6 @@ public final class PemPaths {
 
     private static IllegalArgumentException notAPath() {
         return new IllegalArgumentException(
-                "a certificate or key was given in place of a path; write it to a file, and give the path of that file");
+                "expected a file path but got the contents of a certificate or key." + " Write the contents to a file and pass its path");
     }
 }

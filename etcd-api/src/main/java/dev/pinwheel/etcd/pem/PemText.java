@@ -91,8 +91,7 @@ final class PemText {
                 open = null;
             } else if (open != null || !(isCommented || followsCommentedBegin)) {
                 requireClosed(open, line);
-                throw new IllegalArgumentException(name + ": line " + (line + lineEnds(start, mark.start()))
-                        + " ends a " + PemBlock.readable(type) + " without a BEGIN line; copy the whole file again");
+                throw new IllegalArgumentException(name + ": the " + PemBlock.readable(type) + " ending at line " + (line + lineEnds(start, mark.start())) + " has no BEGIN line. Copy the whole file again");
             }
             previousMarkEnd = mark.end();
             followsCommentedBegin = isBegin && isCommented;
@@ -117,8 +116,7 @@ final class PemText {
 
     private void requireClosed(@Nullable String type, int line) {
         if (type != null) {
-            throw new IllegalArgumentException(name + ": the " + PemBlock.readable(type) + " that begins in line "
-                    + line + " has no END line; copy the whole file again");
+            throw new IllegalArgumentException(name + ": the " + PemBlock.readable(type) + " starting at line " + line + " has no END line. Copy the whole file again");
         }
     }
 
@@ -130,8 +128,7 @@ final class PemText {
             return new PemBlock(type, Base64.getMimeDecoder().decode(content), line);
         } catch (IllegalArgumentException incomplete) {
             throw new IllegalArgumentException(
-                    name + ": the " + PemBlock.readable(type) + " that begins in line " + line
-                            + " is damaged; copy the whole file again",
+                    name + ": the " + PemBlock.readable(type) + " starting at line " + line + " is corrupt. Copy the whole file again",
                     incomplete);
         }
     }

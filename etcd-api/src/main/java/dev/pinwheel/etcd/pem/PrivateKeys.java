@@ -26,19 +26,14 @@ final class PrivateKeys {
     static PrivateKey in(PemFile file) {
         for (PemBlock block : file.blocks()) {
             if (block.type().startsWith("ENCRYPTED")) {
-                throw new IllegalArgumentException("the private key in " + file.name()
-                        + " has a password; remove it with: openssl pkey -in " + PemFile.quoted(file.name())
-                        + " -out NEW_FILE");
+                throw new IllegalArgumentException("the private key in " + file.name() + " is password-protected. Decrypt it with: openssl pkey -in " + PemFile.quoted(file.name()) + " -out NEW_FILE");
             }
             if (block.type().endsWith("PRIVATE KEY")) {
                 return parse(file.name(), pkcs8(block));
             }
         }
-        throw new IllegalArgumentException(file.name() + " has no private key; "
-                + (file.has("CERTIFICATE")
-                        ? "it has a certificate: give the file with its key here"
-                        : "give a PEM file with a line such as -----BEGIN PRIVATE KEY-----, or a key in DER"
-                                + " (lines that start with # are ignored)"));
+        throw new IllegalArgumentException(file.name() + " contains no private key. " + (file.has("CERTIFICATE")
+                        ? "It contains a certificate. Pass the matching key file instead": "Use a DER key, or a PEM file with a line such as -----BEGIN PRIVATE KEY----- (lines that" + " start with # are ignored)"));
     }
 
     private static PrivateKey parse(String name, byte[] pkcs8) {
@@ -50,7 +45,7 @@ final class PrivateKeys {
             }
         }
         throw new IllegalArgumentException(
-                "the private key in " + name + " is damaged, or not for RSA, EC or EdDSA; create another one");
+                "the private key in " + name + " is corrupt, or is not an RSA, EC or EdDSA key. Generate a new key");
     }
 
     private static byte[] pkcs8(PemBlock key) {

@@ -20,10 +20,7 @@ public interface ClientProvider {
                 .findFirst()
                 .or(() -> ServiceLoader.load(ClientProvider.class).findFirst())
                 .orElseThrow(() -> new IllegalStateException(
-                        "etcd-core is not on the path; declare one of dev.pinwheel.etcd:etcd-transport-jdk,"
-                                + " etcd-transport-apache, etcd-transport-okhttp and etcd-transport-jetty,"
-                                + " which brings it along, or dev.pinwheel.etcd:etcd-core beside a transport of your own;"
-                                + " in a fat jar, merge the files in META-INF/services"));
+                        "etcd-core is not on the class path or module path." + " Add dev.pinwheel.etcd:etcd-transport-jdk, etcd-transport-apache," + " etcd-transport-okhttp or etcd-transport-jetty, each of which pulls it in." + " With a custom transport, add dev.pinwheel.etcd:etcd-core." + " In a fat jar, merge the files in META-INF/services"));
     }
 
     /** Returns a new builder for the v2 API with default options. */

@@ -29,7 +29,7 @@ public interface Transport extends AutoCloseable {
      */
     default void executeOnCaller(HttpRequest request, ResponseListener listener) {
         throw new UnsupportedOperationException(
-                getClass().getName() + " does not declare " + Capability.CALLER_RUNS + ": call execute instead");
+                getClass().getName() + " does not declare " + Capability.CALLER_RUNS + ". Call execute() instead");
     }
 
     /**

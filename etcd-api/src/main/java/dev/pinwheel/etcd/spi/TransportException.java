@@ -84,7 +84,7 @@ public final class TransportException extends IOException {
         this.followsGoAway = followsGoAway;
         if (kind.neverSent && !requestNotSent) {
             throw new IllegalArgumentException(
-                    "requestNotSent is false with kind " + kind + ", which is only for requests that were not sent");
+                    "requestNotSent must be true for kind " + kind + ", which applies only to unsent requests");
         }
     }
 

@@ -49,8 +49,7 @@ public final class RawRequest {
             requireNonNull(contentType, "contentType");
             requireNonNull(bytes, "bytes");
             if (contentType.isBlank() || contentType.chars().anyMatch(Character::isISOControl)) {
-                throw new IllegalArgumentException("contentType is blank or has a control character; give one such as"
-                        + " \"application/json\": etcd passes over a body without");
+                throw new IllegalArgumentException("contentType must not be blank or contain control characters." + " Use a type such as \"application/json\"," + " because etcd ignores a body that has no content type");
             }
         }
 
@@ -97,7 +96,7 @@ public final class RawRequest {
         requireNonNull(target, "target");
         if (!METHODS.contains(method)) {
             throw new IllegalArgumentException(
-                    "method is \"" + method + "\"; give one of GET, HEAD, PUT, POST, DELETE, PATCH and OPTIONS");
+                    "method must be GET, HEAD, PUT, POST, DELETE, PATCH or OPTIONS: \"" + method + "\"");
         }
         return new RawRequest(method, checked(target), Optional.empty());
     }
@@ -151,8 +150,7 @@ public final class RawRequest {
     }
 
     private static String remedy(String target) {
-        return "target is \"" + target + "\"; give a path that begins with one slash, percent-encoded, such as"
-                + " \"/v2/keys/a%20b?quorum=true\"";
+        return "target must be a percent-encoded path that starts with a single slash: \"" + target + "\". For example, use \"/v2/keys/a%20b?quorum=true\"";
     }
 
     @Override

@@ -55,7 +55,7 @@ class CommentedBlocksTest {
     void truncatedBlockAfterCommentedOne_isReportedWithItsLine() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> blocks("#<\n#AQ==\n#>\nAg==\n>\n", "CERTIFICATE"))
-                .withMessageContaining("line 5 ends a certificate without a BEGIN line");
+                .withMessageContaining("the certificate ending at line 5 has no BEGIN line");
     }
 
     private static List<PemBlock> blocks(String file, String type) {

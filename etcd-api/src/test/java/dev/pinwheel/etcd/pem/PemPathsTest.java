@@ -39,8 +39,7 @@ class PemPathsTest {
                 assertThatIllegalArgumentException()
                         .as("%s: %s", kind, prefix + text)
                         .isThrownBy(() -> FileBytes.read(PemPaths.parse(prefix + text)))
-                        .withMessage("a certificate or key was given in place of a path;"
-                                + " write it to a file, and give the path of that file")
+                        .withMessage("expected a file path but got the contents of a certificate or key." + " Write the contents to a file and pass its path")
                         .withNoCause();
             }
         }

@@ -63,7 +63,7 @@ class PrivateKeysTest {
                 PemFile damaged = new PemFile("client.key", List.of(new PemBlock("EC PRIVATE KEY", start, 1)));
                 assertThatIllegalArgumentException()
                         .isThrownBy(() -> PrivateKeys.in(damaged))
-                        .withMessageContaining("damaged");
+                        .withMessageContaining("corrupt");
             }
         }
     }

@@ -71,7 +71,7 @@ class ProofsAndNamesTest {
         Tls tls = Tls.of(SSLContext.getDefault());
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> tls.withServerName(name))
-                .withMessageContaining("without scheme, port or *");
+                .withMessageContaining("without a scheme, port or wildcard");
     }
 
     @ParameterizedTest

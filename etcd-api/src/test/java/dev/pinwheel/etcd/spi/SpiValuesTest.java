@@ -79,7 +79,7 @@ class SpiValuesTest {
 
     @Test
     void headerNameWithoutValue_isRefused() {
-        assertThatThrownBy(() -> Headers.of("a", "1", "b")).hasMessageContaining("in pairs");
+        assertThatThrownBy(() -> Headers.of("a", "1", "b")).hasMessageContaining("name-value pairs");
     }
 
     @ParameterizedTest
@@ -107,11 +107,11 @@ class SpiValuesTest {
         assertThat(thread.getName()).startsWith("etcd-transport-");
         TransportConfig.Builder builder = TransportConfig.builder();
         assertThatThrownBy(() -> builder.maxConnectionsPerEndpoint(0).build())
-                .hasMessageContaining("maxConnectionsPerEndpoint is 0");
+                .hasMessageContaining("maxConnectionsPerEndpoint must be at least 1: 0");
         assertThatThrownBy(() -> TransportConfig.builder()
                         .connectTimeout(Duration.ofSeconds(-1))
                         .build())
-                .hasMessageContaining("connectTimeout is PT-1S");
+                .hasMessageContaining("connectTimeout must not be negative: PT-1S");
     }
 
     @Test // E9

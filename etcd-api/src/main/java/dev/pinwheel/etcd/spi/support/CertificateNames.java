@@ -76,7 +76,7 @@ public final class CertificateNames {
                             .toList();
         } catch (CertificateParsingException malformed) {
             SSLPeerUnverifiedException failure =
-                    new SSLPeerUnverifiedException("the names in the server's certificate cannot be read");
+                    new SSLPeerUnverifiedException("failed to parse the subject alternative names in the server's certificate");
             failure.initCause(malformed);
             throw failure;
         }
@@ -109,11 +109,9 @@ public final class CertificateNames {
 
     private static String describe(List<String> names, List<String> addresses) {
         if (names.isEmpty() && addresses.isEmpty()) {
-            return "it has no subject alternative names, and the common name does not count;"
-                    + " issue a certificate that has the host as a subject alternative name";
+            return "it has no subject alternative names, and the common name is ignored." + " Reissue the certificate with the host as a subject alternative name";
         }
         String all = Stream.concat(names.stream(), addresses.stream()).collect(Collectors.joining(", "));
-        return "it is valid for " + ServerText.printable(all)
-                + "; use one of these in the endpoint's address, or issue a certificate that has the host";
+        return "it is valid for " + ServerText.printable(all) + "; use one of these in the endpoint URL, or reissue the certificate to include the host";
     }
 }

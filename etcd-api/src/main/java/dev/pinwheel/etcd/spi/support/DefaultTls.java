@@ -20,7 +20,7 @@ public final class DefaultTls {
         try {
             return SSLContext.getDefault();
         } catch (NoSuchAlgorithmException unusable) {
-            String message = "the JVM's default TLS settings cannot be used; check the properties javax.net.ssl.*";
+            String message = "failed to load the JVM's default TLS settings. Check the javax.net.ssl.* system properties";
             throw new UncheckedIOException(message, new SSLException(message, unusable));
         }
     }

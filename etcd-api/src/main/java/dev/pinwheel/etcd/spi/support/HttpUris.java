@@ -51,10 +51,10 @@ public final class HttpUris {
     public static void requireHttp(URI uri) {
         String scheme = uri.getScheme();
         if (!"http".equalsIgnoreCase(scheme) && !"https".equalsIgnoreCase(scheme)) {
-            throw new IllegalArgumentException("scheme is " + scheme + "; give an http or https URI");
+            throw new IllegalArgumentException("URI scheme must be http or https: " + scheme);
         }
         if (host(uri).isEmpty()) {
-            throw new IllegalArgumentException("the URI has no host, or one that is not a host name");
+            throw new IllegalArgumentException("URI host is missing or invalid");
         }
     }
 

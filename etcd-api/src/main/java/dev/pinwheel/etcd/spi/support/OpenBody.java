@@ -38,7 +38,7 @@ final class OpenBody {
     }
 
     private void sendAll() {
-        SerialExchange.Stack to = requireNonNull(stack, "sent before attach");
+        SerialExchange.Stack to = requireNonNull(stack, "body was sent before attach() was called");
         int missed = 1;
         while (missed != 0) {
             for (Part part = unsent.poll(); part != null; part = unsent.poll()) {

@@ -66,15 +66,15 @@ public final class TransportFailures {
     public static String describe(Kind kind) {
         return switch (kind) {
             case CONNECT_FAILED -> "cannot connect";
-            case CONNECT_TIMEOUT -> "no connection within the connect timeout";
+            case CONNECT_TIMEOUT -> "timed out while connecting";
             case TLS -> "the TLS handshake failed";
-            case CAPACITY -> "a limit of this client was reached";
+            case CAPACITY -> "a client-side limit was reached";
             case UNPROCESSED -> "the server did not process the request";
             case CONNECTION_LOST -> "the connection was lost before the response was complete";
-            case PROTOCOL -> "the response is not proper HTTP";
+            case PROTOCOL -> "the response is not valid HTTP";
             case CANCELLED -> "the exchange was cancelled";
             case CLOSED -> "the transport was closed";
-            case LISTENER -> "the client failed to take the response";
+            case LISTENER -> "the client failed to process the response";
             case OTHER -> "the transport failed";
         };
     }
@@ -88,7 +88,7 @@ public final class TransportFailures {
     public static SSLException ofHandshake(Throwable failure) {
         return failure instanceof SSLException already
                 ? already
-                : new SSLException("the connection broke during the TLS handshake: " + failure, failure);
+                : new SSLException("the connection failed during the TLS handshake: " + failure, failure);
     }
 
     /** Returns the exception's message, or the name of its class if it has none. */

@@ -130,11 +130,10 @@ public final class AuthException extends RefusedException {
     private static String describe(String call, int status, String serverMessage, URI endpoint) {
         String remedy = "";
         if (status == UNAUTHORIZED) {
-            remedy = "; give the client the credentials of a user with the role root";
+            remedy = ". Use the credentials of a user with the root role";
         } else if (serverMessage.startsWith(NO_ROOT)) {
-            remedy = "; if there is one, the member has lost its quorum: look at its health";
+            remedy = ". If the root user exists, the member has lost quorum, so check its health";
         }
-        return call + " was refused: " + ServerText.printable(serverMessage) + remedy + " (status " + status + ", from "
-                + endpoint + ")";
+        return call + " was rejected: " + ServerText.printable(serverMessage) + " (status " + status + ", from " + endpoint + ")" + remedy;
     }
 }

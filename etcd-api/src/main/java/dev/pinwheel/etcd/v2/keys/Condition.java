@@ -18,15 +18,14 @@ final class Condition {
     static String prevValue(String value) {
         if (requireNonNull(value, "prevValue").isEmpty()) {
             throw new IllegalArgumentException(
-                    "prevValue is empty, and etcd cannot compare with an empty value; use prevIndex instead");
+                    "prevValue must not be empty, because etcd cannot compare against an empty value." + " Use prevIndex instead");
         }
         return value;
     }
 
     static OptionalLong prevIndex(OptionalLong index) {
         if (index.isPresent() && index.getAsLong() < 1) {
-            throw new IllegalArgumentException("prevIndex is " + index.getAsLong()
-                    + "; give a modifiedIndex, which is at least 1, or leave it out");
+            throw new IllegalArgumentException("prevIndex must be at least 1: " + index.getAsLong() + ". Pass a node's modifiedIndex, or omit prevIndex");
         }
         return index;
     }
@@ -34,12 +33,11 @@ final class Condition {
     static Duration ttl(Duration ttl) {
         if (requireNonNull(ttl, "ttl").isNegative() || ttl.isZero()) {
             throw new IllegalArgumentException(
-                    "ttl is " + ttl + "; give a time above zero, or leave it out for a key that does not expire");
+                    "ttl must be positive: " + ttl + ". Omit it for a key that does not expire");
         }
         if (ttl.compareTo(MAX_TTL) > 0) {
             throw new IllegalArgumentException(
-                    "ttl is " + ttl
-                            + ", which etcd cannot keep; give 200 years at the most, or leave it out for a key that does not expire");
+                    "ttl must be at most 200 years for etcd to store it: " + ttl + ". Omit it for a key that does not expire");
         }
         return ttl;
     }

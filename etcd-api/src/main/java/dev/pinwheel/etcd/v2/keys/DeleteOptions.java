@@ -26,7 +26,7 @@ public record DeleteOptions(Optional<String> prevValue, OptionalLong prevIndex, 
         Condition.prevIndex(prevIndex);
         if ((prevValue.isPresent() || prevIndex.isPresent()) && (isRecursive || isDir)) {
             throw new IllegalArgumentException(
-                    "prevValue and prevIndex compare files, so etcd would ignore dir and recursive beside them; leave one or the other out");
+                    "prevValue and prevIndex apply only to files," + " so they cannot be combined with dir or recursive, which etcd would ignore");
         }
     }
 

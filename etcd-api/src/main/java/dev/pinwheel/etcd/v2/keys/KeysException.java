@@ -95,11 +95,7 @@ public final class KeysException extends RefusedException {
     private static String describe(
             String call, int number, String serverMessage, String detail, long index, URI endpoint) {
         String remedy = number == ErrorCode.UNAUTHORIZED.number()
-                ? "; check the client's credentials and what the user's roles allow"
-                : "";
-        return call + " was refused: " + ServerText.printable(serverMessage)
-                + (detail.isEmpty() ? "" : ": " + ServerText.printable(detail)) + remedy + " (code " + number
-                + ", index "
-                + index + ", from " + endpoint + ")";
+                ? ". Check the client's credentials and the user's role permissions": "";
+        return call + " was rejected: " + ServerText.printable(serverMessage) + (detail.isEmpty() ? "" : ": " + ServerText.printable(detail)) + " (code " + number + ", index " + index + ", from " + endpoint + ")" + remedy;
     }
 }

@@ -36,6 +36,6 @@ public record KeysResponse(
     public Node node() {
         return nodeIfSent.orElseThrow(
                 () -> new IllegalStateException(
-                        "the answer has no node, because noValueOnSuccess was asked for; use index(), or leave that option out"));
+                        "the response has no node because noValueOnSuccess was set." + " Use index(), or remove that option"));
     }
 }

@@ -127,7 +127,7 @@ public sealed interface WatchEvent {
             requireNonNull(key, "key");
             if (before.isEmpty() && after.isEmpty()) {
                 throw new IllegalArgumentException(
-                        "before and after of " + key + " are both empty, which is no difference; give one of them");
+                        "before and after must not both be empty for key " + key);
             }
         }
     }

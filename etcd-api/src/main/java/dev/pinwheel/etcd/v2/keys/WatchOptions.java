@@ -31,7 +31,7 @@ public record WatchOptions(boolean isRecursive, Optional<WatchPosition> start, O
     private static void requireV2(WatchPosition position) {
         if (position.api() != ApiVersion.V2) {
             throw new IllegalArgumentException(
-                    position + " is a position of the v3 API, which counts differently; give one of a v2 watch");
+                    "a v2 watch cannot start from a v3 position: " + position + ". Use a position from the v2 API");
         }
     }
 

@@ -79,8 +79,7 @@ public final class MembersException extends RefusedException {
     }
 
     private static String describe(String call, int status, String serverMessage, URI endpoint) {
-        String remedy = status == UNAUTHORIZED ? "; give the client the credentials of a user with the role root" : "";
-        return call + " was refused: " + ServerText.printable(serverMessage) + remedy + " (status " + status + ", from "
-                + endpoint + ")";
+        String remedy = status == UNAUTHORIZED ? ". Use the credentials of a user with the root role": "";
+        return call + " was rejected: " + ServerText.printable(serverMessage) + " (status " + status + ", from " + endpoint + ")" + remedy;
     }
 }

@@ -125,6 +125,6 @@ public interface AsyncKv {
 
     private UnsupportedOperationException notImplemented(String method) {
         return new UnsupportedOperationException(
-                getClass().getName() + " does not implement " + method + "(); if it wraps a client, pass the call on");
+                getClass().getName() + " does not implement " + method + "(). If it wraps a client, delegate the call");
     }
 }

@@ -202,7 +202,7 @@ public final class Condition {
 
         private Condition with(Relation relation, long number) {
             if (target != Target.LEASE) {
-                Revisions.require(target + " to compare with", number);
+                Revisions.require(target + " comparison value", number);
             }
             return new Condition(new Parts(range, target, relation, number, NO_VALUE));
         }

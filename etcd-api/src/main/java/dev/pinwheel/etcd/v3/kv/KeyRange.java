@@ -25,17 +25,15 @@ public record KeyRange(Bytes start, Bytes end) {
         requireNonNull(end, "end");
         if (start.isEmpty()) {
             throw new IllegalArgumentException(
-                    "the key or prefix is empty; give at least one character, or KeyRange.all() for every key");
+                    "key or prefix must not be empty. Use KeyRange.all() to match every key");
         }
         if (!end.isEmpty() && end.compareTo(start) < 0) {
-            throw new IllegalArgumentException("the range starts at " + start + " and ends before that, at " + end
-                    + "; exchange the two, or leave the end empty for a range without end");
+            throw new IllegalArgumentException("range end " + end + " is before start " + start + ". Swap them, or use an empty end for no upper bound");
         }
         if (end.equals(FIRST_KEY)) {
             // etcd would interpret a range end of "\0" as open-ended.
             throw new IllegalArgumentException(
-                    "the range ends at the first possible key, so it has no keys; leave the end empty for a range"
-                            + " without end");
+                    "range end must not be the lowest possible key, because the range would be empty." + " Use an empty end for no upper bound");
         }
     }
 
@@ -84,7 +82,7 @@ public record KeyRange(Bytes start, Bytes end) {
      */
     public static KeyRange between(String start, String end) {
         if (requireNonNull(end, "end").isEmpty()) {
-            throw new IllegalArgumentException("the end is empty; give the first key after the range");
+            throw new IllegalArgumentException("end must not be empty. Pass the first key after the range");
         }
         return new KeyRange(Bytes.utf8(requireNonNull(start, "start")), Bytes.utf8(end));
     }

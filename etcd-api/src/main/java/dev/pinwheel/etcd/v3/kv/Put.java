@@ -34,14 +34,14 @@ public final class Put implements Operation {
 
         Options {
             if (requireNonNull(key, "key").isEmpty()) {
-                throw new IllegalArgumentException("the key is empty, which etcd refuses; give at least one character");
+                throw new IllegalArgumentException("key must not be empty");
             }
             if ((leaseId != 0 ? 1 : 0) + (ttl.isPresent() ? 1 : 0) + (keepsLease ? 1 : 0) > 1) {
                 throw new IllegalArgumentException(
-                        "a key has at most one lease; use only one of withLease, withTtl and keepLease");
+                        "a key can have at most one lease. Use only one of withLease, withTtl and keepLease");
             }
             if (ttl.isPresent() && (ttl.get().isNegative() || ttl.get().isZero())) {
-                throw new IllegalArgumentException("ttl is " + ttl.get() + "; give a time above zero");
+                throw new IllegalArgumentException("ttl must be positive: " + ttl.get());
             }
         }
     }

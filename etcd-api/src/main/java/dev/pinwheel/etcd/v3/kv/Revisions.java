@@ -11,8 +11,7 @@ record Revisions(long min, long max) {
 
     static Revisions between(long min, long max) {
         if (min < 0 || max < min || max == 0) {
-            throw new IllegalArgumentException("the revisions are " + min + " to " + max
-                    + "; give a first one of 0 or more, and a last one of at least 1 that is not below the first");
+            throw new IllegalArgumentException("revision range must satisfy 0 <= min <= max and max >= 1: min=" + min + ", max=" + max);
         }
         return new Revisions(min, max);
     }
@@ -20,7 +19,7 @@ record Revisions(long min, long max) {
     static long require(String name, long revision) {
         if (revision < 0) {
             throw new IllegalArgumentException(
-                    name + " is " + revision + "; give that of a response, which is never negative");
+                    name + " must not be negative: " + revision);
         }
         return revision;
     }

@@ -158,7 +158,7 @@ public final class Txn implements Operation {
                 return read;
             }
             throw new IllegalArgumentException(
-                    "operation " + index + " is not a read; give the index of a Get, or use results()");
+                    "operation " + index + " is not a read. Pass the index of a Get, or use results()");
         }
     }
 }

@@ -54,11 +54,11 @@ final class WrittenKeys {
 
     private void put(Bytes key) {
         if (!puts.add(key)) {
-            throw new IllegalArgumentException("the transaction writes " + key + " twice in one branch; write it once");
+            throw new IllegalArgumentException("a transaction must not write " + key + " twice in the same branch");
         }
         if (deletes.stream().anyMatch(range -> range.contains(key))) {
             throw new IllegalArgumentException(
-                    "the transaction writes and deletes " + key + " in one branch; leave one of the two out");
+                    "a transaction must not both write and delete " + key + " in the same branch");
         }
     }
 }

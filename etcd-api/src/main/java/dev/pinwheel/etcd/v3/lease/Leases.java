@@ -67,7 +67,7 @@ public interface Leases {
      */
     @CheckReturnValue
     default Session openSession(Duration ttl) {
-        throw new UnsupportedOperationException("this implementation of Leases has no sessions");
+        throw new UnsupportedOperationException("this Leases implementation does not support openSession()");
     }
 
     /** Grants a lease and keeps it alive. */
@@ -194,7 +194,7 @@ public interface Leases {
          * }</pre>
          */
         default WatchPosition position() {
-            throw new UnsupportedOperationException("this registration does not know its position");
+            throw new UnsupportedOperationException("this Registration implementation does not support position()");
         }
 
         /**

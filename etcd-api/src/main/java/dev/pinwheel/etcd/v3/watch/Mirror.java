@@ -69,7 +69,7 @@ public interface Mirror extends AutoCloseable {
      */
     default Contents contents() {
         throw new UnsupportedOperationException(
-                getClass().getName() + " does not implement contents(); if it wraps a mirror, pass the call on");
+                getClass().getName() + " does not implement contents(). If it wraps a mirror, delegate the call");
     }
 
     /**
@@ -132,7 +132,7 @@ public interface Mirror extends AutoCloseable {
      */
     default CompletableFuture<Void> onKeyChanges(Consumer<Changes> listener) {
         throw new UnsupportedOperationException(
-                getClass().getName() + " does not implement onKeyChanges(); if it wraps a mirror, pass the call on");
+                getClass().getName() + " does not implement onKeyChanges(). If it wraps a mirror, delegate the call");
     }
 
     /**

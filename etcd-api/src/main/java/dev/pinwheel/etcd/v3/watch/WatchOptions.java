@@ -71,7 +71,7 @@ public final class WatchOptions {
         requireNonNull(position, "position");
         if (position.api() != ApiVersion.V3) {
             throw new IllegalArgumentException(
-                    position + " is a position of the v2 API, which counts differently; give one of the v3 API");
+                    "a v3 watch cannot start from a v2 position: " + position + ". Use a position from the v3 API");
         }
         return new WatchOptions(Optional.of(position), Set.of());
     }
@@ -127,7 +127,7 @@ public final class WatchOptions {
         more.addAll(choices);
         if (more.containsAll(Set.of(Choice.WITHOUT_PUTS, Choice.WITHOUT_DELETES))) {
             throw new IllegalArgumentException(
-                    "a watch without puts and without deletes has no events; leave out only one of the two");
+                    "a watch cannot exclude both puts and deletes, because it would receive no events");
         }
         return new WatchOptions(start, more);
     }

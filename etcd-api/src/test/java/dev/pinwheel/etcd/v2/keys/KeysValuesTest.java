@@ -22,18 +22,18 @@ class KeysValuesTest {
     void ttlOutOfRange_isRefusedWithAFix(Duration ttl) {
         assertThatThrownBy(() -> SetOptions.ttl(ttl))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("ttl is " + ttl)
-                .hasMessageContaining("leave it out");
+                .hasMessageStartingWith("ttl must be ")
+                .hasMessageContaining(": " + ttl + ". Omit it");
         assertThatThrownBy(() -> SetOptions.refresh(ttl)).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> CreateInOrderOptions.ttl(ttl)).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test // E8
     void conditionThatEtcdIgnores_isRefusedWithAFix() {
-        assertThatThrownBy(() -> SetOptions.prevValue("")).hasMessageContaining("use prevIndex instead");
-        assertThatThrownBy(() -> DeleteOptions.prevValue("")).hasMessageContaining("use prevIndex instead");
-        assertThatThrownBy(() -> SetOptions.prevIndex(0)).hasMessageContaining("prevIndex is 0");
-        assertThatThrownBy(() -> DeleteOptions.prevIndex(-1)).hasMessageContaining("prevIndex is -1");
+        assertThatThrownBy(() -> SetOptions.prevValue("")).hasMessageContaining("Use prevIndex instead");
+        assertThatThrownBy(() -> DeleteOptions.prevValue("")).hasMessageContaining("Use prevIndex instead");
+        assertThatThrownBy(() -> SetOptions.prevIndex(0)).hasMessageContaining("prevIndex must be at least 1: 0");
+        assertThatThrownBy(() -> DeleteOptions.prevIndex(-1)).hasMessageContaining("prevIndex must be at least 1: -1");
     }
 
     @Test // E8
@@ -42,11 +42,11 @@ class KeysValuesTest {
         assertThatThrownBy(() -> create.withPrevValue("x")).hasMessageContaining("etcd would ignore");
         assertThatThrownBy(() -> create.withPrevIndex(1)).hasMessageContaining("etcd would ignore");
         assertThatThrownBy(() -> SetOptions.refresh(Duration.ofSeconds(1)).withPrevExist(PrevExist.NO))
-                .hasMessageContaining("etcd would ignore refresh");
-        assertThatThrownBy(() -> SetOptions.dir().withPrevIndex(1)).hasMessageContaining("etcd would ignore dir");
+                .hasMessageContaining("refresh, which etcd would ignore");
+        assertThatThrownBy(() -> SetOptions.dir().withPrevIndex(1)).hasMessageContaining("dir, which etcd would ignore");
         assertThatThrownBy(() -> new SetOptions(
                         Optional.empty(), OptionalLong.empty(), PrevExist.YES, Optional.empty(), true, false, false))
-                .hasMessageContaining("refresh has no ttl");
+                .hasMessageContaining("refresh requires a new ttl");
         assertThatThrownBy(() -> DeleteOptions.dir().withPrevIndex(1)).hasMessageContaining("etcd would ignore");
         assertThatThrownBy(() -> DeleteOptions.recursive().withPrevValue("x"))
                 .hasMessageContaining("etcd would ignore");
@@ -108,7 +108,7 @@ class KeysValuesTest {
 
         assertThat(refused)
                 .hasMessage(
-                        "PUT /v2/keys/foo was refused: Compare failed: [a != b] (code 101, index 9, from http://a:2379)");
+                        "PUT /v2/keys/foo was rejected: Compare failed: [a != b] (code 101, index 9, from http://a:2379)");
         assertThat(refused.isCompareFailed()).isTrue();
         assertThat(refused.isKeyNotFound()).isFalse();
         assertThat(refused.isNodeExists()).isFalse();

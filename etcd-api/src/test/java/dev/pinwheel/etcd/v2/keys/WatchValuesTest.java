@@ -61,11 +61,11 @@ class WatchValuesTest {
     @Test // E8
     void invalidPosition_isRefusedWithAFix() {
         assertThatThrownBy(() -> new WatchPosition(ApiVersion.V2, "C1", 0))
-                .hasMessageContaining("lower-case hexadecimal");
-        assertThatThrownBy(() -> new WatchPosition(ApiVersion.V2, "c1", -1)).hasMessageContaining("revision is -1");
-        assertThatThrownBy(() -> WatchOptions.after(-7)).hasMessageContaining("revision is -7");
+                .hasMessageContaining("lowercase hex digits");
+        assertThatThrownBy(() -> new WatchPosition(ApiVersion.V2, "c1", -1)).hasMessageContaining("revision is out of range: -1");
+        assertThatThrownBy(() -> WatchOptions.after(-7)).hasMessageContaining("revision is out of range: -7");
         assertThatThrownBy(() -> WatchOptions.from(new WatchPosition(ApiVersion.V3, "c1", 1)))
-                .hasMessageContaining("v3:c1@1 is a position of the v3 API");
+                .hasMessageContaining("cannot start from a v3 position: v3:c1@1");
     }
 
     @Test
@@ -112,7 +112,7 @@ class WatchValuesTest {
                 .hasToString("Gap[6 to 9: HISTORY_CLEARED, Node[/foo: \"v\", created 3, modified 3], 1 differences,"
                         + " from http://a:2379]");
         assertThatThrownBy(() -> new WatchEvent.Difference("/foo", Optional.empty(), Optional.empty()))
-                .hasMessageContaining("both empty");
+                .hasMessageContaining("must not both be empty");
     }
 
     private static WatchGapException copyOf(WatchGapException exception) throws Exception {

@@ -38,12 +38,12 @@ class KeyRangeTest {
 
     @Test
     void unusableRange_isRefusedWithAFix() {
-        assertRefused(() -> KeyRange.key(""), "give at least one character");
+        assertRefused(() -> KeyRange.key(""), "key or prefix must not be empty");
         assertRefused(() -> KeyRange.prefix(""), "KeyRange.all()");
-        assertRefused(() -> KeyRange.between("b", "a"), "starts at \"b\" and ends before that");
-        assertRefused(() -> KeyRange.between("a", ""), "the end is empty");
+        assertRefused(() -> KeyRange.between("b", "a"), "end \"a\" is before start \"b\"");
+        assertRefused(() -> KeyRange.between("a", ""), "end must not be empty");
         // etcd would take this for all keys, and a deletion would remove everything.
-        assertRefused(() -> KeyRange.between("\0", "\0"), "has no keys");
+        assertRefused(() -> KeyRange.between("\0", "\0"), "the range would be empty");
     }
 
     @Test

@@ -17,15 +17,15 @@ class OperationsTest {
     @Test
     void unusableOptions_areRefusedWithAFix() {
         Get get = Get.key("a");
-        assertRefused(() -> get.limit(0), "limit is 0");
-        assertRefused(() -> get.atRevision(-1), "revision is -1");
+        assertRefused(() -> get.limit(0), "limit must be at least 1: 0");
+        assertRefused(() -> get.atRevision(-1), "revision must not be negative: -1");
         assertRefused(() -> get.modifiedBetween(5, 4), "5 to 4");
-        assertRefused(() -> get.createdBetween(0, 0), "at least 1");
+        assertRefused(() -> get.createdBetween(0, 0), "max >= 1");
         assertRefused(() -> get.createdBetween(-1, 4), "-1 to 4");
-        assertRefused(() -> Put.of("", "1"), "the key is empty");
-        assertRefused(() -> Put.of("a", "1").withLease(7).keepLease(), "a key has at most one lease");
-        assertRefused(() -> Put.keepValue(""), "the key is empty");
-        assertRefused(() -> Condition.modRevision("a").is(-1), "MOD_REVISION to compare with is -1");
+        assertRefused(() -> Put.of("", "1"), "key must not be empty");
+        assertRefused(() -> Put.of("a", "1").withLease(7).keepLease(), "a key can have at most one lease");
+        assertRefused(() -> Put.keepValue(""), "key must not be empty");
+        assertRefused(() -> Condition.modRevision("a").is(-1), "MOD_REVISION comparison value must not be negative: -1");
         assertThat(Condition.lease("a").is(-1).number()).isEqualTo(-1);
     }
 

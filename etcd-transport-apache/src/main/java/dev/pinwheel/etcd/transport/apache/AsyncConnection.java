@@ -89,12 +89,12 @@ final class AsyncConnection extends ClientHttp1StreamDuplexer {
         public @Nullable HttpResponse parse(SessionInputBuffer input, boolean endOfStream)
                 throws IOException, HttpException {
             if (input.hasData() && !expected) {
-                throw new IOException("the server sent bytes that no request had asked for");
+                throw new IOException("the server sent unsolicited data");
             }
             begun |= input.hasData();
             HttpResponse head = parser.parse(input, false);
             if (head == null && begun && endOfStream) {
-                throw new ConnectionClosedException("the connection ended within the head of the response");
+                throw new ConnectionClosedException("the connection closed before the response headers were complete");
             }
             return head;
         }
@@ -139,7 +139,7 @@ final class AsyncConnection extends ClientHttp1StreamDuplexer {
         public int read(ByteBuffer destination) throws IOException {
             int count = super.read(destination);
             if (count == 0 && ended && !isCompleted()) {
-                throw new ConnectionClosedException("the connection ended before the last chunk of the response");
+                throw new ConnectionClosedException("the connection closed before the last chunk of the response");
             }
             return count;
         }

@@ -133,7 +133,7 @@ final class ClassicConnection extends DefaultBHttpClientConnection implements Ma
         public int read(byte[] bytes, int offset, int length) throws IOException {
             int count = super.read(bytes, offset, length);
             if (count < 0) {
-                throw new ConnectionClosedException("the connection ended before the response was complete");
+                throw new ConnectionClosedException("the connection closed before the response was complete");
             }
             return count;
         }

@@ -111,10 +111,10 @@ final class ClassicConnector implements HttpClientConnectionOperator {
         } catch (ExecutionException failure) {
             throw failure.getCause() instanceof IOException unknown ? unknown : new IOException(failure.getCause());
         } catch (CancellationException ended) {
-            throw new IOException("the exchange was ended during the look-up", ended);
+            throw new IOException("the exchange was aborted during the DNS lookup", ended);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted during the look-up");
+            throw new InterruptedIOException("interrupted during the DNS lookup");
         }
     }
 
@@ -123,7 +123,7 @@ final class ClassicConnector implements HttpClientConnectionOperator {
     public void upgrade(ManagedHttpClientConnection connection, HttpHost host, HttpContext context) throws IOException {
         Socket tunnel = connection.getSocket();
         if (tunnel == null) {
-            throw new ConnectionClosedException("the tunnel through the proxy was closed");
+            throw new ConnectionClosedException("the proxy tunnel was closed");
         }
         connection.bind(tls.upgrade(tunnel, host.getHostName(), host.getPort(), null, context), tunnel);
     }

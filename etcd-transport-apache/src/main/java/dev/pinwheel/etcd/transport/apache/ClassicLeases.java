@@ -61,7 +61,7 @@ final class ClassicLeases implements HttpClientConnectionManager {
     private HttpClientConnectionManager poolOf(ConnectionEndpoint endpoint) throws IOException {
         HttpClientConnectionManager pool = leased.get(endpoint);
         if (pool == null) {
-            throw new IOException("the exchange was ended before it had a connection");
+            throw new IOException("the exchange was aborted before it acquired a connection");
         }
         return pool;
     }

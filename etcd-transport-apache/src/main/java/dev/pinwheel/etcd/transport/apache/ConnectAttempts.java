@@ -120,7 +120,7 @@ final class ConnectAttempts {
 
         @Override
         public void cancelled() {
-            failed(new ConnectionClosedException("HttpClient gave the connection up"));
+            failed(new ConnectionClosedException("HttpClient cancelled the connection attempt"));
         }
 
         private void timedOut() {

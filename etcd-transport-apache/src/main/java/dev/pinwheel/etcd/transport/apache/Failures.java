@@ -26,13 +26,13 @@ record Failures(URI asked) {
 
     /** Returns the exception that keeps HttpClient from sending the request of an exchange that has ended. */
     static IOException endedBeforeSending() {
-        return new IOException("the exchange was ended before its request was sent");
+        return new IOException("the exchange was aborted before its request was sent");
     }
 
     /** Returns the exception that keeps HttpClient from sending a request again. */
     static IOException secondSending() {
         return new IOException(
-                "a customizer tried to repeat the request, which the server may have processed; remove its retries");
+                "a customizer tried to retry a request that the server may have processed." + " Disable retries in the customizer");
     }
 
     /**

@@ -90,7 +90,7 @@ final class Http2Connector implements AsyncClientConnectionOperator {
 
     @Override
     public void upgrade(ManagedAsyncClientConnection connection, HttpHost host, @Nullable Object attachment) {
-        throw new UnsupportedOperationException("there are no tunnels over HTTP/2");
+        throw new UnsupportedOperationException("tunneling is not supported over HTTP/2");
     }
 
     void closeIdle(TimeValue limit) {

@@ -80,7 +80,7 @@ final class NativeClient {
     private static void log(Exception failure, BooleanSupplier isClosed) {
         if (!isClosed.getAsBoolean()) { // HttpCore's I/O threads can fail when their client is closed.
             System.getLogger(NativeClient.class.getName())
-                    .log(System.Logger.Level.ERROR, "an I/O thread of HttpCore failed", failure);
+                    .log(System.Logger.Level.ERROR, "an HttpCore I/O thread failed", failure);
         }
     }
 

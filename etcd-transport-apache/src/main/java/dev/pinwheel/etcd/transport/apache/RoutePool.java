@@ -43,7 +43,7 @@ final class RoutePool implements RoutePools.Pool {
             return pool;
         }
         throw new IllegalStateException(
-                "a customizer has changed the user token of the context, which this transport needs");
+                "a customizer changed the HTTP context's user token, which this transport relies on");
     }
 
     AsyncClientConnectionManager asynchronous() {

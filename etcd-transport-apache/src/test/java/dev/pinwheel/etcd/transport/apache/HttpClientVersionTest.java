@@ -39,10 +39,10 @@ class HttpClientVersionTest {
 
     @ParameterizedTest
     @CsvSource({
-        "5.4.4, 5.3.4, '" + CLIENT + " has the version 5.4.4 on the class path, but this transport needs 5.5 to 5.7'",
+        "5.4.4, 5.3.4, '" + CLIENT + " 5.4.4 is on the class path, but this transport needs 5.5 to 5.7'",
         "5.8, 5.5, '" + CLIENT + " 5.8 is newer than'",
-        "5.6.5, 5.3.4, '" + CORE + " has the version 5.3.4 on the class path, but httpclient5 5.6.5 needs 5.4 to 5.5'",
-        "5.7, 5.4.4, '" + CORE + " has the version 5.4.4 on the class path, but httpclient5 5.7 needs 5.5'",
+        "5.6.5, 5.3.4, '" + CORE + " 5.3.4 is on the class path, but httpclient5 5.6.5 needs 5.4 to 5.5'",
+        "5.7, 5.4.4, '" + CORE + " 5.4.4 is on the class path, but httpclient5 5.7 needs 5.5'",
         "5.6.5, 5.6, '" + CORE + " 5.6 is newer than'"
     })
     void anotherVersion_isRefused(String client, String core, String message) throws Exception {
@@ -76,7 +76,7 @@ class HttpClientVersionTest {
             assertThatIllegalStateException()
                     .isThrownBy(() -> HttpClientVersion.check(Http2.PRIOR_KNOWLEDGE, loader))
                     .withMessageStartingWith(
-                            CORE + " has the version 5.4.4 on the class path, but httpcore5-h2 5.5.1 needs 5.5;");
+                            CORE + " 5.4.4 is on the class path, but httpcore5-h2 5.5.1 needs 5.5. ");
         }
     }
 
@@ -87,7 +87,7 @@ class HttpClientVersionTest {
             assertThatIllegalStateException()
                     .isThrownBy(() -> HttpClientVersion.check(Http2.PRIOR_KNOWLEDGE, loader))
                     .withMessageStartingWith(
-                            H2 + " has the version " + h2 + " on the class path, but HTTP/2 needs 5.3.4 to 5.5;");
+                            H2 + " " + h2 + " is on the class path, but HTTP/2 needs 5.3.4 to 5.5. ");
         }
     }
 

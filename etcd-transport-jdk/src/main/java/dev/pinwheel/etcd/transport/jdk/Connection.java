@@ -101,7 +101,7 @@ final class Connection {
     void cancel(Stream stream) {
         if (remove(stream, End.CANCELLATION)) {
             if (output.isUnread()) {
-                fail(new StreamEndedException("the server does not read its requests"));
+                fail(new StreamEndedException("the server is not reading requests"));
             }
             writer.flush();
             if (streams.isEmpty()) {
@@ -176,13 +176,13 @@ final class Connection {
                 throw new SocketTimeoutException(
                         dispatcher.hasSettings()
                                 ? "the server allows no requests: its MAX_CONCURRENT_STREAMS is 0"
-                                : "no HTTP/2 settings within " + timeout + " ms");
+                                : "timed out after " + timeout + " ms waiting for the server's HTTP/2 SETTINGS frame");
             }
             writer.flushAsReader(false);
             socket.read(timeout == 0 ? 0 : left, frames, writer);
         }
         if (isLeaving) {
-            throw new EOFException("the server takes no requests");
+            throw new EOFException("the server is not accepting new requests");
         }
         socket.useDirectMemory();
     }
@@ -205,7 +205,7 @@ final class Connection {
             }
             boolean isDue = isLeaving || pool.isRetired() || (idleTimeout > 0 && idle >= idleTimeout);
             if (isDue && output.closeIfIdle()) {
-                fail(new EOFException("the connection was idle"));
+                fail(new EOFException("the connection was closed because it was idle"));
                 return;
             }
             boolean isQuiet = seen == batches.get();

@@ -27,7 +27,7 @@ final class ConnectionThreads implements ThreadFactory {
 
     @Override
     public Thread newThread(Runnable task) {
-        Thread thread = requireNonNull(factory.newThread(task), "the factory gave no thread");
+        Thread thread = requireNonNull(factory.newThread(task), "the thread factory returned null");
         synchronized (this) {
             threads.add(thread);
         }

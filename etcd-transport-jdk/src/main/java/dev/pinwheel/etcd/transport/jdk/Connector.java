@@ -140,7 +140,7 @@ final class Connector {
                 break;
             }
         }
-        throw last == null ? new IOException("the name has no address") : last;
+        throw last == null ? new IOException("the hostname did not resolve to any address") : last;
     }
 
     private Wire secure(SocketChannel channel, int port) throws IOException {
@@ -181,7 +181,7 @@ final class Connector {
     private void await(SocketChannel channel, int operation, long deadline) throws IOException {
         long left = deadline - System.nanoTime();
         if (left <= 0) {
-            throw new SocketTimeoutException("no answer within " + Timeouts.millis(config.connectTimeout()) + " ms");
+            throw new SocketTimeoutException("no response within " + Timeouts.millis(config.connectTimeout()) + " ms");
         }
         SelectionKey key = channel.register(selector, operation);
         if (!isGivenUp.getAsBoolean()) {

@@ -72,7 +72,7 @@ final class FrameDispatcher implements FrameReader.Handler {
         Stream stream = streams.get(id);
         if (stream != null) {
             Kind kind = code == Frames.REFUSED_STREAM && !stream.hasHead() ? Kind.UNPROCESSED : Kind.CONNECTION_LOST;
-            String reason = "the server has reset the stream with " + Frames.errorName(code);
+            String reason = "the server reset the stream with " + Frames.errorName(code);
             connection.fail(stream, new Failure(kind, new StreamEndedException(reason)));
         }
     }
@@ -96,8 +96,7 @@ final class FrameDispatcher implements FrameReader.Handler {
 
     @Override
     public void goAway(int lastStream, int code, String details) {
-        String reason = "the server has ended the connection with GOAWAY and " + Frames.errorName(code)
-                + (details.isEmpty() ? "" : ": " + ServerText.printable(details));
+        String reason = "the server closed the connection with GOAWAY (" + Frames.errorName(code) + ")" + (details.isEmpty() ? "" : ": " + ServerText.printable(details));
         connection.goAway(lastStream, new StreamEndedException(reason));
     }
 

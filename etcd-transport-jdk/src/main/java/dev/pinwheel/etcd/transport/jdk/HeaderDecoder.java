@@ -43,10 +43,10 @@ final class HeaderDecoder {
             repeated.put(key, block);
             return block;
         } catch (BufferUnderflowException cut) {
-            throw new Http2Exception("a header block ends within a field");
+            throw new Http2Exception("truncated header block");
         } catch (IllegalArgumentException malformed) {
             throw new Http2Exception(
-                    "a malformed header: " + ServerText.printable(String.valueOf(malformed.getMessage())));
+                    "malformed header: " + ServerText.printable(String.valueOf(malformed.getMessage())));
         }
     }
 
@@ -64,14 +64,14 @@ final class HeaderDecoder {
             Entry entry = next(first, in);
             left -= entry.size();
             if (left < 0) {
-                throw new Http2Exception("headers of more than " + MAX_LIST + " bytes");
+                throw new Http2Exception("response headers exceed " + MAX_LIST + " bytes");
             }
             if (!entry.name().startsWith(":")) {
                 fields.add(new Headers.Field(entry.name(), entry.value()));
             } else if (entry.name().equals(":status") && status == 0 && fields.isEmpty()) {
                 status = status(entry.value());
             } else {
-                throw new Http2Exception("an unexpected pseudo-header in a response");
+                throw new Http2Exception("unexpected pseudo-header in the response");
             }
         }
         return new Block(status, new Headers(fields));
@@ -79,7 +79,7 @@ final class HeaderDecoder {
 
     private static int status(String text) throws Http2Exception {
         if (text.length() != 3 || !text.chars().allMatch(c -> c >= '0' && c <= '9') || text.charAt(0) == '0') {
-            throw new Http2Exception("a response whose status is not a number of three digits");
+            throw new Http2Exception("response status is not a three-digit number");
         }
         return Integer.parseInt(text);
     }
@@ -123,7 +123,7 @@ final class HeaderDecoder {
         int shift = 0;
         do {
             if (shift > MAX_NUMBER_SHIFT) {
-                throw new Http2Exception("a header with a number of more than 28 bits");
+                throw new Http2Exception("HPACK integer exceeds 28 bits");
             }
             next = in.get();
             value += (next & 0x7f) << shift;

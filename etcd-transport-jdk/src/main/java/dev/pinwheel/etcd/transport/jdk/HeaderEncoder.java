@@ -61,7 +61,7 @@ final class HeaderEncoder {
             String name = headers.get(i).name();
             requireLatin("the header " + name, headers.get(i).value());
             if (NOT_IN_HTTP2.contains(name.toLowerCase(Locale.ROOT))) {
-                throw new IllegalArgumentException("HTTP/2 has no header " + name + "; leave it out");
+                throw new IllegalArgumentException("HTTP/2 does not allow the " + name + " header. Remove it");
             }
         }
     }
@@ -69,7 +69,7 @@ final class HeaderEncoder {
     private static void requireLatin(String what, String text) {
         for (int i = 0; i < text.length(); i++) {
             if (text.charAt(i) > 0xff) {
-                throw new IllegalArgumentException(what + " has characters that HTTP cannot carry; encode them");
+                throw new IllegalArgumentException(what + " contains characters that HTTP does not allow. Encode them first");
             }
         }
     }

@@ -96,7 +96,7 @@ final class HeaderTable {
     Entry get(int index) throws Http2Exception {
         Entry entry = index > FIXED_FIELDS ? recent(index - FIXED_FIELDS) : index > 0 ? FIXED.get(index - 1) : null;
         if (entry == null) {
-            throw new Http2Exception("a header refers to field " + index + ", which does not exist");
+            throw new Http2Exception("invalid HPACK table index: " + index);
         }
         return entry;
     }
@@ -122,7 +122,7 @@ final class HeaderTable {
     void resize(int newLimit) throws Http2Exception {
         if (newLimit > Frames.HEADER_TABLE) {
             throw new Http2Exception(
-                    "a header table of " + newLimit + " bytes; at most " + Frames.HEADER_TABLE + " are allowed");
+                    "HPACK table size of " + newLimit + " bytes exceeds the maximum of " + Frames.HEADER_TABLE);
         }
         limit = newLimit;
         evict();

@@ -55,12 +55,12 @@ final class Huffman {
                     code = 0;
                     length = 0;
                 } else if (length == MAX_CODE_LENGTH) {
-                    throw new Http2Exception("a compressed header contains the end of the text");
+                    throw new Http2Exception("Huffman-encoded header contains the EOS symbol");
                 }
             }
         }
         if (length >= Byte.SIZE || code != (1 << length) - 1) {
-            throw new Http2Exception("a compressed header ends within a character");
+            throw new Http2Exception("Huffman-encoded header is truncated or has invalid padding");
         }
         return new String(text, 0, count, ISO_8859_1);
     }

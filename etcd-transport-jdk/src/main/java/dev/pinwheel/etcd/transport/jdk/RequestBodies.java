@@ -81,7 +81,7 @@ final class RequestBodies {
 
     private static void requireWindow(long size) throws Http2Exception {
         if (size > Integer.MAX_VALUE) {
-            throw new Http2Exception("a window of " + size + " bytes, which is more than HTTP/2 allows");
+            throw new Http2Exception("flow-control window of " + size + " bytes exceeds the HTTP/2 maximum");
         }
     }
 }

@@ -53,12 +53,12 @@ final class SocketReader implements SocketWriter.Reader {
      * @param millis the timeout, or 0 for no timeout
      */
     void read(long millis, FrameReader frames, SocketWriter writer) throws IOException {
-        Wire from = requireNonNull(wire, "read before the connection is made");
+        Wire from = requireNonNull(wire, "cannot read before the connection is established");
         if (!from.hasUnread()) {
             requireNonNull(selector).select(ready -> resume(ready, writer), millis);
         }
         if (from.read(input) < 0) {
-            throw new EOFException("the server has closed the connection");
+            throw new EOFException("the server closed the connection");
         }
         input.flip();
         frames.read(input);

@@ -80,13 +80,13 @@ final class TlsWire implements Wire {
         SSLEngineResult result =
                 engine.unwrap(arrived, ByteBuffer.allocate(engine.getSession().getApplicationBufferSize()));
         if (result.getStatus() == Status.CLOSED) {
-            throw new EOFException("the server has ended the handshake");
+            throw new EOFException("the server aborted the handshake");
         }
         if (result.getStatus() == Status.BUFFER_UNDERFLOW) {
             // Call this even if input is available, because it checks the deadline.
             waiting.await(SelectionKey.OP_READ);
             if (fill() < 0) {
-                throw new EOFException("the server has closed the connection");
+                throw new EOFException("the server closed the connection");
             }
         }
     }
@@ -125,7 +125,7 @@ final class TlsWire implements Wire {
                 case OK -> {
                     runTasks();
                     if (result.bytesProduced() == 0 && needsWrite() && ++unanswered > MAX_UNANSWERED) {
-                        throw new Http2Exception("the server asks for new TLS keys, and does not read the answers");
+                        throw new Http2Exception("the server keeps requesting TLS key updates without reading the responses");
                     }
                 }
             }
@@ -168,7 +168,7 @@ final class TlsWire implements Wire {
             runTasks();
             if (result.getStatus() == Status.CLOSED) {
                 flush();
-                throw new EOFException("TLS has ended");
+                throw new EOFException("the TLS session is closed");
             }
         }
         return false;

@@ -124,23 +124,23 @@ class FrameReaderTest {
 
     @ParameterizedTest
     @CsvSource({
-        "004001 00 00 00000001, a frame of 16385 bytes",
-        "485454 50 2f 312e3120, answers in HTTP/1",
-        "000001 00 00 00000000 61, type 0 with 1 bytes on stream 0",
-        "000001 00 08 00000001 01, more padding than payload",
-        "000000 00 08 00000001, more padding than payload",
-        "000001 01 24 00000001 88, type 1 with 1 bytes",
-        "000000 09 04 00000001, wrong place",
-        "000001 01 00 00000001 88 000000 09 04 00000003, wrong place",
-        "000001 01 00 00000001 88 000001 00 00 00000001 61, wrong place",
-        "000003 03 00 00000001 000000, type 3 with 3 bytes",
-        "000004 03 00 00000000 00000000, on stream 0",
-        "000005 04 00 00000000 0000000000, type 4 with 5 bytes",
-        "000006 04 01 00000000 000000000000, type 4 with 6 bytes",
-        "000001 06 00 00000000 00, type 6 with 1 bytes",
-        "000004 07 00 00000000 00000000, type 7 with 4 bytes",
-        "000003 08 00 00000000 000000, type 8 with 3 bytes",
-        "000004 05 04 00000001 00000002, pushed response"
+        "004001 00 00 00000001, frame of 16385 bytes",
+        "485454 50 2f 312e3120, responded with HTTP/1",
+        "000001 00 00 00000000 61, 'type 0, length 1, stream 0'",
+        "000001 00 08 00000001 01, padding exceeds the payload",
+        "000000 00 08 00000001, padding exceeds the payload",
+        "000001 01 24 00000001 88, 'type 1, length 1,'",
+        "000000 09 04 00000001, unexpected HTTP/2 frame",
+        "000001 01 00 00000001 88 000000 09 04 00000003, unexpected HTTP/2 frame",
+        "000001 01 00 00000001 88 000001 00 00 00000001 61, unexpected HTTP/2 frame",
+        "000003 03 00 00000001 000000, 'type 3, length 3,'",
+        "000004 03 00 00000000 00000000, stream 0",
+        "000005 04 00 00000000 0000000000, 'type 4, length 5,'",
+        "000006 04 01 00000000 000000000000, 'type 4, length 6,'",
+        "000001 06 00 00000000 00, 'type 6, length 1,'",
+        "000004 07 00 00000000 00000000, 'type 7, length 4,'",
+        "000003 08 00 00000000 000000, 'type 8, length 3,'",
+        "000004 05 04 00000001 00000002, server push"
     })
     void malformedFrame_isRefused(String hex, String reason) {
         assertThatExceptionOfType(Http2Exception.class)
@@ -164,7 +164,7 @@ class FrameReaderTest {
                         reader.read(ByteBuffer.wrap(more));
                     }
                 })
-                .withMessageContaining("a header block of more than 278528 bytes");
+                .withMessageContaining("header block exceeds 278528 bytes");
     }
 
     @Provide

@@ -57,17 +57,17 @@ class HeaderDecoderTest {
 
     @ParameterizedTest
     @CsvSource({
-        "80, does not exist",
-        "be, does not exist",
-        "ff ff ff ff ff 0f, more than 28 bits",
-        "3f e2 1f, at most 4096",
-        "88 00 01, ends within a field",
-        "88 00 01 61 05 31, ends within a field",
-        "88 00 01 61 81 00, ends within a character",
-        "88 00 01 61 84 ff ff ff ff, end of the text",
+        "80, invalid HPACK table index",
+        "be, invalid HPACK table index",
+        "ff ff ff ff ff 0f, exceeds 28 bits",
+        "3f e2 1f, maximum of 4096",
+        "88 00 01, truncated header block",
+        "88 00 01 61 05 31, truncated header block",
+        "88 00 01 61 81 00, invalid padding",
+        "88 00 01 61 84 ff ff ff ff, EOS symbol",
         "82, pseudo-header",
         "00 01 61 01 31 88, pseudo-header",
-        "48 02 39 39, three digits",
+        "48 02 39 39, three-digit",
         "88 00 01 20 01 31, malformed header",
         "88 00 01 61 01 0a, malformed header"
     })
@@ -93,7 +93,7 @@ class HeaderDecoderTest {
         assertThat(decode(decoder, "88" + "be".repeat(60)).headers().fields()).hasSize(60);
         assertThatExceptionOfType(Http2Exception.class)
                 .isThrownBy(() -> decode(decoder, "88" + "be".repeat(100)))
-                .withMessageContaining("more than");
+                .withMessageContaining("headers exceed");
     }
 
     @Provide

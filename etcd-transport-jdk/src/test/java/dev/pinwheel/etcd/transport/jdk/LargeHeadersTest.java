@@ -52,7 +52,7 @@ class LargeHeadersTest {
         try (RawServer server = exceedingLimitBy(1);
                 Transport transport = Scripted.transport()) {
             assertThat(start(transport, post(server)).awaitFailure(Kind.PROTOCOL))
-                    .hasMessageContaining("headers of more than 262144 bytes");
+                    .hasMessageContaining("headers exceed 262144 bytes");
         }
     }
 }

@@ -38,20 +38,20 @@ class MessagesTest {
         };
         assertThat(failure(proxy))
                 .hasMessageContainingAll(
-                        "answers in HTTP/1, but the v3 API needs HTTP/2",
-                        "port for clients",
-                        "let proxies pass HTTP/2");
+                        "responded with HTTP/1, but the v3 API needs HTTP/2",
+                        "client port",
+                        "configure any proxy to forward HTTP/2");
     }
 
     @ParameterizedTest
-    @CsvSource({"2, INTERNAL_ERROR", "7, REFUSED_STREAM", "13, HTTP_1_1_REQUIRED", "-1, the code 4294967295"})
+    @CsvSource({"2, INTERNAL_ERROR", "7, REFUSED_STREAM", "13, HTTP_1_1_REQUIRED", "-1, error code 4294967295"})
     void reset_namesItsCode(int code, String name) throws Exception {
         assertThat(failure(Http2Peer.speaking(peer -> {
                     peer.reset(peer.awaitRequest(), code);
                     peer.stall();
                 })))
                 .cause()
-                .hasMessage("the server has reset the stream with " + name)
+                .hasMessage("the server reset the stream with " + name)
                 .isInstanceOf(StreamEndedException.class);
     }
 
@@ -66,7 +66,7 @@ class MessagesTest {
                     peer.send(new Frame(Frame.GOAWAY, 0, Frame.CONNECTION, payload.array()));
                 })))
                 .cause()
-                .hasMessageEndingWith("GOAWAY and ENHANCE_YOUR_CALM: too_many_pings.")
+                .hasMessageEndingWith("GOAWAY (ENHANCE_YOUR_CALM): too_many_pings.")
                 .isInstanceOf(StreamEndedException.class);
     }
 
@@ -83,7 +83,7 @@ class MessagesTest {
             blocked.cancel();
             assertThat(blocked.awaitFailure())
                     .rootCause()
-                    .hasMessageContaining("has not taken the whole request")
+                    .hasMessageContaining("has not read the whole request")
                     .isInstanceOf(StreamEndedException.class);
         }
     }

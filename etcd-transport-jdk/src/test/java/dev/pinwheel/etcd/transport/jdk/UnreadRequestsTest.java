@@ -49,7 +49,7 @@ class UnreadRequestsTest {
             for (int i = 0; i < 8 * 30 && !silent.isEnded(); i++) {
                 start(transport, post(server).headers(large)).cancel();
             }
-            assertThat(silent.awaitFailure(Kind.CONNECTION_LOST)).hasMessageContaining("does not read");
+            assertThat(silent.awaitFailure(Kind.CONNECTION_LOST)).hasMessageContaining("is not reading");
         }
     }
 

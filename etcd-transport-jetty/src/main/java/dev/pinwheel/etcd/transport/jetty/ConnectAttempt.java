@@ -142,7 +142,7 @@ final class ConnectAttempt extends Transport.TCPIP implements Promise<Connection
             if (!isBeingOpened()) {
                 IO.close(socket);
             }
-            waiting.failed(new CancellationException("no exchange waits for this connection"));
+            waiting.failed(new CancellationException("no request is waiting for this connection"));
         }
     }
 

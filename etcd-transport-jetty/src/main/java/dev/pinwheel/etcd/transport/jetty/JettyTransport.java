@@ -71,7 +71,7 @@ final class JettyTransport implements Transport {
             boolean inTime = released.await(RELEASED_WITHIN_SECONDS, TimeUnit.SECONDS);
             if (!inTime) {
                 System.getLogger(JettyTransport.class.getName())
-                        .log(System.Logger.Level.WARNING, "threads of the transport have not ended yet");
+                        .log(System.Logger.Level.WARNING, "timed out waiting for the transport's threads to stop");
             }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();

@@ -113,7 +113,7 @@ final class LifoPool<P> implements Pool<P> {
                     return false;
                 }
                 if (state != State.RESERVED) {
-                    throw new IllegalStateException("enabled already; reserve another");
+                    throw new IllegalStateException("this pool entry is already enabled. Reserve a new one");
                 }
                 pooled = content;
                 if (acquire) {

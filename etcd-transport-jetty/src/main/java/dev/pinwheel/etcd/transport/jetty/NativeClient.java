@@ -62,7 +62,7 @@ final class NativeClient {
             client.start();
         } catch (Exception broken) {
             LifeCycle.stop(client);
-            throw new IllegalStateException("Jetty's HttpClient did not start: " + broken, broken);
+            throw new IllegalStateException("failed to start Jetty's HttpClient: " + broken, broken);
         } finally {
             if (isInterrupted) {
                 Thread.currentThread().interrupt();

@@ -31,15 +31,13 @@ final class QuietLoggers {
                 limit(logger, name);
             }
             if (logger.isDebugEnabled()) {
-                warn("The logger " + name + " shows passwords and stored values. Set its level to INFO.");
+                warn("logger " + name + " exposes passwords and stored values at DEBUG. Set its level to INFO");
             } else if (wasDebugEnabled) {
                 overridden.add(name);
             }
         }
         if (!overridden.isEmpty()) {
-            warn("Limited the loggers " + String.join(", ", overridden)
-                    + " to INFO in the whole JVM, because at DEBUG they show passwords and stored values."
-                    + " To see more, set their levels again after the client is built.");
+            warn("limited loggers " + String.join(", ", overridden) + " to INFO for the whole JVM, because they expose passwords and stored values at DEBUG." + " To override this, set their levels again after building the client");
         }
     }
 

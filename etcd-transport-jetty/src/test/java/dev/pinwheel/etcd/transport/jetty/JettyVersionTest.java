@@ -34,9 +34,9 @@ class JettyVersionTest {
 
     @ParameterizedTest
     @CsvSource({
-        "12.0.36, 12.1.14, " + CLIENT + " has the version 12.0.36 on the class path",
+        "12.0.36, 12.1.14, " + CLIENT + " 12.0.36 is on the class path",
         "12.2.0, 12.2.0, -Dpinwheel.allowUntestedVersions=jetty:12.2.0",
-        "12.1.14, 12.0.36, " + HTTP2 + " has the version 12.0.36 on the class path"
+        "12.1.14, 12.0.36, " + HTTP2 + " 12.0.36 is on the class path"
     })
     void anotherVersionOrAMixture_isRefused(String client, String http2, String message) throws Exception {
         try (URLClassLoader loader = classPathWith(client, http2)) {
@@ -51,7 +51,7 @@ class JettyVersionTest {
         try (URLClassLoader loader = classPathWith("12.1.13", "12.1.13")) {
             assertThatIllegalStateException()
                     .isThrownBy(() -> JettyVersion.check(Http2.PRIOR_KNOWLEDGE, loader))
-                    .withMessageContaining("but HTTP/2 with this transport needs 12.1.14 or a later 12.1;");
+                    .withMessageContaining("but HTTP/2 with this transport needs 12.1.14 or a later 12.1. ");
         }
     }
 

@@ -36,7 +36,7 @@ class QuietLoggersTest {
         assertThat(log.lines())
                 .singleElement()
                 .asString()
-                .startsWith("WARNING Limited the loggers org.eclipse.jetty.http, org.eclipse.jetty.io to INFO");
+                .startsWith("WARNING limited loggers org.eclipse.jetty.http, org.eclipse.jetty.io to INFO");
     }
 
     @Test

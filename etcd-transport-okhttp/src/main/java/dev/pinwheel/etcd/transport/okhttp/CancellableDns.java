@@ -56,7 +56,7 @@ final class CancellableDns extends EventListener implements Dns {
 
     @Override
     public List<InetAddress> lookup(String host) throws UnknownHostException {
-        okhttp3.Call call = requireNonNull(calling.remove(Thread.currentThread()), "a lookup without a call");
+        okhttp3.Call call = requireNonNull(calling.remove(Thread.currentThread()), "DNS lookup has no associated call");
         CompletableFuture<List<InetAddress>> addresses = new CompletableFuture<>();
         threads.execute(() -> {
             try {
@@ -70,7 +70,7 @@ final class CancellableDns extends EventListener implements Dns {
                 ExchangeProgress.of(call).endOrCancellation(addresses).await();
             }
             if (call.isCanceled()) {
-                throw new UnknownHostException(host + ": cancelled while it was looked up");
+                throw new UnknownHostException(host + ": DNS lookup was cancelled");
             }
             return afterTheFailed(host, addresses.get());
         } catch (ExecutionException failed) {
@@ -78,7 +78,7 @@ final class CancellableDns extends EventListener implements Dns {
             throw unknown(host + ": " + cause.getMessage(), cause);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            throw unknown(host + ": interrupted while it was looked up", interrupted);
+            throw unknown(host + ": DNS lookup was interrupted", interrupted);
         }
     }
 

@@ -89,7 +89,7 @@ final class Http1Framing {
             case CHUNK_SIZE -> afterChunkSize();
             case CHUNK_END -> Part.CHUNK_SIZE;
             case TRAILERS -> line.isEmpty() ? Part.NO_RESPONSE : Part.TRAILERS;
-            case BODY, CHUNK, NO_RESPONSE -> throw new IllegalStateException(part + " has no lines");
+            case BODY, CHUNK, NO_RESPONSE -> throw new IllegalStateException("cannot parse a line in state " + part);
         };
     }
 

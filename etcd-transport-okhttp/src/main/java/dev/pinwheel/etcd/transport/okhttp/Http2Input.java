@@ -133,7 +133,7 @@ final class Http2Input extends FilterInputStream {
         try {
             int count = in.read(bytes, offset, length);
             if (count < 0) {
-                throw new IOException("the connection ended"); // OkHttp would ignore an EOFException.
+                throw new IOException("the connection was closed"); // OkHttp would ignore an EOFException.
             }
             return count;
         } catch (IOException ended) {

@@ -27,7 +27,7 @@ final class NativeRequest {
     static Request of(HttpRequest wanted, NativeUrls urls, ExchangeProgress progress, Executor writers) {
         if (!COMMON_METHODS.contains(wanted.method())
                 && !TOKEN.matcher(wanted.method()).matches()) {
-            throw new IllegalArgumentException("method is \"" + wanted.method() + "\"; give an HTTP token such as GET");
+            throw new IllegalArgumentException("method must be an HTTP token such as GET: \"" + wanted.method() + "\"");
         }
         Request.Builder builder = new Request.Builder()
                 .url(urls.of(wanted.uri()))

@@ -48,15 +48,13 @@ final class NativeUrls {
         if (url == null) {
             throw new IllegalArgumentException(
                     HttpUris.host(uri).contains("%")
-                            ? "OkHttp cannot use an IPv6 address with a zone; use a host name, or another HTTP stack"
-                            : "the URI is not a valid URL");
+                            ? "OkHttp does not support IPv6 addresses with a zone ID. Use a hostname or another transport": "the URI is not a valid URL");
         }
         String path = uri.getRawPath().isEmpty() ? "/" : uri.getRawPath();
         String given = withQuery(path, uri.getRawQuery());
         String sent = withQuery(url.encodedPath(), url.encodedQuery());
         if (!sent.equals(given)) {
-            throw new IllegalArgumentException("OkHttp would send \"" + sent + "\" instead of \"" + given
-                    + "\"; leave out the segments \".\" and \"..\", and percent-encode what differs");
+            throw new IllegalArgumentException("OkHttp would send \"" + sent + "\" instead of \"" + given + "\". Remove any \".\" and \"..\" segments, and percent-encode the characters that differ");
         }
         return url;
     }

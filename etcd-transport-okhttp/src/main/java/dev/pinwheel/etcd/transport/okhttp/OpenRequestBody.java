@@ -70,7 +70,7 @@ final class OpenRequestBody extends RequestBody {
      * caller must call this method instead.
      */
     void writeAll() {
-        BufferedSink to = requireNonNull(sink, "written before writeTo");
+        BufferedSink to = requireNonNull(sink, "body was written before writeTo() was called");
         int missed = 1;
         while (missed != 0) {
             for (Part part = unsent.poll(); part != null; part = unsent.poll()) {

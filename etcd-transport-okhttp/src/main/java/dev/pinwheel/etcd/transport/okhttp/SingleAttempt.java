@@ -20,7 +20,7 @@ final class SingleAttempt implements Interceptor {
         ExchangeProgress progress = ExchangeProgress.of(call);
         if (isSpent(call, progress)) {
             // OkHttp does not try again after an exception of this type.
-            throw giveUp(call, progress, new ProtocolException("an interceptor has tried to send the request twice"));
+            throw giveUp(call, progress, new ProtocolException("an interceptor tried to send the request twice"));
         }
         progress.beginAttempt(!isGet(chain.request()) || isGet(call.request()));
         try {

@@ -11,6 +11,6 @@ final class StaleConnectionException extends IOException {
     private static final long serialVersionUID = 1L;
 
     StaleConnectionException() {
-        super("the pooled connection cannot take the request");
+        super("the pooled connection is no longer usable");
     }
 }

@@ -85,11 +85,11 @@ final class StreamLimit {
             }
         }
         if (call.isCanceled()) {
-            throw new IOException("cancelled before the server had sent its settings");
+            throw new IOException("cancelled while waiting for the server's HTTP/2 SETTINGS frame");
         }
         if (limit == 0) {
             IOException cause = end;
-            throw cause == null ? new IOException("the server has not begun with the settings of HTTP/2") : cause;
+            throw cause == null ? new IOException("the server did not send its initial HTTP/2 SETTINGS frame") : cause;
         }
     }
 

@@ -73,7 +73,7 @@ class TlsProviderTest {
         fixture.timeouts().await(() -> server.openConnections() <= 5, "surplus connections are closed");
         call(server, bouncyCastle());
 
-        assertThat(log.lines()).singleElement().asString().contains("WARNING", "is BC", "use another transport");
+        assertThat(log.lines()).singleElement().asString().contains("WARNING", "is BC", "Use another transport");
     }
 
     @ParameterizedTest

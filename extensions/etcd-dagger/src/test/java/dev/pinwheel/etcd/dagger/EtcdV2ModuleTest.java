@@ -96,6 +96,6 @@ class EtcdV2ModuleTest {
         TransportFactory withoutV2 = new JdkTransportFactory();
         OnlyV2 component = DaggerEtcdV2ModuleTest_OnlyV2.factory().create(new Endpoints(cluster), withoutV2);
 
-        assertThatThrownBy(component::v2).hasMessageContaining("speaks only HTTP/2");
+        assertThatThrownBy(component::v2).hasMessageContaining("supports only HTTP/2");
     }
 }

@@ -97,7 +97,7 @@ class HostsTest {
             assertThat(health("apache", endpoint).isHealthy()).isTrue();
             assertThat(health("jetty", endpoint).isHealthy()).isTrue();
             assertThat(health("okhttp", endpoint).description())
-                    .contains("OkHttp cannot use an IPv6 address with a zone; use a host name, or another HTTP stack");
+                    .contains("OkHttp does not support IPv6 addresses with a zone ID. Use a hostname or another transport");
         }
     }
 

@@ -55,6 +55,6 @@ class PemFilesTest {
                 authority.issue(CertificateSpec.client("bob")).privateKeyPem());
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Tls.trusting(files.authority()).withClientCertificate(files.certificate(), other))
-                .withMessageContaining("other.pem does not belong to the certificate");
+                .withMessageContaining("other.pem does not match the certificate");
     }
 }

@@ -219,7 +219,7 @@ class AuthMatrixTest {
                                 .isUnauthorized())
                         .isTrue();
                 assertThat(refusal(() -> theirs.roles().get("guest")))
-                        .hasMessageContaining("give the client the credentials of a user with the role root");
+                        .hasMessageContaining("Use the credentials of a user with the root role");
                 assertThat(catchThrowableOfType(
                                         MembersException.class,
                                         () -> running.face().members(other).remove("abc"))

@@ -114,7 +114,7 @@ class ErrorCodesTest {
                     KeysException.class, () -> nobody.keys().get("/file"));
 
             assertThat(refused.code()).isEqualTo(ErrorCode.UNAUTHORIZED);
-            assertThat(refused).hasMessageContaining("check the client's credentials");
+            assertThat(refused).hasMessageContaining("Check the client's credentials");
         }
     }
 
