@@ -57,7 +57,8 @@ public final class Bytes implements Comparable<Bytes> {
         for (int i = 0; i < text.length(); ) {
             int character = text.codePointAt(i);
             if (character >= Character.MIN_SURROGATE && character <= Character.MAX_SURROGATE) {
-                throw new IllegalArgumentException("text has an unpaired surrogate at index " + i + ", which UTF-8 cannot encode. Fix the string, or pass bytes instead");
+                throw new IllegalArgumentException("text has an unpaired surrogate at index " + i
+                        + ", which UTF-8 cannot encode. Fix the string, or pass bytes instead");
             }
             i += Character.charCount(character);
         }

@@ -42,11 +42,11 @@ public record SrvDiscovery(
             throw new IllegalArgumentException("domain must be a DNS name such as \"example.com\": \"" + domain + "\"");
         }
         if (!serviceName.isEmpty() && !NAME.matcher(serviceName).matches()) {
-            throw new IllegalArgumentException("serviceName must be a DNS name (letters, digits and '-'): \"" + serviceName + "\"");
+            throw new IllegalArgumentException(
+                    "serviceName must be a DNS name (letters, digits and '-'): \"" + serviceName + "\"");
         }
         if (timeout.isNegative() || timeout.isZero()) {
-            throw new IllegalArgumentException(
-                    "timeout must be positive: " + timeout + ". The default is 5 s");
+            throw new IllegalArgumentException("timeout must be positive: " + timeout + ". The default is 5 s");
         }
     }
 

@@ -126,6 +126,7 @@ final class CurrentContext extends SSLContextSpi implements Supplier<SSLContext>
     @Override
     protected void engineInit(KeyManager[] keys, TrustManager[] trust, SecureRandom random)
             throws KeyManagementException {
-        throw new KeyManagementException("cannot reinitialize an SSLContext that loads its certificates from files." + " Create a new context instead");
+        throw new KeyManagementException("cannot reinitialize an SSLContext that loads its certificates from files."
+                + " Create a new context instead");
     }
 }

@@ -35,7 +35,8 @@ final class FileBytes {
             throw new IllegalArgumentException("file not found: " + file.toAbsolutePath(), missing);
         } catch (AccessDeniedException denied) {
             throw new IllegalArgumentException(
-                    "cannot read " + file + ": permission denied. Grant read access to user " + System.getProperty("user.name"),
+                    "cannot read " + file + ": permission denied. Grant read access to user "
+                            + System.getProperty("user.name"),
                     denied);
         } catch (IOException broken) {
             throw new IllegalArgumentException("cannot read " + file + ": " + broken, broken);

@@ -67,7 +67,11 @@ final class FileContent<T> {
         if (next.problem().isEmpty()) {
             LOG.log(Level.INFO, "reloaded {0}; new connections will use the updated contents", files);
         } else {
-            LOG.log(Level.WARNING, "failed to reload {0}, so new connections will use the previous contents: {1}", files, next.problem());
+            LOG.log(
+                    Level.WARNING,
+                    "failed to reload {0}, so new connections will use the previous contents: {1}",
+                    files,
+                    next.problem());
         }
         return next.value();
     }

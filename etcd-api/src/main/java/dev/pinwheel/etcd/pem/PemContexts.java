@@ -65,7 +65,9 @@ public final class PemContexts {
     private static ClientKey clientKey(PemFile certificate, PemFile privateKey) {
         List<X509Certificate> certificates = Certificates.in(certificate);
         return ClientKey.of(PrivateKeys.in(privateKey), certificates)
-                .orElseThrow(() -> new IllegalArgumentException("the private key in " + privateKey.name() + " does not match the certificate in " + certificate.name() + " (" + Certificates.names(certificates) + ")"));
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "the private key in " + privateKey.name() + " does not match the certificate in "
+                                + certificate.name() + " (" + Certificates.names(certificates) + ")"));
     }
 
     /**

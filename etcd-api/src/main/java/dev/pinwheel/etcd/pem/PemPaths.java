@@ -55,7 +55,7 @@ public final class PemPaths {
     }
 
     private static IllegalArgumentException notAPath() {
-        return new IllegalArgumentException(
-                "expected a file path but got the contents of a certificate or key." + " Write the contents to a file and pass its path");
+        return new IllegalArgumentException("expected a file path but got the contents of a certificate or key."
+                + " Write the contents to a file and pass its path");
     }
 }

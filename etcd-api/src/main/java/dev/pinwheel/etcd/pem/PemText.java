@@ -91,7 +91,8 @@ final class PemText {
                 open = null;
             } else if (open != null || !(isCommented || followsCommentedBegin)) {
                 requireClosed(open, line);
-                throw new IllegalArgumentException(name + ": the " + PemBlock.readable(type) + " ending at line " + (line + lineEnds(start, mark.start())) + " has no BEGIN line. Copy the whole file again");
+                throw new IllegalArgumentException(name + ": the " + PemBlock.readable(type) + " ending at line "
+                        + (line + lineEnds(start, mark.start())) + " has no BEGIN line. Copy the whole file again");
             }
             previousMarkEnd = mark.end();
             followsCommentedBegin = isBegin && isCommented;
@@ -116,7 +117,8 @@ final class PemText {
 
     private void requireClosed(@Nullable String type, int line) {
         if (type != null) {
-            throw new IllegalArgumentException(name + ": the " + PemBlock.readable(type) + " starting at line " + line + " has no END line. Copy the whole file again");
+            throw new IllegalArgumentException(name + ": the " + PemBlock.readable(type) + " starting at line " + line
+                    + " has no END line. Copy the whole file again");
         }
     }
 
@@ -128,7 +130,8 @@ final class PemText {
             return new PemBlock(type, Base64.getMimeDecoder().decode(content), line);
         } catch (IllegalArgumentException incomplete) {
             throw new IllegalArgumentException(
-                    name + ": the " + PemBlock.readable(type) + " starting at line " + line + " is corrupt. Copy the whole file again",
+                    name + ": the " + PemBlock.readable(type) + " starting at line " + line
+                            + " is corrupt. Copy the whole file again",
                     incomplete);
         }
     }

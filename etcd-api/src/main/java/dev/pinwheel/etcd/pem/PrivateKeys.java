@@ -26,14 +26,19 @@ final class PrivateKeys {
     static PrivateKey in(PemFile file) {
         for (PemBlock block : file.blocks()) {
             if (block.type().startsWith("ENCRYPTED")) {
-                throw new IllegalArgumentException("the private key in " + file.name() + " is password-protected. Decrypt it with: openssl pkey -in " + PemFile.quoted(file.name()) + " -out NEW_FILE");
+                throw new IllegalArgumentException("the private key in " + file.name()
+                        + " is password-protected. Decrypt it with: openssl pkey -in " + PemFile.quoted(file.name())
+                        + " -out NEW_FILE");
             }
             if (block.type().endsWith("PRIVATE KEY")) {
                 return parse(file.name(), pkcs8(block));
             }
         }
-        throw new IllegalArgumentException(file.name() + " contains no private key. " + (file.has("CERTIFICATE")
-                        ? "It contains a certificate. Pass the matching key file instead": "Use a DER key, or a PEM file with a line such as -----BEGIN PRIVATE KEY----- (lines that" + " start with # are ignored)"));
+        throw new IllegalArgumentException(file.name() + " contains no private key. "
+                + (file.has("CERTIFICATE")
+                        ? "It contains a certificate. Pass the matching key file instead"
+                        : "Use a DER key, or a PEM file with a line such as -----BEGIN PRIVATE KEY----- (lines that"
+                                + " start with # are ignored)"));
     }
 
     private static PrivateKey parse(String name, byte[] pkcs8) {

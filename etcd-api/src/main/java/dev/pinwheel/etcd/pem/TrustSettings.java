@@ -44,7 +44,8 @@ final class TrustSettings {
                             || (usages.tag() == Der.OPTIONAL && includesServers(usages)));
         } catch (IllegalArgumentException truncated) {
             throw new IllegalArgumentException(
-                    fileName + ": the " + block.description() + " has corrupt trust settings. Copy the whole file again",
+                    fileName + ": the " + block.description()
+                            + " has corrupt trust settings. Copy the whole file again",
                     truncated);
         }
     }

@@ -19,8 +19,11 @@ public interface ClientProvider {
         return ServiceLoader.load(ClientProvider.class, ClientProvider.class.getClassLoader())
                 .findFirst()
                 .or(() -> ServiceLoader.load(ClientProvider.class).findFirst())
-                .orElseThrow(() -> new IllegalStateException(
-                        "etcd-core is not on the class path or module path." + " Add dev.pinwheel.etcd:etcd-transport-jdk, etcd-transport-apache," + " etcd-transport-okhttp or etcd-transport-jetty, each of which pulls it in." + " With a custom transport, add dev.pinwheel.etcd:etcd-core." + " In a fat jar, merge the files in META-INF/services"));
+                .orElseThrow(() -> new IllegalStateException("etcd-core is not on the class path or module path."
+                        + " Add dev.pinwheel.etcd:etcd-transport-jdk, etcd-transport-apache,"
+                        + " etcd-transport-okhttp or etcd-transport-jetty, each of which pulls it in."
+                        + " With a custom transport, add dev.pinwheel.etcd:etcd-core."
+                        + " In a fat jar, merge the files in META-INF/services"));
     }
 
     /** Returns a new builder for the v2 API with default options. */

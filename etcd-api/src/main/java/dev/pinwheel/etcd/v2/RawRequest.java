@@ -49,7 +49,9 @@ public final class RawRequest {
             requireNonNull(contentType, "contentType");
             requireNonNull(bytes, "bytes");
             if (contentType.isBlank() || contentType.chars().anyMatch(Character::isISOControl)) {
-                throw new IllegalArgumentException("contentType must not be blank or contain control characters." + " Use a type such as \"application/json\"," + " because etcd ignores a body that has no content type");
+                throw new IllegalArgumentException("contentType must not be blank or contain control characters."
+                        + " Use a type such as \"application/json\","
+                        + " because etcd ignores a body that has no content type");
             }
         }
 
@@ -150,7 +152,8 @@ public final class RawRequest {
     }
 
     private static String remedy(String target) {
-        return "target must be a percent-encoded path that starts with a single slash: \"" + target + "\". For example, use \"/v2/keys/a%20b?quorum=true\"";
+        return "target must be a percent-encoded path that starts with a single slash: \"" + target
+                + "\". For example, use \"/v2/keys/a%20b?quorum=true\"";
     }
 
     @Override

@@ -39,7 +39,8 @@ class PemPathsTest {
                 assertThatIllegalArgumentException()
                         .as("%s: %s", kind, prefix + text)
                         .isThrownBy(() -> FileBytes.read(PemPaths.parse(prefix + text)))
-                        .withMessage("expected a file path but got the contents of a certificate or key." + " Write the contents to a file and pass its path")
+                        .withMessage("expected a file path but got the contents of a certificate or key."
+                                + " Write the contents to a file and pass its path")
                         .withNoCause();
             }
         }

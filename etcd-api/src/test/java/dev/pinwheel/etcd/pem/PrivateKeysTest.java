@@ -73,7 +73,7 @@ class PrivateKeysTest {
         PemFile nothing = PemFile.parse("ca.crt", "some text".getBytes(StandardCharsets.UTF_8));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> PrivateKeys.in(nothing))
-                .withMessageContaining("ca.crt has no private key");
+                .withMessageContaining("ca.crt contains no private key");
     }
 
     private static PemFile file(String name) throws IOException {

@@ -75,8 +75,8 @@ public final class CertificateNames {
                             .map(name -> String.valueOf(name.get(1)))
                             .toList();
         } catch (CertificateParsingException malformed) {
-            SSLPeerUnverifiedException failure =
-                    new SSLPeerUnverifiedException("failed to parse the subject alternative names in the server's certificate");
+            SSLPeerUnverifiedException failure = new SSLPeerUnverifiedException(
+                    "failed to parse the subject alternative names in the server's certificate");
             failure.initCause(malformed);
             throw failure;
         }
@@ -109,9 +109,12 @@ public final class CertificateNames {
 
     private static String describe(List<String> names, List<String> addresses) {
         if (names.isEmpty() && addresses.isEmpty()) {
-            return "it has no subject alternative names, and the common name is ignored." + " Reissue the certificate with the host as a subject alternative name";
+            return "it has no subject alternative names, and the common name is ignored."
+                    + " Reissue the certificate with the host as a subject alternative name";
         }
         String all = Stream.concat(names.stream(), addresses.stream()).collect(Collectors.joining(", "));
-        return "it is valid for " + ServerText.printable(all) + "; use one of these in the endpoint URL, or reissue the certificate to include the host";
+        // Keep "it is valid for A, B;", including the semicolon: etcd-core's TlsFailures parses the names from it.
+        return "it is valid for " + ServerText.printable(all)
+                + "; use one of these in the endpoint URL, or reissue the certificate to include the host";
     }
 }

@@ -20,7 +20,8 @@ public final class DefaultTls {
         try {
             return SSLContext.getDefault();
         } catch (NoSuchAlgorithmException unusable) {
-            String message = "failed to load the JVM's default TLS settings. Check the javax.net.ssl.* system properties";
+            String message =
+                    "failed to load the JVM's default TLS settings. Check the javax.net.ssl.* system properties";
             throw new UncheckedIOException(message, new SSLException(message, unusable));
         }
     }

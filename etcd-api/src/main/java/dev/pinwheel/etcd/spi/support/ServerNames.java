@@ -49,7 +49,9 @@ public final class ServerNames {
     public static String requireValid(String name) {
         boolean isIpv6 = name.matches("[0-9A-Fa-f]{0,4}(:[0-9A-Fa-f]{0,4}){1,6}:[0-9A-Fa-f.]{0,15}");
         if (name.length() > 254 || !(isIpv6 || name.matches("[\\w-]{1,63}(\\.[\\w-]{1,63})*\\.?"))) {
-            throw new IllegalArgumentException("server name must be a hostname without a scheme, port or wildcard: \"" + ServerText.printable(name) + "\". Use a name that the certificate is valid for, such as etcd.example.com");
+            throw new IllegalArgumentException(
+                    "server name must be a hostname without a scheme, port or wildcard: \"" + ServerText.printable(name)
+                            + "\". Use a name that the certificate is valid for, such as etcd.example.com");
         }
         return name;
     }

@@ -134,6 +134,7 @@ public final class AuthException extends RefusedException {
         } else if (serverMessage.startsWith(NO_ROOT)) {
             remedy = ". If the root user exists, the member has lost quorum, so check its health";
         }
-        return call + " was rejected: " + ServerText.printable(serverMessage) + " (status " + status + ", from " + endpoint + ")" + remedy;
+        return call + " was rejected: " + ServerText.printable(serverMessage) + " (status " + status + ", from "
+                + endpoint + ")" + remedy;
     }
 }

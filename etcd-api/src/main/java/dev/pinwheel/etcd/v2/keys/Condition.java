@@ -18,14 +18,16 @@ final class Condition {
     static String prevValue(String value) {
         if (requireNonNull(value, "prevValue").isEmpty()) {
             throw new IllegalArgumentException(
-                    "prevValue must not be empty, because etcd cannot compare against an empty value." + " Use prevIndex instead");
+                    "prevValue must not be empty, because etcd cannot compare against an empty value."
+                            + " Use prevIndex instead");
         }
         return value;
     }
 
     static OptionalLong prevIndex(OptionalLong index) {
         if (index.isPresent() && index.getAsLong() < 1) {
-            throw new IllegalArgumentException("prevIndex must be at least 1: " + index.getAsLong() + ". Pass a node's modifiedIndex, or omit prevIndex");
+            throw new IllegalArgumentException("prevIndex must be at least 1: " + index.getAsLong()
+                    + ". Pass a node's modifiedIndex, or omit prevIndex");
         }
         return index;
     }
@@ -36,8 +38,8 @@ final class Condition {
                     "ttl must be positive: " + ttl + ". Omit it for a key that does not expire");
         }
         if (ttl.compareTo(MAX_TTL) > 0) {
-            throw new IllegalArgumentException(
-                    "ttl must be at most 200 years for etcd to store it: " + ttl + ". Omit it for a key that does not expire");
+            throw new IllegalArgumentException("ttl must be at most 200 years for etcd to store it: " + ttl
+                    + ". Omit it for a key that does not expire");
         }
         return ttl;
     }

@@ -25,8 +25,8 @@ public record DeleteOptions(Optional<String> prevValue, OptionalLong prevIndex, 
         prevValue.ifPresent(Condition::prevValue);
         Condition.prevIndex(prevIndex);
         if ((prevValue.isPresent() || prevIndex.isPresent()) && (isRecursive || isDir)) {
-            throw new IllegalArgumentException(
-                    "prevValue and prevIndex apply only to files," + " so they cannot be combined with dir or recursive, which etcd would ignore");
+            throw new IllegalArgumentException("prevValue and prevIndex apply only to files,"
+                    + " so they cannot be combined with dir or recursive, which etcd would ignore");
         }
     }
 

@@ -95,7 +95,10 @@ public final class KeysException extends RefusedException {
     private static String describe(
             String call, int number, String serverMessage, String detail, long index, URI endpoint) {
         String remedy = number == ErrorCode.UNAUTHORIZED.number()
-                ? ". Check the client's credentials and the user's role permissions": "";
-        return call + " was rejected: " + ServerText.printable(serverMessage) + (detail.isEmpty() ? "" : ": " + ServerText.printable(detail)) + " (code " + number + ", index " + index + ", from " + endpoint + ")" + remedy;
+                ? ". Check the client's credentials and the user's role permissions"
+                : "";
+        return call + " was rejected: " + ServerText.printable(serverMessage)
+                + (detail.isEmpty() ? "" : ": " + ServerText.printable(detail)) + " (code " + number + ", index "
+                + index + ", from " + endpoint + ")" + remedy;
     }
 }

@@ -34,8 +34,7 @@ public record KeysResponse(
      * @throws IllegalStateException if the response has no node, because {@code noValueOnSuccess} was set
      */
     public Node node() {
-        return nodeIfSent.orElseThrow(
-                () -> new IllegalStateException(
-                        "the response has no node because noValueOnSuccess was set." + " Use index(), or remove that option"));
+        return nodeIfSent.orElseThrow(() -> new IllegalStateException(
+                "the response has no node because noValueOnSuccess was set." + " Use index(), or remove that option"));
     }
 }

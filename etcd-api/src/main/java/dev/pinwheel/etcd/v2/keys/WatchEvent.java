@@ -126,8 +126,7 @@ public sealed interface WatchEvent {
         public Difference {
             requireNonNull(key, "key");
             if (before.isEmpty() && after.isEmpty()) {
-                throw new IllegalArgumentException(
-                        "before and after must not both be empty for key " + key);
+                throw new IllegalArgumentException("before and after must not both be empty for key " + key);
             }
         }
     }

@@ -79,7 +79,8 @@ public final class MembersException extends RefusedException {
     }
 
     private static String describe(String call, int status, String serverMessage, URI endpoint) {
-        String remedy = status == UNAUTHORIZED ? ". Use the credentials of a user with the root role": "";
-        return call + " was rejected: " + ServerText.printable(serverMessage) + " (status " + status + ", from " + endpoint + ")" + remedy;
+        String remedy = status == UNAUTHORIZED ? ". Use the credentials of a user with the root role" : "";
+        return call + " was rejected: " + ServerText.printable(serverMessage) + " (status " + status + ", from "
+                + endpoint + ")" + remedy;
     }
 }

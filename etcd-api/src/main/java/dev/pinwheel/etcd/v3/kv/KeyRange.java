@@ -28,12 +28,14 @@ public record KeyRange(Bytes start, Bytes end) {
                     "key or prefix must not be empty. Use KeyRange.all() to match every key");
         }
         if (!end.isEmpty() && end.compareTo(start) < 0) {
-            throw new IllegalArgumentException("range end " + end + " is before start " + start + ". Swap them, or use an empty end for no upper bound");
+            throw new IllegalArgumentException("range end " + end + " is before start " + start
+                    + ". Swap them, or use an empty end for no upper bound");
         }
         if (end.equals(FIRST_KEY)) {
             // etcd would interpret a range end of "\0" as open-ended.
             throw new IllegalArgumentException(
-                    "range end must not be the lowest possible key, because the range would be empty." + " Use an empty end for no upper bound");
+                    "range end must not be the lowest possible key, because the range would be empty."
+                            + " Use an empty end for no upper bound");
         }
     }
 

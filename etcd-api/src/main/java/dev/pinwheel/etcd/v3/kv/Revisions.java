@@ -11,15 +11,15 @@ record Revisions(long min, long max) {
 
     static Revisions between(long min, long max) {
         if (min < 0 || max < min || max == 0) {
-            throw new IllegalArgumentException("revision range must satisfy 0 <= min <= max and max >= 1: min=" + min + ", max=" + max);
+            throw new IllegalArgumentException(
+                    "revision range must satisfy 0 <= min <= max and max >= 1: min=" + min + ", max=" + max);
         }
         return new Revisions(min, max);
     }
 
     static long require(String name, long revision) {
         if (revision < 0) {
-            throw new IllegalArgumentException(
-                    name + " must not be negative: " + revision);
+            throw new IllegalArgumentException(name + " must not be negative: " + revision);
         }
         return revision;
     }

@@ -43,7 +43,8 @@ class KeysValuesTest {
         assertThatThrownBy(() -> create.withPrevIndex(1)).hasMessageContaining("etcd would ignore");
         assertThatThrownBy(() -> SetOptions.refresh(Duration.ofSeconds(1)).withPrevExist(PrevExist.NO))
                 .hasMessageContaining("refresh, which etcd would ignore");
-        assertThatThrownBy(() -> SetOptions.dir().withPrevIndex(1)).hasMessageContaining("dir, which etcd would ignore");
+        assertThatThrownBy(() -> SetOptions.dir().withPrevIndex(1))
+                .hasMessageContaining("dir, which etcd would ignore");
         assertThatThrownBy(() -> new SetOptions(
                         Optional.empty(), OptionalLong.empty(), PrevExist.YES, Optional.empty(), true, false, false))
                 .hasMessageContaining("refresh requires a new ttl");

@@ -62,7 +62,8 @@ class WatchValuesTest {
     void invalidPosition_isRefusedWithAFix() {
         assertThatThrownBy(() -> new WatchPosition(ApiVersion.V2, "C1", 0))
                 .hasMessageContaining("lowercase hex digits");
-        assertThatThrownBy(() -> new WatchPosition(ApiVersion.V2, "c1", -1)).hasMessageContaining("revision is out of range: -1");
+        assertThatThrownBy(() -> new WatchPosition(ApiVersion.V2, "c1", -1))
+                .hasMessageContaining("revision is out of range: -1");
         assertThatThrownBy(() -> WatchOptions.after(-7)).hasMessageContaining("revision is out of range: -7");
         assertThatThrownBy(() -> WatchOptions.from(new WatchPosition(ApiVersion.V3, "c1", 1)))
                 .hasMessageContaining("cannot start from a v3 position: v3:c1@1");

@@ -19,23 +19,24 @@ class OperationsTest {
         Get get = Get.key("a");
         assertRefused(() -> get.limit(0), "limit must be at least 1: 0");
         assertRefused(() -> get.atRevision(-1), "revision must not be negative: -1");
-        assertRefused(() -> get.modifiedBetween(5, 4), "5 to 4");
+        assertRefused(() -> get.modifiedBetween(5, 4), "min=5, max=4");
         assertRefused(() -> get.createdBetween(0, 0), "max >= 1");
-        assertRefused(() -> get.createdBetween(-1, 4), "-1 to 4");
+        assertRefused(() -> get.createdBetween(-1, 4), "min=-1, max=4");
         assertRefused(() -> Put.of("", "1"), "key must not be empty");
         assertRefused(() -> Put.of("a", "1").withLease(7).keepLease(), "a key can have at most one lease");
         assertRefused(() -> Put.keepValue(""), "key must not be empty");
-        assertRefused(() -> Condition.modRevision("a").is(-1), "MOD_REVISION comparison value must not be negative: -1");
+        assertRefused(
+                () -> Condition.modRevision("a").is(-1), "MOD_REVISION comparison value must not be negative: -1");
         assertThat(Condition.lease("a").is(-1).number()).isEqualTo(-1);
     }
 
     @Test
     void txn_keyWrittenTwiceInABranch_isRefused() {
         Put put = Put.of("a/1", "1");
-        assertRefused(() -> Txn.when().then(put, put), "writes \"a/1\" twice");
-        assertRefused(() -> Txn.when().then(put, Delete.prefix("a/")), "writes and deletes \"a/1\"");
-        assertRefused(() -> Txn.when().then(put, Txn.when().otherwise(put)), "writes \"a/1\" twice");
-        assertRefused(() -> Txn.when().then(put).then(put), "writes \"a/1\" twice");
+        assertRefused(() -> Txn.when().then(put, put), "write \"a/1\" twice");
+        assertRefused(() -> Txn.when().then(put, Delete.prefix("a/")), "write and delete \"a/1\"");
+        assertRefused(() -> Txn.when().then(put, Txn.when().otherwise(put)), "write \"a/1\" twice");
+        assertRefused(() -> Txn.when().then(put).then(put), "write \"a/1\" twice");
     }
 
     @Test

@@ -80,12 +80,14 @@ class RawCallTest {
     void unencodedPath_isRefused_withTheFix(String target) {
         assertThatThrownBy(() -> RawRequest.get(target))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("target must be a percent-encoded path that starts with a single slash: \"" + target + "\". For example");
+                .hasMessageContaining("target must be a percent-encoded path that starts with a single slash: \""
+                        + target + "\". For example");
     }
 
     @Test // E6
     void methodsAndContentTypes_areChecked() {
-        assertThatThrownBy(() -> RawRequest.of("get", "/")).hasMessageContaining("method must be GET, HEAD, PUT, POST, DELETE, PATCH or OPTIONS: \"get\"");
+        assertThatThrownBy(() -> RawRequest.of("get", "/"))
+                .hasMessageContaining("method must be GET, HEAD, PUT, POST, DELETE, PATCH or OPTIONS: \"get\"");
         assertThatThrownBy(() -> RawRequest.of("CONNECT", "/")).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> RawRequest.get("/").withBody("a\r\nb", "")).hasMessageContaining("contentType");
         assertThatThrownBy(() -> RawRequest.get("/").withBody(" ", "")).hasMessageContaining("contentType");

@@ -31,8 +31,8 @@ record Failures(URI asked) {
 
     /** Returns the exception that keeps HttpClient from sending a request again. */
     static IOException secondSending() {
-        return new IOException(
-                "a customizer tried to retry a request that the server may have processed." + " Disable retries in the customizer");
+        return new IOException("a customizer tried to retry a request that the server may have processed."
+                + " Disable retries in the customizer");
     }
 
     /**

@@ -75,8 +75,7 @@ class HttpClientVersionTest {
         try (URLClassLoader loader = classPathWith("5.6.5", "5.4.4", "5.5.1")) {
             assertThatIllegalStateException()
                     .isThrownBy(() -> HttpClientVersion.check(Http2.PRIOR_KNOWLEDGE, loader))
-                    .withMessageStartingWith(
-                            CORE + " 5.4.4 is on the class path, but httpcore5-h2 5.5.1 needs 5.5. ");
+                    .withMessageStartingWith(CORE + " 5.4.4 is on the class path, but httpcore5-h2 5.5.1 needs 5.5. ");
         }
     }
 
@@ -86,8 +85,7 @@ class HttpClientVersionTest {
         try (URLClassLoader loader = classPathWith("5.5.2", core, h2)) {
             assertThatIllegalStateException()
                     .isThrownBy(() -> HttpClientVersion.check(Http2.PRIOR_KNOWLEDGE, loader))
-                    .withMessageStartingWith(
-                            H2 + " " + h2 + " is on the class path, but HTTP/2 needs 5.3.4 to 5.5. ");
+                    .withMessageStartingWith(H2 + " " + h2 + " is on the class path, but HTTP/2 needs 5.3.4 to 5.5. ");
         }
     }
 

@@ -158,6 +158,7 @@ final class Connector {
             long deadline = System.nanoTime() + left().toNanos();
             wire.handshake(operation -> await(channel, operation, deadline));
             if (!HTTP2.equals(engine.getApplicationProtocol())) {
+                // Do not reword: etcd-core's TlsFailures matches this message to add advice on ALPN.
                 throw new SSLException("the server does not offer HTTP/2 on this port");
             }
             if (verifiesHost) {

@@ -96,7 +96,8 @@ final class FrameDispatcher implements FrameReader.Handler {
 
     @Override
     public void goAway(int lastStream, int code, String details) {
-        String reason = "the server closed the connection with GOAWAY (" + Frames.errorName(code) + ")" + (details.isEmpty() ? "" : ": " + ServerText.printable(details));
+        String reason = "the server closed the connection with GOAWAY (" + Frames.errorName(code) + ")"
+                + (details.isEmpty() ? "" : ": " + ServerText.printable(details));
         connection.goAway(lastStream, new StreamEndedException(reason));
     }
 

@@ -69,7 +69,8 @@ final class HeaderEncoder {
     private static void requireLatin(String what, String text) {
         for (int i = 0; i < text.length(); i++) {
             if (text.charAt(i) > 0xff) {
-                throw new IllegalArgumentException(what + " contains characters that HTTP does not allow. Encode them first");
+                throw new IllegalArgumentException(
+                        what + " contains characters that HTTP does not allow. Encode them first");
             }
         }
     }

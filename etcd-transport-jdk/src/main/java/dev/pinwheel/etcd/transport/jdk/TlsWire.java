@@ -125,7 +125,8 @@ final class TlsWire implements Wire {
                 case OK -> {
                     runTasks();
                     if (result.bytesProduced() == 0 && needsWrite() && ++unanswered > MAX_UNANSWERED) {
-                        throw new Http2Exception("the server keeps requesting TLS key updates without reading the responses");
+                        throw new Http2Exception(
+                                "the server keeps requesting TLS key updates without reading the responses");
                     }
                 }
             }

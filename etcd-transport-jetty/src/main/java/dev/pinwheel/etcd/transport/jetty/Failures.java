@@ -135,7 +135,7 @@ record Failures(URI asked) {
             return failure;
         }
         return new IOException(
-                connectionEnded || failure instanceof EOFException ? "unexpected end of stream": reason(failure),
+                connectionEnded || failure instanceof EOFException ? "unexpected end of stream" : reason(failure),
                 failure);
     }
 

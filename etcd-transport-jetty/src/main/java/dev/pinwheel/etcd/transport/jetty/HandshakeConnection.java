@@ -68,6 +68,7 @@ final class HandshakeConnection extends AbstractConnection implements SslHandsha
                 filled = getEndPoint().fill(BufferUtil.EMPTY_BUFFER);
             } while (filled > 0 && !succeeded);
             if (filled < 0 && !succeeded) {
+                // Do not reword: etcd-core's TlsFailures matches this exact message, so that waitForReady retries.
                 throw new SSLHandshakeException("the server closed the connection during the TLS handshake");
             }
             proceed();

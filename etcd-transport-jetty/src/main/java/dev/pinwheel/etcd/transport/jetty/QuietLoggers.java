@@ -37,7 +37,9 @@ final class QuietLoggers {
             }
         }
         if (!overridden.isEmpty()) {
-            warn("limited loggers " + String.join(", ", overridden) + " to INFO for the whole JVM, because they expose passwords and stored values at DEBUG." + " To override this, set their levels again after building the client");
+            warn("limited loggers " + String.join(", ", overridden)
+                    + " to INFO for the whole JVM, because they expose passwords and stored values at DEBUG."
+                    + " To override this, set their levels again after building the client");
         }
     }
 

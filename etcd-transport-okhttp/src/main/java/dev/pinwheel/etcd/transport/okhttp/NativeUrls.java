@@ -48,13 +48,15 @@ final class NativeUrls {
         if (url == null) {
             throw new IllegalArgumentException(
                     HttpUris.host(uri).contains("%")
-                            ? "OkHttp does not support IPv6 addresses with a zone ID. Use a hostname or another transport": "the URI is not a valid URL");
+                            ? "OkHttp does not support IPv6 addresses with a zone ID. Use a hostname or another transport"
+                            : "the URI is not a valid URL");
         }
         String path = uri.getRawPath().isEmpty() ? "/" : uri.getRawPath();
         String given = withQuery(path, uri.getRawQuery());
         String sent = withQuery(url.encodedPath(), url.encodedQuery());
         if (!sent.equals(given)) {
-            throw new IllegalArgumentException("OkHttp would send \"" + sent + "\" instead of \"" + given + "\". Remove any \".\" and \"..\" segments, and percent-encode the characters that differ");
+            throw new IllegalArgumentException("OkHttp would send \"" + sent + "\" instead of \"" + given
+                    + "\". Remove any \".\" and \"..\" segments, and percent-encode the characters that differ");
         }
         return url;
     }

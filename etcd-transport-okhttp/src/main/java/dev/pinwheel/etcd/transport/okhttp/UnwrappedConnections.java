@@ -42,7 +42,10 @@ final class UnwrappedConnections extends EventListener {
             System.getLogger("dev.pinwheel.etcd")
                     .log(
                             System.Logger.Level.WARNING,
-                            "OkHttp may open a new connection to etcd for every call," + " because the JVM's first security provider is " + TlsSocketFactory.firstProvider() + ". Use another transport, such as transport(\"jdk\") for the v3 API");
+                            "OkHttp may open a new connection to etcd for every call,"
+                                    + " because the JVM's first security provider is "
+                                    + TlsSocketFactory.firstProvider()
+                                    + ". Use another transport, such as transport(\"jdk\") for the v3 API");
         }
     }
 }
