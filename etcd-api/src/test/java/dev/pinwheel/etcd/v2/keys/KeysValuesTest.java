@@ -108,8 +108,8 @@ class KeysValuesTest {
                 "PUT /v2/keys/foo", 101, "Compare failed", "[a != b]", 9, URI.create("http://a:2379"));
 
         assertThat(refused)
-                .hasMessage(
-                        "PUT /v2/keys/foo was rejected: Compare failed: [a != b] (code 101, index 9, from http://a:2379)");
+                .hasMessage("PUT /v2/keys/foo was rejected: Compare failed: [a != b]"
+                        + " (code 101, index 9, from http://a:2379)");
         assertThat(refused.isCompareFailed()).isTrue();
         assertThat(refused.isKeyNotFound()).isFalse();
         assertThat(refused.isNodeExists()).isFalse();

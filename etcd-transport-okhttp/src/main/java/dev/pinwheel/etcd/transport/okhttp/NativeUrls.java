@@ -48,7 +48,8 @@ final class NativeUrls {
         if (url == null) {
             throw new IllegalArgumentException(
                     HttpUris.host(uri).contains("%")
-                            ? "OkHttp does not support IPv6 addresses with a zone ID. Use a hostname or another transport"
+                            ? "OkHttp does not support IPv6 addresses with a zone ID."
+                                    + " Use a hostname or another transport"
                             : "the URI is not a valid URL");
         }
         String path = uri.getRawPath().isEmpty() ? "/" : uri.getRawPath();

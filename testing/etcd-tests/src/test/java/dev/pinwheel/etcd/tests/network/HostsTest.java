@@ -97,8 +97,8 @@ class HostsTest {
             assertThat(health("apache", endpoint).isHealthy()).isTrue();
             assertThat(health("jetty", endpoint).isHealthy()).isTrue();
             assertThat(health("okhttp", endpoint).description())
-                    .contains(
-                            "OkHttp does not support IPv6 addresses with a zone ID. Use a hostname or another transport");
+                    .contains("OkHttp does not support IPv6 addresses with a zone ID."
+                            + " Use a hostname or another transport");
         }
     }
 
