@@ -45,7 +45,7 @@ final class TrustSettings {
         } catch (IllegalArgumentException truncated) {
             throw new IllegalArgumentException(
                     fileName + ": the " + block.description()
-                            + " has damaged trust settings. Copy the whole file again",
+                            + " has corrupt trust settings. Copy the whole file again",
                     truncated);
         }
     }

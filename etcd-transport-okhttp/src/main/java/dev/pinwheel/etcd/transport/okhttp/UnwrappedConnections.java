@@ -45,7 +45,7 @@ final class UnwrappedConnections extends EventListener {
                             "OkHttp may open a new connection to etcd for every call,"
                                     + " because the JVM's first security provider is "
                                     + TlsSocketFactory.firstProvider()
-                                    + "; use another transport, such as transport(\"jdk\") for the v3 API");
+                                    + ". Use another transport, such as transport(\"jdk\") for the v3 API");
         }
     }
 }
