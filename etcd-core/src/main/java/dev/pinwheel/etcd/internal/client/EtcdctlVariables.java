@@ -58,13 +58,13 @@ record EtcdctlVariables(Map<String, String> environment) {
         if (!used.isEmpty()) {
             LOG.log(Level.INFO, "fromEnvironment() uses " + String.join(", ", used));
         } else if (!has(PASSWORD)) {
-            LOG.log(Level.INFO, "fromEnvironment() has found none of " + String.join(", ", ALL));
+            LOG.log(Level.INFO, "fromEnvironment() found none of " + String.join(", ", ALL));
         }
         if (has(PASSWORD) && !has(USER)) {
             LOG.log(
                     Level.WARNING,
                     "fromEnvironment() ignores " + PASSWORD + ", because " + USER
-                            + " is not set; the client uses the credentials in the code, if there are any");
+                            + " is not set. The client will use the credentials set in code, if any");
         }
     }
 
@@ -75,7 +75,7 @@ record EtcdctlVariables(Map<String, String> environment) {
         }
         int colon = user.indexOf(':');
         if (colon < 0) {
-            throw new IllegalArgumentException("there is no password; set " + PASSWORD + ", too");
+            throw new IllegalArgumentException("the password is missing. Set " + PASSWORD + " as well");
         }
         return new Credentials(user.substring(0, colon), user.substring(colon + 1));
     }
@@ -102,7 +102,7 @@ record EtcdctlVariables(Map<String, String> environment) {
             LOG.log(
                     Level.WARNING,
                     (has(AUTHORITIES) ? AUTHORITIES : CERTIFICATE)
-                            + " undoes withoutHostnameVerification(), so the client checks the names in the members' certificates");
+                            + " overrides withoutHostnameVerification(), so the client" + " will verify the hostnames in the members' certificates");
         }
         // A server name belongs to the endpoints in the code.
         Optional<String> serverName = has(ENDPOINTS) ? Optional.empty() : earlier.flatMap(Tls::serverName);
@@ -117,8 +117,8 @@ record EtcdctlVariables(Map<String, String> environment) {
             return trusted.withClientCertificate(path(CERTIFICATE), path(KEY)).context();
         } catch (IllegalStateException unknownTrust) {
             throw new IllegalArgumentException(
-                    "the client cannot tell which CAs Tls.of(context) trusts; set " + AUTHORITIES
-                            + ", too, or pass the trust manager with Tls.of(context, trustManager)",
+                    "the client cannot tell which CAs Tls.of(context) trusts. Set " + AUTHORITIES
+                            + " as well, or pass the trust manager with Tls.of(context, trustManager)",
                     unknownTrust);
         }
     }
@@ -126,7 +126,7 @@ record EtcdctlVariables(Map<String, String> environment) {
     private static Optional<SSLContext> withCertificateOf(Tls earlier, Tls trusted) {
         Optional<SSLContext> context = PemContexts.withOtherTrust(earlier.context(), trusted.trustManager());
         if (context.isEmpty()) {
-            warnOfLostCertificate("the whole SSLContext of tls(…)");
+            warnOfLostCertificate("the entire SSLContext passed to tls(...)");
         }
         return context;
     }
@@ -134,8 +134,7 @@ record EtcdctlVariables(Map<String, String> environment) {
     private static void warnOfLostCertificate(String replaced) {
         LOG.log(
                 Level.WARNING,
-                AUTHORITIES + " replaces " + replaced + ", so the client presents no certificate;"
-                        + " if it needs one, set " + CERTIFICATE + " and " + KEY + ", too");
+                AUTHORITIES + " replaces " + replaced + ", so the client will not present a certificate. If it needs one, set " + CERTIFICATE + " and " + KEY + " as well");
     }
 
     private static Tls trustingPlatform() {
@@ -145,12 +144,11 @@ record EtcdctlVariables(Map<String, String> environment) {
                 // Any library may have set this context, so a refusal would stop programs that are right.
                 LOG.log(
                         Level.WARNING,
-                        CERTIFICATE + " replaces the context of SSLContext.setDefault, so the client trusts the CAs"
-                                + " of the platform; to trust others, set " + AUTHORITIES + ", too");
+                        CERTIFICATE + " replaces the context set with SSLContext.setDefault," + " so the client will trust the platform's CAs. To trust other CAs, set " + AUTHORITIES + " as well");
             }
             return Tls.of(context, PemContexts.trustingPlatform());
         } catch (GeneralSecurityException broken) {
-            throw new IllegalStateException("the platform's certificate authorities cannot be read", broken);
+            throw new IllegalStateException("failed to load the platform's trusted CAs", broken);
         }
     }
 

@@ -30,7 +30,7 @@ abstract class SharedClient implements ClusterClient {
 
     /** Returns calls with a deadline for each. */
     static Calls within(Calls calls, Duration deadline) {
-        Durations.requirePositive("deadline", deadline, "or use the client itself for calls without one");
+        Durations.requirePositive("deadline", deadline, "To keep the client's own deadline, if any, omit withDeadline");
         return calls.withinChosen(deadline, false);
     }
 

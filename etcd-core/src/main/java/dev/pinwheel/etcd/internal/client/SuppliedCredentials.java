@@ -36,7 +36,7 @@ final class SuppliedCredentials implements CredentialsSource {
             return CompletableFuture.failedFuture(ClientClosed.exception());
         }
         CompletableFuture<Secret> result = SeparateThread.run(threads, this::supply);
-        String late = "the supplier has not returned within " + Durations.text(TIMEOUT);
+        String late = "the supplier did not return within " + Durations.text(TIMEOUT);
         pauses.after(TIMEOUT, () -> result.completeExceptionally(new TimeoutException(late)))
                 .cancelWhenDone(result);
         return result;
@@ -44,7 +44,7 @@ final class SuppliedCredentials implements CredentialsSource {
 
     private Secret supply() {
         if (!permits.tryAcquire()) {
-            throw new IllegalStateException(MAX_THREADS + " earlier calls of the supplier have not returned");
+            throw new IllegalStateException(MAX_THREADS + " earlier calls to the supplier are still running");
         }
         try {
             return supplier.get();

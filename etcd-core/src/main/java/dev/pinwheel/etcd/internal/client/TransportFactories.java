@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
 /** Finds the transports on the class path or module path, and chooses one. */
 final class TransportFactories {
     private static final String WAYS =
-            "dev.pinwheel.etcd:etcd-transport-apache, etcd-transport-okhttp and etcd-transport-jetty";
-    private static final String MERGE = "; in a fat jar, merge the files in META-INF/services";
+            "dev.pinwheel.etcd:etcd-transport-apache, etcd-transport-okhttp or etcd-transport-jetty";
+    private static final String MERGE = ". In a fat jar, merge the files in META-INF/services";
     private static final String DECLARE =
-            "declare one of " + WAYS + " as a dependency, or etcd-transport-jdk for the v3 API alone" + MERGE;
+            "Add a dependency on " + WAYS + ", or on etcd-transport-jdk if you only need the v3 API" + MERGE;
     private static final String FALLBACK = "jdk";
 
     private TransportFactories() {}
@@ -61,14 +61,14 @@ final class TransportFactories {
      */
     static TransportFactory only(List<TransportFactory> factories) {
         if (factories.isEmpty()) {
-            throw new IllegalStateException("no etcd transport on the path; " + DECLARE);
+            throw new IllegalStateException("no etcd transport on the class path or module path. " + DECLARE);
         }
         List<TransportFactory> declared = factories.stream()
                 .filter(factory -> !factory.name().equals(FALLBACK))
                 .toList();
         if (declared.size() > 1) {
-            throw new IllegalStateException(declared.size() + " etcd transports on the path: " + describe(declared)
-                    + "; remove all but one of these dependencies, or choose in the builder: transport(\""
+            throw new IllegalStateException(declared.size() + " etcd transports on the class path or module path: " + describe(declared)
+                    + ". Remove all but one of these dependencies, or choose one in the builder: transport(\""
                     + declared.get(0).name() + "\")");
         }
         return declared.isEmpty() ? factories.get(0) : declared.get(0);
@@ -84,8 +84,8 @@ final class TransportFactories {
                 .filter(factory -> factory.name().equals(name))
                 .findFirst()
                 .orElseThrow(() -> new IllegalStateException("no etcd transport named \"" + name
-                        + "\" on the path; there "
-                        + (factories.isEmpty() ? "is none: " + DECLARE : "is " + describe(factories) + MERGE)));
+                        + "\" on the class path or module path. "
+                        + (factories.isEmpty() ? "No transports were found. " + DECLARE : "Found " + describe(factories) + MERGE)));
     }
 
     /**
@@ -96,9 +96,9 @@ final class TransportFactories {
     static void requireGrpc(TransportFactory factory) {
         if (!factory.capabilities().contains(Capability.GRPC)) {
             throw new IllegalStateException("the transport \"" + factory.name()
-                    + "\" cannot carry the v3 API, because it does not declare the capability GRPC; declare one of "
+                    + "\" does not support the v3 API because it lacks the GRPC capability. Use "
                     + WAYS
-                    + " instead, or add etcd-transport-jdk and choose it with transport(\"jdk\"), or use the v2 API");
+                    + " instead. Alternatively, add etcd-transport-jdk and" + " choose it with transport(\"jdk\"), or use the v2 API");
         }
     }
 

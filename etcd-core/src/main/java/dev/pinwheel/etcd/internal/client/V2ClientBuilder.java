@@ -44,8 +44,8 @@ final class V2ClientBuilder extends SharedClientBuilder<EtcdV2Client.Builder, Et
         int colon = who.userName().indexOf(':');
         if (colon >= 0) {
             // Perhaps the password follows the colon.
-            throw new IllegalArgumentException("userName is \"" + who.userName().substring(0, colon)
-                    + ":***\"; give the name alone, because basic authentication cannot carry a colon in it");
+            throw new IllegalArgumentException("userName must not contain a colon: \"" + who.userName().substring(0, colon)
+                    + ":***\". Basic authentication does not allow it. Pass the password separately");
         }
         return who;
     }

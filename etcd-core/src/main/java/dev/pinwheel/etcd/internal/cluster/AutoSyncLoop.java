@@ -21,7 +21,7 @@ public final class AutoSyncLoop implements AutoSync {
     AutoSyncLoop(ClusterSync sync, Environment environment, Duration interval) {
         this.sync = sync;
         this.environment = environment;
-        this.interval = Durations.requirePositive("interval", interval, "such as 1 min");
+        this.interval = Durations.requirePositive("interval", interval, "A typical interval is 1 min");
     }
 
     /** Syncs, and then waits for the next round. Throws if the client is closed, which ends the loop. */

@@ -21,9 +21,8 @@ final class ClearTextWarning {
         if (!http.isEmpty() && mayWarn.getAndSet(false)) {
             LOG.log(
                     System.Logger.Level.WARNING,
-                    "tls(…) does not apply to " + http
-                            + ", so passwords and data go there in clear text; write https://"
-                            + " to use TLS, or call allowHttpEndpoints() if you want clear text");
+                    "tls(...) does not apply to " + http
+                            + ", so passwords and data will be sent in clear text." + " Use https:// to enable TLS, or call allowHttpEndpoints() if this is intended");
         }
     }
 }

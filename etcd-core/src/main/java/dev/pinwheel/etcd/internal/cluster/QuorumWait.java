@@ -33,7 +33,7 @@ public final class QuorumWait {
 
     /** A wait whose time begins now. */
     public QuorumWait(Calls calls, Duration atMost) {
-        Durations.requirePositive("atMost", atMost, "or use health() to ask once");
+        Durations.requirePositive("atMost", atMost, "Use health() to check once without waiting");
         this.calls = calls;
         this.deadline = Deadline.in(calls.runtime(), atMost);
     }
@@ -44,7 +44,7 @@ public final class QuorumWait {
             calls.await(pause(Durations.min(PAUSES.pause(failures), deadline.left())));
             if (deadline.left().isZero()) {
                 throw new DeadlineExceededException(
-                        "etcd was not available within " + deadline.allowed().toMillis() + " ms: " + reason,
+                        "etcd was not available within " + Durations.text(deadline.allowed()) + ": " + reason,
                         Outcome.NOT_APPLIED);
             }
         }
@@ -77,7 +77,7 @@ public final class QuorumWait {
     private Steps<Boolean> pause(Duration time) {
         Pauses pauses = calls.options().environment().pauses();
         return BackgroundWork.of(
-                "the wait for the cluster",
+                "awaitAvailable",
                 () -> pauses.completeAfter(time, new CompletableFuture<>(), true),
                 Outcome.NOT_APPLIED);
     }

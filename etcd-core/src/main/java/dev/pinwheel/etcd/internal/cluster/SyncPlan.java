@@ -32,12 +32,12 @@ record SyncPlan(List<URI> endpoints, List<Skipped> skipped) {
         List<Skipped> skipped = new ArrayList<>();
         for (MemberAddress member : members) {
             if (member.clientUrls().isEmpty()) {
-                skipped.add(new Skipped(member, "it has not started yet: it has no client URLs"));
+                skipped.add(new Skipped(member, "it has not started yet, so it has no client URLs"));
                 continue;
             }
             List<URI> mapped = mapping.of(member);
             if (mapped.isEmpty()) {
-                skipped.add(new Skipped(member, "the mapping of members gives it no endpoint"));
+                skipped.add(new Skipped(member, "the memberEndpoints mapping returned no endpoint for it"));
             }
             for (URI url : mapped) {
                 try {
@@ -54,9 +54,7 @@ record SyncPlan(List<URI> endpoints, List<Skipped> skipped) {
         URI endpoint = Endpoints.parse(url);
         if (!isSafe.test(endpoint)) {
             throw new IllegalArgumentException(
-                    ServerText.printable(endpoint.toString()) + " is not https, as the endpoints of this client are;"
-                            + " start the member with an https URL in --advertise-client-urls, map it with memberEndpoints(…),"
-                            + " or allow clear text with allowHttpEndpoints()");
+                    ServerText.printable(endpoint.toString()) + " is not https, but this client uses https endpoints." + " Start the member with an https URL in --advertise-client-urls," + " map it with memberEndpoints(...), or allow clear text with allowHttpEndpoints()");
         }
         return endpoint;
     }

@@ -42,7 +42,7 @@ public final class CurlTransport implements Transport {
             System.getLogger("dev.pinwheel.etcd")
                     .log(
                             level,
-                            "the curlListener failed; calls go on, and further failures have the level DEBUG",
+                            "the curlListener failed. Calls are not affected," + " and further failures will be logged at DEBUG",
                             thrown);
         }
     }

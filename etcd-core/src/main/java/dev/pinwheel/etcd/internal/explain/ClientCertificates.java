@@ -59,7 +59,7 @@ public final class ClientCertificates {
      */
     String ifRequired() {
         boolean isUnasked = requests.isPresent() && shown.isEmpty();
-        return isUnasked ? "" : "; if it requires a client certificate, pass one with tls(…)";
+        return isUnasked ? "" : ". If it requires a client certificate, pass one with tls(...)";
     }
 
     /** Returns whether the client has shown a certificate, or may have, because its TLS context is the user's own. */
@@ -77,7 +77,7 @@ public final class ClientCertificates {
             return Optional.empty();
         }
         Optional<String> missing = isRefused
-                ? Optional.of("the server requires a client certificate; pass one with tls(…)")
+                ? Optional.of("the server requires a client certificate. Pass one with tls(...)")
                 : Optional.empty();
         return shown.get().map(certificate -> problem(certificate, isRefused)).orElse(missing);
     }
@@ -89,27 +89,27 @@ public final class ClientCertificates {
         Instant end = certificate.getNotAfter().toInstant();
         Instant now = Instant.now();
         if (now.isAfter(end)) {
-            return Optional.of(name + " expired at " + end + "; renew it");
+            return Optional.of(name + " expired at " + end + ". Renew it");
         }
         if (now.isBefore(begin)) {
-            return Optional.of(name + " is not valid before " + begin + "; check the clocks of server and client");
+            return Optional.of(name + " is not valid before " + begin + ". Check the server and client clocks");
         }
         return isRefused
-                ? Optional.of("the server does not accept " + name + likelyCause(shown, now))
+                ? Optional.of("the server rejected " + name + likelyCause(shown, now))
                 : Optional.empty();
     }
 
     private static String likelyCause(ShownCertificate shown, Instant now) {
         if (!isForClients(shown.certificate())) {
-            return ", whose extended key usage lacks clientAuth; issue one with that usage";
+            return ", whose extended key usage lacks clientAuth. Reissue it with that usage";
         }
         for (X509Certificate authority : shown.authorities()) {
             Instant end = authority.getNotAfter().toInstant();
             if (now.isAfter(end)) {
-                return ", whose authority " + subjectOf(authority) + " expired at " + end + "; renew the authority";
+                return ", whose CA " + subjectOf(authority) + " expired at " + end + ". Renew the CA certificate";
             }
         }
-        return "; most often, its authority is not in the server's --trusted-ca-file; the server's log has the reason";
+        return ". Most likely, its CA is not in the server's --trusted-ca-file." + " Check the server's log for the reason";
     }
 
     private static boolean isForClients(X509Certificate certificate) {

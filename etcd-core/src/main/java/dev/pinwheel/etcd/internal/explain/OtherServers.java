@@ -14,13 +14,13 @@ public final class OtherServers {
     /** Names the other server that sent a response, if it can be recognised; otherwise returns an empty string. */
     public static String hint(URI endpoint, Headers headers, String bodyStart) {
         if (EXPECTS_TLS.matcher(bodyStart).matches()) {
-            return "; the server expects TLS on this port: use " + ConnectionFailures.origin("https", endpoint);
+            return ". The server expects TLS on this port. Use " + ConnectionFailures.origin("https", endpoint);
         }
         // etcd sends neither.
         return headers.first("Server")
                 .or(() -> headers.first("Via"))
-                .map(name -> "; it is from \"" + ServerText.printable(name)
-                        + "\", not from etcd: check the endpoint, and where a proxy forwards it")
+                .map(name -> ". The response came from \"" + ServerText.printable(name)
+                        + "\", not from etcd. Check the endpoint and any proxy in front of etcd")
                 .orElse("");
     }
 }

@@ -96,7 +96,7 @@ public final class ClientEvents {
             LOG.log(
                     Level.WARNING,
                     "etcd is not available: no endpoint has served a request for " + since.toSeconds()
-                            + " s. Calls cannot succeed now; watches wait. " + reason);
+                            + " s. Until it recovers, calls cannot succeed and watches will wait. " + reason);
             listeners.forEach(listener -> listener.add(to -> listener.unavailable(begun, since), MAX_EVENTS));
         }
     }
@@ -111,7 +111,7 @@ public final class ClientEvents {
     /** Reports that a lease has ended which the client kept alive. */
     public void leaseLost(long id, Duration ttl, String reason) {
         warn(
-                "lease " + Long.toHexString(id) + " (" + ttl.toSeconds() + " s) was lost, and its keys with it: "
+                "lost lease " + Long.toHexString(id) + " (TTL " + ttl.toSeconds() + " s) and its keys: "
                         + reason,
                 to -> to.leaseLost(id, ttl, reason));
     }
@@ -149,13 +149,13 @@ public final class ClientEvents {
     public void watchGap(String range, Enum<?> cause, boolean goesOn) {
         GapReason reason = GapReason.values()[cause.ordinal()];
         String why = switch (reason) {
-            case HISTORY_CLEARED -> "the cluster no longer has them";
-            case OTHER_CLUSTER -> "the endpoints belong to another cluster now";
-            case WENT_BACK -> "the cluster has another history, as after a restore from a backup";
+            case HISTORY_CLEARED -> "they are no longer in etcd's history";
+            case OTHER_CLUSTER -> "the endpoints now belong to a different cluster";
+            case WENT_BACK -> "the cluster's history changed, possibly after a restore from a backup";
         };
         warn(
-                "the watch of " + range + " may have missed changes, because " + why
-                        + (goesOn ? "; it goes on with a snapshot" : "; it ends with a WatchGapException"),
+                "watch on " + range + " may have missed changes because " + why
+                        + (goesOn ? ". Resuming from a snapshot" : ". The watch will fail with a WatchGapException"),
                 to -> to.watchGap(range, reason));
     }
 
@@ -184,10 +184,10 @@ public final class ClientEvents {
         String what = describe(List.of(failure));
         if (!failure.endpoint().equals(answered)) {
             if (unreachable.add(failure.endpoint())) {
-                LOG.log(Level.INFO, () -> "calls go to " + answered + " instead of " + what);
+                LOG.log(Level.INFO, () -> "routing calls to " + answered + " instead of " + what);
             }
         } else if (failure.description().startsWith(AT) && unreachableAddresses.add(what)) {
-            LOG.log(Level.INFO, () -> "calls go to another address of " + what);
+            LOG.log(Level.INFO, () -> "routing calls to another address of " + what);
         }
     }
 
@@ -199,7 +199,7 @@ public final class ClientEvents {
         if (change.movesStart() && !failures.isEmpty()) {
             LOG.log(
                     Level.DEBUG,
-                    () -> "calls start at " + Targets.describe(change.after().first()) + " now, because " + request
+                    () -> "calls now try " + Targets.describe(change.after().first()) + " first, because " + request
                             + " failed at " + describe(failures));
         }
         for (URI endpoint : change.suspected()) {
@@ -222,7 +222,7 @@ public final class ClientEvents {
         if (suspicions.addTarget(target, suspicion)) {
             LOG.log(
                     level,
-                    () -> Targets.describe(target) + " is suspect and is tried last from now on: "
+                    () -> Targets.describe(target) + " is suspect and will be tried last: "
                             + withoutAddress(target, reason));
         }
         if (suspicions.addEndpoint(endpoint, suspicion)) {
@@ -237,9 +237,9 @@ public final class ClientEvents {
                 .removeTarget(target)
                 .ifPresent(ended -> LOG.log(
                         ended.level(),
-                        () -> Targets.describe(target) + " has recovered after "
+                        () -> Targets.describe(target) + " recovered after "
                                 + inWords(suspicions.lengthOf(ended))));
-        endpointRecovered(Targets.endpointOf(target), call, "it answered " + call);
+        endpointRecovered(Targets.endpointOf(target), call, "it responded to " + call);
     }
 
     private void endpointRecovered(URI endpoint, String call, String reason) {
@@ -257,60 +257,58 @@ public final class ClientEvents {
     /** Reports that a target belongs to another cluster. */
     public void foreignMember(URI target, String reason) {
         warn(
-                Targets.describe(target) + " gets no calls, because it " + reason
-                        + ". If you have moved to that cluster, call setEndpoints. If the member has lost its data, add"
-                        + " it to its cluster again as a new member",
+                Targets.describe(target) + " will not receive calls because it " + reason
+                        + ". If you meant to switch clusters, call setEndpoints." + " If the member lost its data, add it back to its cluster as a new member",
                 to -> {});
     }
 
     /** Reports that the client uses another cluster. */
     public void clusterReplaced(long before, long now, String reason) {
         warn(
-                "this client uses the cluster " + Long.toHexString(now) + " instead of " + Long.toHexString(before)
-                        + " from now on, because " + reason + ". Its leases and locks are lost",
+                "this client now uses cluster " + Long.toHexString(now) + " instead of " + Long.toHexString(before)
+                        + " because " + reason + ". Its leases and locks are lost",
                 to -> {});
     }
 
     /** Reports that the client has other endpoints. */
     public void endpointsChanged(List<URI> endpoints) {
         unreachable.retainAll(endpoints);
-        LOG.log(Level.INFO, () -> "the endpoints are " + endpoints + " now");
+        LOG.log(Level.INFO, () -> "endpoints changed to " + endpoints);
         tell(to -> to.endpointsChanged(endpoints));
     }
 
     /** Reports that a round of automatic syncs has failed. */
     public void syncFailed(RuntimeException failure) {
-        LOG.log(Level.DEBUG, "a sync failed", failure);
+        LOG.log(Level.DEBUG, "endpoint sync failed", failure);
         tell(to -> to.syncFailed(failure));
     }
 
     /** Reports that a sync has left out a member. */
     public void memberSkipped(MemberAddress member, String reason) {
-        LOG.log(Level.DEBUG, () -> "the sync left out " + ServerText.printable(member.toString()) + ": " + reason);
+        LOG.log(Level.DEBUG, () -> "endpoint sync skipped " + ServerText.printable(member.toString()) + ": " + reason);
         tell(to -> to.memberSkipped(member, reason));
     }
 
     /** Reports a resource that the application has not closed. */
     void notClosed(String what, boolean isClosedNow, Throwable openedHere) {
-        String effect = isClosedNow ? "the client closes it" : "it stays until the client is closed";
+        String effect = isClosedNow ? "the client is closing it" : "it will stay open until the client is closed";
         LOG.log(
                 Level.WARNING,
-                what + " was not closed, so " + effect + "; the stack trace shows where it was opened",
+                what + " was not closed, so " + effect + ". The stack trace shows where it was opened",
                 openedHere);
         tell(to -> to.notClosed(what, openedHere));
     }
 
     /** Reports that a mirror is no longer updated. Its methods throw the reason, but its listeners are not called. */
     public void mirrorEnded(String range, RuntimeException reason) {
-        LOG.log(Level.WARNING, "the mirror of " + range + " has ended, and calls its listeners no more", reason);
+        LOG.log(Level.WARNING, "the mirror of " + range + " has stopped and will no longer call its listeners", reason);
         tell(to -> to.mirrorEnded(range, reason));
     }
 
     /** Reports the gap of a mirror whose watch has fallen silent. */
     public void mirrorReloaded(String range) {
         warn(
-                "the mirror of " + range + " has missed changes, because its watch has stopped delivering them; it goes"
-                        + " on with a snapshot",
+                "the mirror of " + range + " missed changes because its watch stopped delivering events. Resuming from a snapshot",
                 to -> to.watchGap(range, GapReason.HISTORY_CLEARED));
     }
 
@@ -318,10 +316,7 @@ public final class ClientEvents {
     public void watchesThroughProxy(URI target) {
         warn(
                 Targets.describe(target)
-                        + " responds like etcd grpc-proxy, or like an etcd before 3.4, which this client does not support."
-                        + " Behind that proxy, watches can lose changes or fall silent without an exception, and"
-                        + " authentication does not work. Connect to members with etcd 3.4 or later, directly or"
-                        + " through a load balancer",
+                        + " responds like etcd grpc-proxy, or like an etcd older than 3.4." + " This client supports neither. Behind that proxy, watches can lose changes" + " or stall without an exception, and authentication does not work." + " Connect to members running etcd 3.4 or later, directly or through a load balancer",
                 to -> {});
     }
 

@@ -32,7 +32,7 @@ final class ListenerCalls {
         if (waiting.get() >= maxWaiting) {
             if (!drops) {
                 drops = true;
-                LOG.log(System.Logger.Level.WARNING, "the ClientListener is too slow, so events are dropped");
+                LOG.log(System.Logger.Level.WARNING, "dropping events because a ClientListener is too slow");
             }
             return;
         }
@@ -70,7 +70,7 @@ final class ListenerCalls {
                 event.accept(listener);
             }
         } catch (Throwable thrown) {
-            LOG.log(System.Logger.Level.WARNING, "a ClientListener failed", thrown);
+            LOG.log(System.Logger.Level.WARNING, "a ClientListener threw an exception", thrown);
         } finally {
             if (waiting.decrementAndGet() == 0) {
                 drops = false;

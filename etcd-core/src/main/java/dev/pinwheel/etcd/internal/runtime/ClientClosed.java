@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.internal.runtime;
 
 /** The failure of work whose client is closed. Users get a plain {@link IllegalStateException}. */
 public final class ClientClosed {
-    private static final String MESSAGE = "the client is closed; build a new one, or close it later";
+    private static final String MESSAGE = "the client is closed";
 
     private ClientClosed() {}
 

@@ -17,7 +17,7 @@ public final class Durations {
     /** Returns a time of the user if it is above zero. Otherwise the message ends with the advice. */
     public static Duration requirePositive(String name, Duration time, String advice) {
         if (time.isNegative() || time.isZero()) {
-            throw new IllegalArgumentException(name + " is " + time + "; give a time above zero, " + advice);
+            throw new IllegalArgumentException(name + " must be positive: " + time + ". " + advice);
         }
         return time;
     }

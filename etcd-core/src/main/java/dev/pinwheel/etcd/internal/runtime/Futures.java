@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 /** Runs actions that no caller or further stage follows, and passes on what they throw. */
 public final class Futures {
 
+    /** The message of {@link #log}. The simulation detects internal failures by it. */
+    public static final String TASK_FAILED = "an internal client task threw an exception";
+
     private Futures() {}
 
     /**
@@ -99,7 +102,7 @@ public final class Futures {
             // Background work ends like this when its client is closed.
             boolean isExpected = ClientClosed.is(thrown);
             System.getLogger("dev.pinwheel.etcd")
-                    .log(isExpected ? Level.DEBUG : Level.WARNING, "a task of the client threw", thrown);
+                    .log(isExpected ? Level.DEBUG : Level.WARNING, TASK_FAILED, thrown);
         } catch (Throwable ofLogger) {
             // The heap or the stack is full. The caller still has to run its other tasks.
         }

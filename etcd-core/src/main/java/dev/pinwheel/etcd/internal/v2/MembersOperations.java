@@ -51,20 +51,20 @@ public record MembersOperations(JsonApi api) {
 
     private static String pathOf(String id) {
         if (!ID.matcher(id).matches()) {
-            throw new IllegalArgumentException("id is \"" + id
-                    + "\"; give a member's id, which is up to 16 hexadecimal digits, not its name: see list()");
+            throw new IllegalArgumentException("id must be a member ID of up to 16 hexadecimal digits: \"" + id
+                    + "\". Use list() to find the ID for a member's name");
         }
         return PATH + "/" + id;
     }
 
     private RequestBody body(String... peerUrls) {
         if (peerUrls.length == 0) {
-            throw new IllegalArgumentException("no peerUrls; give at least one, such as \"http://10.0.0.4:2380\"");
+            throw new IllegalArgumentException("peerUrls must not be empty. Pass a URL such as \"http://10.0.0.4:2380\"");
         }
         List<String> urls = List.of(peerUrls);
         for (String url : urls) {
             if (url.isBlank() || Utf8.length("peerUrl", url) == 0) {
-                throw new IllegalArgumentException("a peerUrl is blank; give one such as \"http://10.0.0.4:2380\"");
+                throw new IllegalArgumentException("peerUrls must not contain a blank URL. Pass a URL such as \"http://10.0.0.4:2380\"");
             }
         }
         return api.body(json -> JsonApi.writeTexts(json, "peerURLs", urls));

@@ -24,23 +24,21 @@ final class MissingApi {
      */
     static String explain(URI endpoint, String version, String members) {
         if (members.contains("\"peerURLs\"")) {
-            return "a 404, because this port is for the members of the cluster; use the port for clients, "
+            return "a 404, because this is etcd's peer port. Use the client port: "
                     + clientUrl(endpoint, members).orElse("usually 2379");
         }
         Matcher found = VERSION.matcher(version);
         if (!found.find()) {
             String path =
-                    endpoint.getRawPath().isEmpty() ? "" : " and that its path " + endpoint.getRawPath() + " is right";
-            return "a 404 as from an etcd without the v2 API, but it does not tell its version; check that the endpoint"
-                    + " is etcd's port for clients" + path + ", and that etcd 3.5 or older runs there with --enable-v2";
+                    endpoint.getRawPath().isEmpty() ? "" : " and that its path " + endpoint.getRawPath() + " is correct";
+            return "a 404. It may be an etcd without the v2 API, but it did not report its version." + " Check that the endpoint is etcd's client port" + path + ". The server must be etcd 3.5 or older, started with --enable-v2";
         }
         String name = "etcd " + ServerText.printable(found.group(1));
         int major = Integer.parseInt(found.group(2));
         int minor = Integer.parseInt(found.group(3));
         return major < 3 || (major == 3 && minor < 6)
-                ? "a 404, because the v2 API is disabled on this " + name + "; start it with --enable-v2"
-                : "a 404, because " + name + " has no v2 API, which etcd 3.6 removed; run etcd 3.5 or older with"
-                        + " --enable-v2, or use a client for the v3 API";
+                ? "a 404, because the v2 API is disabled on this " + name + ". Start it with --enable-v2"
+                : "a 404, because " + name + " has no v2 API, which was removed in etcd 3.6." + " Run etcd 3.5 or older with --enable-v2, or use the v3 client";
     }
 
     /** Returns where clients reach the member whose port for peers was asked. */

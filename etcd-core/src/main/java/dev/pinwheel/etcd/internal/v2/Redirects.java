@@ -65,14 +65,14 @@ public record Redirects(RedirectPolicy policy, RingHolder ringHolder) {
         if (HttpUris.host(to).isEmpty() || !(secure || "http".equalsIgnoreCase(to.getScheme()))) {
             return what + ", which is not an http or https URI";
         } else if (!secure && "https".equalsIgnoreCase(from.getScheme())) {
-            return what + ", a step down from https to http";
+            return what + ", which would downgrade from https to http";
         } else if (to.getRawUserInfo() != null) {
             return "a redirect to a URI with user info";
         } else if (followed >= MAX_REDIRECTS) {
             return what + ", the " + (followed + 1) + "th in a row";
         }
         try {
-            return policy.follow(from, to, followed + 1) ? "" : what + ", which the redirect policy refuses";
+            return policy.follow(from, to, followed + 1) ? "" : what + ", which the redirect policy rejected";
         } catch (Throwable thrown) {
             return what + ", for which the redirect policy threw " + thrown;
         }

@@ -87,7 +87,7 @@ final class EndpointEventsTest {
                             "endpointSuspected a GET /v2/keys/foo: " + silence,
                             "attemptFailed b GET /v2/keys/foo: cannot connect: scripted",
                             "failedOver a GET /v2/keys/foo: http://b:2379: cannot connect: scripted",
-                            "endpointRecovered a GET /v2/keys/foo: it answered GET /v2/keys/foo"));
+                            "endpointRecovered a GET /v2/keys/foo: it responded to GET /v2/keys/foo"));
             assertThat(events.durations.get(0).toMillis()).isEqualTo(100);
         }
     }
@@ -152,8 +152,8 @@ final class EndpointEventsTest {
             assertThat(log.lines)
                     .anyMatch(line -> line.startsWith("FINE PUT /v2/keys/foo failed at http://a:2379 after"))
                     .contains(
-                            "INFO calls go to http://b:2379 instead of http://a:2379: cannot connect: scripted",
-                            "FINE calls start at http://b:2379 now, because PUT /v2/keys/foo failed at"
+                            "INFO routing calls to http://b:2379 instead of http://a:2379: cannot connect: scripted",
+                            "FINE calls now try http://b:2379 first, because PUT /v2/keys/foo failed at"
                                     + " http://a:2379: cannot connect: scripted")
                     .noneMatch(line -> line.contains("the-password") || line.contains("the-value"));
         } finally {

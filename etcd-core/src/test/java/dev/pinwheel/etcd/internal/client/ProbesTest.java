@@ -304,10 +304,10 @@ class ProbesTest {
         Duration negative = Duration.ofMillis(-1);
         assertThatThrownBy(() -> EtcdV2Client.builder().livenessProbeAfter(negative))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("livenessProbeAfter is PT-0.001S");
+                .hasMessageContaining("livenessProbeAfter must not be negative: PT-0.001S");
         assertThatThrownBy(() -> EtcdV2Client.builder().quorumProbeInterval(negative))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("quorumProbeInterval is PT-0.001S");
+                .hasMessageContaining("quorumProbeInterval must not be negative: PT-0.001S");
     }
 
     private EtcdV2Client livenessProbing(String... hosts) {

@@ -54,7 +54,7 @@ class ServerNameTest {
     void transportWithoutTheCapability_isRefused() {
         assertThatThrownBy(() -> build(Capability.GRPC))
                 .isInstanceOf(UnsupportedOptionException.class)
-                .hasMessageContaining("\"telling\" cannot apply Tls.withServerName");
+                .hasMessageContaining("\"telling\" does not support Tls.withServerName");
     }
 
     @Test

@@ -42,7 +42,7 @@ class TransportFactoriesTest {
     @Test
     void jdk_besideTwoOthers_doesNotSettleTheChoice() {
         assertThatThrownBy(() -> TransportFactories.only(List.of(jdk, jetty, new Named("okhttp"))))
-                .hasMessageStartingWith("2 etcd transports on the path: \"jetty\"")
+                .hasMessageStartingWith("2 etcd transports on the class path or module path: \"jetty\"")
                 .hasMessageEndingWith("transport(\"jetty\")");
     }
 }

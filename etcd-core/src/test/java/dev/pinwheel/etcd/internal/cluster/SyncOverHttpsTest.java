@@ -31,7 +31,7 @@ class SyncOverHttpsTest {
         try (EtcdV2Client client = secure().build()) {
             assertThatThrownBy(client::sync)
                     .isInstanceOf(InvalidResponseException.class)
-                    .hasMessageContaining("m0: http://a:2379 is not https, as the endpoints of this client are")
+                    .hasMessageContaining("m0: http://a:2379 is not https, but this client uses https endpoints")
                     .hasMessageContaining("--advertise-client-urls")
                     .hasMessageContaining("allowHttpEndpoints()");
 

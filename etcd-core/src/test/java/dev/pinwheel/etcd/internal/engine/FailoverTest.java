@@ -176,7 +176,7 @@ class FailoverTest {
             assertThat(failed).hasMessage("""
                 no endpoint answered GET /v2/keys/foo (3 of 3 tried)
                   1. http://a:2379  cannot connect: scripted
-                  2. http://b:2379  the connection was lost before the response was complete; if the server is a balancer or a tunnel, check that a member runs behind it; if it expects TLS on this port, use https://b:2379
+                  2. http://b:2379  the connection was lost before the response was complete. If the server is a load balancer or a tunnel, check that an etcd member is running behind it. If it expects TLS on this port, use https://b:2379
                   3. http://c:2379  500: Raft Internal Error: etcdserver: request timed out (code 300)\
                 """);
             assertThat(failed.failures().get(2))

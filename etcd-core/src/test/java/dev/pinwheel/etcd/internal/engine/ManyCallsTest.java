@@ -188,6 +188,6 @@ class ManyCallsTest {
     void limitBelowOne_isRefused(int calls) {
         assertThatThrownBy(() -> EtcdV2Client.builder().maxConcurrentCalls(calls))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("maxConcurrentCalls is " + calls + "; give at least 1 (the default is 256)");
+                .hasMessage("maxConcurrentCalls must be positive: " + calls + ". The default is 256");
     }
 }

@@ -42,7 +42,7 @@ class ConnectionFailuresTest {
     @Test
     void unknownHost_isNamed() {
         assertThat(explain(PLAIN, Kind.CONNECT_FAILED, new UnknownHostException("etcd-1")))
-                .isEqualTo("cannot connect: the host etcd-1 is not known; check its name and the name service");
+                .isEqualTo("cannot connect: unknown host etcd-1. Check the hostname and DNS");
     }
 
     @Test
@@ -68,7 +68,7 @@ class ConnectionFailuresTest {
 
         assertThat(ConnectionFailures.explain(
                         URI.create("http://localhost/v3"), refused, false, Optional.empty(), Optional.empty()))
-                .isEqualTo("cannot connect: Connection refused; the endpoint names no port, and etcd's is 2379");
+                .isEqualTo("cannot connect: Connection refused. The endpoint has no port; etcd's default is 2379");
         assertThat(ConnectionFailures.explain(PLAIN, refused, false, Optional.empty(), Optional.empty()))
                 .isEqualTo("cannot connect: Connection refused");
     }
@@ -78,9 +78,9 @@ class ConnectionFailuresTest {
         TransportException lost = new TransportException(Kind.CONNECTION_LOST, false, "", new EOFException());
 
         assertThat(ConnectionFailures.explain(PLAIN, lost, false, Optional.empty(), Optional.empty()))
-                .endsWith("a member runs behind it; if it expects TLS on this port, use https://etcd-1:2379");
+                .endsWith("an etcd member is running behind it. If it expects TLS on this port, use https://etcd-1:2379");
         assertThat(ConnectionFailures.explain(SECURE, lost, false, Optional.empty(), Optional.empty()))
-                .endsWith("pass one with tls(…)");
+                .endsWith("pass one with tls(...)");
         assertThat(ConnectionFailures.explain(PLAIN, lost, true, Optional.empty(), Optional.empty()))
                 .isEqualTo("the connection was lost before the response was complete");
     }
@@ -95,7 +95,7 @@ class ConnectionFailuresTest {
             assertThat(explain(PLAIN, Kind.CONNECT_FAILED, cause))
                     .isEqualTo(
                             "the connection was lost before the response was complete" + ConnectionFailures.IF_BALANCER
-                                    + "; if it expects TLS on this port, use https://etcd-1:2379");
+                                    + ". If it expects TLS on this port, use https://etcd-1:2379");
         }
     }
 
@@ -108,7 +108,7 @@ class ConnectionFailuresTest {
             })
     void certificateAlert_isAboutTheClientsCertificate(String alert) {
         assertThat(explain(SECURE, Kind.TLS, new SSLHandshakeException(alert)))
-                .contains("the server does not accept this client's certificate, or the client has none");
+                .contains("the server rejected this client's certificate, or the client has none");
     }
 
     @Test
@@ -120,20 +120,20 @@ class ConnectionFailuresTest {
     @Test
     void refusedHandshake_suggestsAClientCertificate() {
         assertThat(explain(SECURE, Kind.TLS, new SSLHandshakeException("Received fatal alert: handshake_failure")))
-                .contains("if it requires a client certificate, pass one with tls(…)");
+                .contains("If it requires a client certificate, pass one with tls(...)");
     }
 
     @Test
     void plainTextServer_isRecognised() {
         assertThat(explain(SECURE, Kind.TLS, new SSLException("Unsupported or unrecognized SSL message")))
-                .contains("does not speak TLS on this port; use http://etcd-1:2379");
+                .contains("does not speak TLS on this port. Use http://etcd-1:2379");
     }
 
     @Test
     void resetDuringTheHandshake_namesBothCauses() {
         IOException reset = new SSLException("readHandshakeRecord", new IOException("Broken pipe"));
 
-        assertThat(explain(SECURE, Kind.TLS, reset)).contains("pass one with tls(…)", "use http://etcd-1:2379");
+        assertThat(explain(SECURE, Kind.TLS, reset)).contains("pass one with tls(...)", "use http://etcd-1:2379");
     }
 
     @Test
@@ -142,8 +142,7 @@ class ConnectionFailuresTest {
         expired.initCause(new CertificateExpiredException("NotAfter: Sat Nov 21 10:00:00 UTC 2026"));
 
         assertThat(explain(SECURE, Kind.TLS, expired))
-                .endsWith("the server's certificate is outdated (NotAfter: Sat Nov 21 10:00:00 UTC 2026);"
-                        + " renew it on the server, or check the clocks of server and client");
+                .endsWith("the server's certificate has expired or is not yet valid (NotAfter: Sat Nov 21 10:00:00 UTC 2026). Renew it on the server, or check the server and client clocks");
     }
 
     @Test

@@ -43,7 +43,7 @@ class ClientEventsTest {
 
         assertThat(String.join("\n", lines))
                 .containsOnlyOnce("in the outage")
-                .containsOnlyOnce("has recovered")
+                .containsOnlyOnce("recovered after")
                 .containsOnlyOnce("afterwards");
     }
 
@@ -55,7 +55,7 @@ class ClientEventsTest {
                     events.failedOver("a read", ENDPOINT, Duration.ZERO, refused);
                     events.failedOver("a write", ENDPOINT, Duration.ZERO, refused);
                 }))
-                .containsExactly("calls go to another address of http://etcd.invalid: at 10.0.0.1: cannot connect");
+                .containsExactly("routing calls to another address of http://etcd.invalid: at 10.0.0.1: cannot connect");
     }
 
     @Test
@@ -66,7 +66,7 @@ class ClientEventsTest {
         assertThat(ClientEvents.describe(target, failure)).isEqualTo("http://etcd.invalid at 10.0.0.1: cannot connect");
         assertThat(linesOf(events -> events.suspected(target, "a read", Duration.ZERO, failure)))
                 .containsExactly(
-                        "http://etcd.invalid at 10.0.0.1 is suspect and is tried last from now on: cannot connect");
+                        "http://etcd.invalid at 10.0.0.1 is suspect and will be tried last: cannot connect");
     }
 
     @Test
@@ -74,7 +74,7 @@ class ClientEventsTest {
         assertThat(linesOf(events -> events.watchesThroughProxy(ENDPOINT)))
                 .singleElement()
                 .asString()
-                .contains("grpc-proxy, or like an etcd before 3.4");
+                .contains("grpc-proxy, or like an etcd older than 3.4");
     }
 
     private static EndpointFailure refusalAt(String address) {

@@ -296,13 +296,13 @@ class AuthTest {
     @ParameterizedTest
     @ValueSource(strings = {"", "/", "a/b", ".", ".."}) // E6
     void nameThatEtcdCannotStore_isRefused(String name) {
-        assertIllegal("the name of the user", () -> client.auth().users().get(name));
-        assertIllegal("the name of the user", () -> client.auth().users().add(name, "pw"));
+        assertIllegal("user name must not", () -> client.auth().users().get(name));
+        assertIllegal("user name must not", () -> client.auth().users().add(name, "pw"));
         assertIllegal(
-                "the name of the user", () -> client.async().auth().users().remove(name));
-        assertIllegal("the name of the role", () -> client.auth().roles().add(name));
+                "user name must not", () -> client.async().auth().users().remove(name));
+        assertIllegal("role name must not", () -> client.auth().roles().add(name));
         assertIllegal(
-                "the name of the role", () -> client.async().auth().roles().get(name));
+                "role name must not", () -> client.async().auth().roles().get(name));
         assertThat(transport.sent()).isEmpty();
     }
 
@@ -318,21 +318,21 @@ class AuthTest {
 
     @Test // E6
     void badArguments_areRefused_withoutThePassword() {
-        assertIllegal("password is empty", () -> client.auth().users().add("alice", ""));
-        assertIllegal("password has 73 bytes", () -> client.auth().users().changePassword("alice", "s".repeat(73)));
-        assertIllegal("password has 74 bytes", () -> client.auth().users().add("alice", "é".repeat(37)));
+        assertIllegal("password must not be empty", () -> client.auth().users().add("alice", ""));
+        assertIllegal("73 bytes in UTF-8, but etcd only checks the first 72. Use a shorter password", () -> client.auth().users().changePassword("alice", "s".repeat(73)));
+        assertIllegal("password is too long: 74 bytes", () -> client.auth().users().add("alice", "é".repeat(37)));
         assertThatThrownBy(() -> client.auth().users().add("alice", "hidden\ud83d"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("password has an unpaired surrogate")
                 .hasMessageNotContaining("hidden");
-        assertIllegal("no roles", () -> client.auth().users().grant("alice"));
-        assertIllegal("no roles", () -> client.auth().users().revoke("alice"));
-        assertIllegal("name of a role is empty", () -> client.auth().users().grant("alice", "r1", ""));
-        assertIllegal("pattern is empty", () -> client.auth().roles().grant("r", PermissionType.READ, ""));
+        assertIllegal("roles must not be empty", () -> client.auth().users().grant("alice"));
+        assertIllegal("roles must not be empty", () -> client.auth().users().revoke("alice"));
+        assertIllegal("role name must not be empty", () -> client.auth().users().grant("alice", "r1", ""));
+        assertIllegal("pattern must not be empty", () -> client.auth().roles().grant("r", PermissionType.READ, ""));
         assertIllegal(
-                "pattern is empty", () -> client.auth().roles().add("r", Permissions.of(PermissionType.WRITE, "")));
-        assertIllegal("no patterns", () -> client.auth().roles().grant("r", PermissionType.READ_WRITE));
-        assertIllegal("no patterns", () -> client.async().auth().roles().revoke("r", Permissions.none()));
+                "pattern must not be empty", () -> client.auth().roles().add("r", Permissions.of(PermissionType.WRITE, "")));
+        assertIllegal("must contain at least one pattern", () -> client.auth().roles().grant("r", PermissionType.READ_WRITE));
+        assertIllegal("must contain at least one pattern", () -> client.async().auth().roles().revoke("r", Permissions.none()));
         assertThat(transport.sent()).isEmpty();
     }
 
@@ -382,6 +382,6 @@ class AuthTest {
         assertThatThrownBy(call)
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(message)
-                .hasMessageContaining("; give");
+                .hasMessageFindingMatch("\\. Use a |, such as |^(password|roles) must not be empty$");
     }
 }

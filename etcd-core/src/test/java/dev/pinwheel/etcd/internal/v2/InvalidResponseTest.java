@@ -52,7 +52,7 @@ class InvalidResponseTest {
         InvalidResponseException invalid = invalidGet();
 
         assertThat(invalid)
-                .hasMessage("http://a:2379 answered GET /v2/keys/foo with something that is not etcd's JSON"
+                .hasMessage("http://a:2379 answered GET /v2/keys/foo with a body that is not valid etcd JSON"
                         + " (status 200, text/html); it begins: <html>.<h1>Welcome.</h1></html>");
         assertThat(invalid.endpoint()).isEqualTo(URI.create("http://a:2379"));
         assertThat(invalid.status()).isEqualTo(200);
@@ -67,31 +67,25 @@ class InvalidResponseTest {
                 "null | JSON that is not an object",
                 "{} | JSON without a node",
                 "{\"action\":\"get\"} | JSON without a node",
-                "{\"action\":\"get\",\"node\":null} | JSON whose \"node\" is not an object",
-                "{\"action\":\"get\",\"node\":[]} | JSON whose \"node\" is not an object",
-                "{\"action\":\"juggle\",\"node\":{\"key\":\"/foo\",\"modifiedIndex\":7,\"createdIndex\":7}} | JSON"
-                        + " without an action that etcd knows",
-                "{\"action\":1,\"node\":{\"key\":\"/foo\",\"modifiedIndex\":7,\"createdIndex\":7}} | JSON without an"
-                        + " action that etcd knows",
-                "{\"action\":\"get\",\"node\":{\"key\":1}} | JSON whose \"key\" is not a text",
-                "{\"action\":\"get\",\"node\":{\"value\":{}}} | JSON whose \"value\" is not a text",
-                "{\"action\":\"get\",\"node\":{\"dir\":\"yes\"}} | JSON whose \"dir\" is not true or false",
-                "{\"action\":\"get\",\"node\":{\"modifiedIndex\":\"7\"}} | JSON whose \"modifiedIndex\" is not a whole"
-                        + " number",
-                "{\"action\":\"get\",\"node\":{\"modifiedIndex\":7.5}} | JSON whose \"modifiedIndex\" is not a whole"
-                        + " number",
-                "{\"action\":\"get\",\"node\":{\"modifiedIndex\":99999999999999999999}} | not etcd's JSON",
+                "{\"action\":\"get\",\"node\":null} | JSON whose \"node\" is VALUE_NULL instead of an object",
+                "{\"action\":\"get\",\"node\":[]} | JSON whose \"node\" is START_ARRAY instead of an object",
+                "{\"action\":\"juggle\",\"node\":{\"key\":\"/foo\",\"modifiedIndex\":7,\"createdIndex\":7}} | JSON with a missing or unknown action",
+                "{\"action\":1,\"node\":{\"key\":\"/foo\",\"modifiedIndex\":7,\"createdIndex\":7}} | JSON with a missing or unknown action",
+                "{\"action\":\"get\",\"node\":{\"key\":1}} | JSON whose \"key\" is VALUE_NUMBER_INT instead of a string",
+                "{\"action\":\"get\",\"node\":{\"value\":{}}} | JSON whose \"value\" is START_OBJECT instead of a string",
+                "{\"action\":\"get\",\"node\":{\"dir\":\"yes\"}} | JSON whose \"dir\" is VALUE_STRING instead of a boolean",
+                "{\"action\":\"get\",\"node\":{\"modifiedIndex\":\"7\"}} | JSON whose \"modifiedIndex\" is VALUE_STRING instead of an integer",
+                "{\"action\":\"get\",\"node\":{\"modifiedIndex\":7.5}} | JSON whose \"modifiedIndex\" is VALUE_NUMBER_FLOAT instead of an integer",
+                "{\"action\":\"get\",\"node\":{\"modifiedIndex\":99999999999999999999}} | not valid etcd JSON",
                 "{\"action\":\"get\",\"node\":{\"key\":\"/foo\",\"createdIndex\":7}} | /foo has no modifiedIndex",
                 "{\"action\":\"get\",\"node\":{\"key\":\"/foo\",\"modifiedIndex\":7}} | /foo has no createdIndex",
                 "{\"action\":\"get\",\"node\":{\"expiration\":\"soon\"}} | JSON whose \"expiration\" is not a time",
-                "{\"action\":\"get\",\"node\":{\"nodes\":{}}} | JSON whose \"nodes\" is not a list",
-                "{\"action\":\"get\",\"node\":{\"nodes\":[1]}} | something that is not a node in \"nodes\"",
-                "{\"action\":\"get\",\"node\":{\"nodes\":[[]]}} | something that is not a node in \"nodes\"",
-                "{\"action\":\"get\",\"node\":{\"key\":\"/foo\" | not etcd's JSON",
-                "{\"action\":\"get\",\"node\":{\"key\":\"/foo\",\"modifiedIndex\":7,\"createdIndex\":7}} x | not"
-                        + " etcd's JSON",
-                "{\"action\":\"get\",\"node\":{\"key\":\"/foo\",\"modifiedIndex\":7,\"createdIndex\":7}}{} | something"
-                        + " after the end of its JSON",
+                "{\"action\":\"get\",\"node\":{\"nodes\":{}}} | JSON whose \"nodes\" is START_OBJECT instead of a list",
+                "{\"action\":\"get\",\"node\":{\"nodes\":[1]}} | \"nodes\" contains an element that is not a node",
+                "{\"action\":\"get\",\"node\":{\"nodes\":[[]]}} | \"nodes\" contains an element that is not a node",
+                "{\"action\":\"get\",\"node\":{\"key\":\"/foo\" | not valid etcd JSON",
+                "{\"action\":\"get\",\"node\":{\"key\":\"/foo\",\"modifiedIndex\":7,\"createdIndex\":7}} x | not valid etcd JSON",
+                "{\"action\":\"get\",\"node\":{\"key\":\"/foo\",\"modifiedIndex\":7,\"createdIndex\":7}}{} | trailing data after the JSON object",
             })
     // E7
     void malformedSuccess_isInvalid_withTheReason(String body, String fault) {
@@ -197,7 +191,7 @@ class InvalidResponseTest {
         transport.on("a", text(404, "text/plain", "404 page not found\n"), refuse());
 
         assertThat(invalidGet())
-                .hasMessageContaining("does not tell its version")
+                .hasMessageContaining("did not report its version")
                 .hasMessageContaining("--enable-v2");
     }
 
@@ -211,7 +205,7 @@ class InvalidResponseTest {
                                     .keys()
                                     .get("/foo"))
                             .isInstanceOf(InvalidResponseException.class)
-                            .hasMessageContaining("does not tell its version"));
+                            .hasMessageContaining("did not report its version"));
         }
     }
 
@@ -353,7 +347,7 @@ class InvalidResponseTest {
         String body = "{\"action\":\"get\",\"node\":" + "{\"nodes\":[".repeat(100_000);
         transport.on("a", new Reaction.Answer(200, JSON, body));
 
-        assertThat(invalidGet()).hasMessageContaining("not etcd's JSON");
+        assertThat(invalidGet()).hasMessageContaining("not valid etcd JSON");
     }
 
     @Test

@@ -165,8 +165,8 @@ class MembersTest {
     void malformedId_isRefused_withTheFix(String id) {
         assertThatThrownBy(() -> client.members().remove(id))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("id is \"" + id + "\"")
-                .hasMessageContaining("hexadecimal digits, not its name");
+                .hasMessageContaining("up to 16 hexadecimal digits: \"" + id + "\"")
+                .hasMessageContaining("Use list() to find the ID for a member's name");
         assertThatThrownBy(() -> client.async().members().update(id, "http://10.0.0.4:2380"))
                 .isInstanceOf(IllegalArgumentException.class);
         assertThat(transport.sent()).isEmpty();
@@ -174,8 +174,8 @@ class MembersTest {
 
     @Test // E6
     void noPeerUrl_isRefused() {
-        assertThatThrownBy(() -> client.members().add()).hasMessageContaining("no peerUrls; give at least one");
-        assertThatThrownBy(() -> client.members().add(" ")).hasMessageContaining("a peerUrl is blank");
+        assertThatThrownBy(() -> client.members().add()).hasMessageContaining("peerUrls must not be empty. Pass a URL");
+        assertThatThrownBy(() -> client.members().add(" ")).hasMessageContaining("peerUrls must not contain a blank URL");
         assertThatThrownBy(() -> client.members().add("http://\ud83d:1")).hasMessageContaining("unpaired surrogate");
         assertThat(transport.sent()).isEmpty();
     }
@@ -189,11 +189,11 @@ class MembersTest {
                 "{} | JSON whose \"members\" is missing or not a list",
                 "{\"members\":{}} | JSON whose \"members\" is missing or not a list",
                 "{\"members\":[1]} | JSON whose \"members\" is missing or not an object",
-                "{\"members\":[{}]} | JSON whose \"id\" is missing or not a text",
-                "{\"members\":[{\"id\":1}]} | JSON whose \"id\" is missing or not a text",
-                "{\"members\":[{\"id\":\"1\",\"name\":\"\",\"peerURLs\":[1]}]} | \"peerURLs\" is missing or not a text",
-                "{\"members\":[] | not etcd's JSON",
-                "{\"members\":[]}{} | something after the end of its JSON",
+                "{\"members\":[{}]} | JSON whose \"id\" is missing or not a string",
+                "{\"members\":[{\"id\":1}]} | JSON whose \"id\" is missing or not a string",
+                "{\"members\":[{\"id\":\"1\",\"name\":\"\",\"peerURLs\":[1]}]} | \"peerURLs\" is missing or not a string",
+                "{\"members\":[] | not valid etcd JSON",
+                "{\"members\":[]}{} | trailing data after the JSON object",
             })
     // E7
     void malformedSuccess_isInvalid_withTheReason(String body, String fault) {

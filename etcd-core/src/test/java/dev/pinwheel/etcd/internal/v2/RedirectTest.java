@@ -133,7 +133,7 @@ class RedirectTest {
         transport.on("a", redirect(307, "http://b:2379/v2/keys/foo"));
         try (EtcdV2Client client =
                 clientOf(transport, "a").endpoints("https://a:2379").build()) {
-            assertThatThrownBy(() -> client.keys().get("/foo")).hasMessageContaining("a step down from https to http");
+            assertThatThrownBy(() -> client.keys().get("/foo")).hasMessageContaining("would downgrade from https to http");
         }
     }
 
@@ -149,7 +149,7 @@ class RedirectTest {
                 clientOf(transport, "a").redirectPolicy(onlyOne).build()) {
             assertThatThrownBy(() -> client.keys().get("/foo"))
                     .isInstanceOf(InvalidResponseException.class)
-                    .hasMessageContaining("which the redirect policy refuses");
+                    .hasMessageContaining("which the redirect policy rejected");
             assertThat(asked).containsExactly("a to b, 1", "b to c, 2");
         }
     }

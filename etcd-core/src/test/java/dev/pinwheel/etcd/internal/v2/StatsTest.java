@@ -121,13 +121,13 @@ class StatsTest {
 
         assertThatThrownBy(() -> client.stats().leader())
                 .isInstanceOf(ClusterException.class)
-                .hasMessageStartingWith("no endpoint is the leader")
+                .hasMessageStartingWith("no endpoint responded as the leader")
                 .hasMessageContaining("1. http://a:2379  403: not current leader")
                 .hasMessageContaining("2. http://b:2379  cannot connect")
                 .hasMessageContaining("3. http://c:2379  403: not current leader");
         assertThatThrownBy(() -> join(client.async().stats().leader()))
                 .hasCauseInstanceOf(ClusterException.class)
-                .hasMessageContaining("no endpoint is the leader");
+                .hasMessageContaining("no endpoint responded as the leader");
     }
 
     @Test // F12
@@ -263,8 +263,8 @@ class StatsTest {
                 "200 | {} | \"leaderInfo\" is missing or not an object",
                 "200 | {\"leaderInfo\":{},\"id\":\"1\",\"name\":\"m\",\"state\":\"s\",\"startTime\":\"soon\"} | not a"
                         + " time",
-                "403 | {\"message\":\"not allowed\"} | a refusal that is not etcd's",
-                "404 | <html> | something that is not etcd's JSON",
+                "403 | {\"message\":\"not allowed\"} | an error that etcd does not return for this request",
+                "404 | <html> | a body that is not valid etcd JSON",
                 "304 | '' | a status that etcd does not use",
             })
     // E7

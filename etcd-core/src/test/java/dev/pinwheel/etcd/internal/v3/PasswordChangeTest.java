@@ -183,7 +183,7 @@ class PasswordChangeTest {
                     .hasMessageNotContaining("secret")
                     .returns(Outcome.NOT_APPLIED, ClusterException::outcome);
             vault = () -> null;
-            assertThat(outage(client)).cause().hasMessage("the supplier has returned null");
+            assertThat(outage(client)).cause().hasMessage("the supplier returned null");
             vault = () -> new Credentials("ann", "old");
             client.kv().put("k", "v");
         }

@@ -1,8 +1,21 @@
 package dev.pinwheel.etcd.migrate;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.pinwheel.etcd.migrate.command.Printed;
+import dev.pinwheel.etcd.EtcdException;
+import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
+import dev.pinwheel.etcd.embedded.fault.Fault;
+import dev.pinwheel.etcd.embedded.request.Requests;
+import dev.pinwheel.etcd.v2.EtcdV2Client;
+import dev.pinwheel.etcd.v3.kv.KeyValue;
+import dev.pinwheel.etcd.v3.kv.Put;
+import dev.pinwheel.etcd.v3.kv.Txn;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.function.Executable;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -10,18 +23,17 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
-/** The command advises no methods of the client. {@link TlsAdviceTest} has the failures of TLS. */
+/** The command replaces advice about the client's methods with its own options. Every message comes from a real client, so these tests fail if one is reworded. {@link TlsAdviceTest} covers TLS failures. */
 class OptionNamesTest extends WithCluster {
+    private static final Duration SHORT = Duration.ofMillis(300);
 
     @Test
     void userInAnEndpoint_namesTheOptions() {
         URI endpoint = URI.create("http://me:secret@" + etcd.endpoints().get(0).getAuthority());
 
         assertThat(new Command(endpoint, "--check-upgrade").output())
-                .contains("give --user and --password-file")
+                .contains("pass --user and --password-file")
                 .doesNotContain("credentials(");
     }
 
@@ -41,16 +53,96 @@ class OptionNamesTest extends WithCluster {
                 .doesNotContain("credentials");
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "; exactlyOnce() avoids this, exactlyOnce",
-        "; exactlyOnce() needs up to 3 of them, exactlyOnce",
-        "; raise it in the builder if such a response is right, builder",
-        "behind other calls of this client (see maxConcurrentCalls), maxConcurrentCalls"
-    })
-    void adviceThatNoOptionCanFollow_isNotPrinted(String advice, String word) {
-        Progress waiting = Progress.START.withProblem(Optional.of("the cause " + advice));
+    @Test
+    void conditionalWriteInDoubt_doesNotSuggestExactlyOnce() {
+        kv.put("k", "old");
+        KeyValue read = kv.get("k").orElseThrow();
+        etcd.faults().next(1).matching(Requests.path("/etcdserverpb.KV/Txn")).inject(Fault.resetAfterApplying());
 
-        assertThat(Printed.progressAndSummary(waiting)).contains("the cause").doesNotContain(word);
+        String failure = failureOf(() -> kv.putIfUnchanged(read, "new"));
+
+        assertRewritten(failure, "exactlyOnce", "may have been applied");
+    }
+
+    @Test
+    void oversizedTransaction_doesNotMentionExactlyOnce() {
+        List<Put> puts = IntStream.range(0, 129).mapToObj(i -> Put.of("k" + i, "v")).toList();
+
+        assertRewritten(failureOf(() -> kv.commit(Txn.when().then(puts))), "exactlyOnce", "--max-txn-ops");
+    }
+
+    @Test
+    void oversizedResponse_suggestsSmallerDirectories() {
+        set("a=" + "x".repeat(2_000));
+        try (EtcdV2Client client = builder().bodyLimit(1_000).build()) {
+            assertRewritten(failureOf(() -> client.keys().get("/app/a")), "builder", "migrate smaller directories");
+        }
+    }
+
+    @Test
+    void queuedCall_doesNotMentionMaxConcurrentCalls() {
+        try (EtcdV2Client client = builder().maxConcurrentCalls(1).build()) {
+            stallWrites();
+            var unused = client.async().keys().set("/first", "v");
+
+            assertRewritten(failureOfWrite(client.withDeadline(SHORT)), "maxConcurrentCalls", "behind other calls");
+        }
+    }
+
+    @Test
+    void responseTimeout_namesTheOption() {
+        try (EtcdV2Client client = builder().responseTimeout(SHORT).startupTimeout(SHORT).build()) {
+            stallWrites();
+
+            assertRewritten(failureOfWrite(client), "responseTimeout", "(see --timeout)");
+        }
+    }
+
+    @Test
+    void startupTimeout_namesTheOption() {
+        etcd.faults().always().inject(Fault.stallBeforeHead());
+        try (EtcdV2Client client = builder().responseTimeout(SHORT.dividedBy(2)).startupTimeout(SHORT).build()) {
+            assertRewritten(failureOfWrite(client), "startupTimeout", "(see --timeout)");
+        }
+    }
+
+    @Test
+    void attemptThatUsesUpItsShareOfTheDeadline_namesTheOption() {
+        try (EmbeddedEtcd pair = EmbeddedEtcd.start(2);
+                EtcdV2Client client = builder().endpoints(pair.endpoints()).build()) {
+            client.keys().set("/k", "v");
+            pair.faults().always().matching(Requests.path("/v2/keys/k")).inject(Fault.stallBeforeHead());
+
+            String failure = failureOf(() -> client.withDeadline(SHORT).keys().get("/k"));
+
+            assertRewritten(failure, "see deadline", "(see --timeout)");
+        }
+    }
+
+    private EtcdV2Client.Builder builder() {
+        return EtcdV2Client.builder().endpoints(etcd.endpoints()).responseTimeout(LIMIT).livenessProbeAfter(Duration.ZERO);
+    }
+
+    private void stallWrites() {
+        etcd.faults().always().matching(Requests.method("PUT")).inject(Fault.stallBeforeHead());
+    }
+
+    private static String failureOfWrite(EtcdV2Client client) {
+        return failureOf(() -> client.keys().set("/k", "v"));
+    }
+
+    /** Checks the client's own message first, so that the test cannot pass just because the advice is missing. */
+    private static void assertRewritten(String failure, String removed, String expected) {
+        assertThat(failure).contains(removed);
+        assertThat(printed(failure)).contains(expected).doesNotContain(removed);
+    }
+
+    static String failureOf(Executable call) {
+        return String.valueOf(assertThrows(EtcdException.class, call).getMessage());
+    }
+
+    /** Returns what the command prints while a copy is waiting because of this failure. */
+    static String printed(String failure) {
+        return Printed.progressAndSummary(Progress.START.withProblem(Optional.of(failure)));
     }
 }

@@ -7,13 +7,12 @@ import dev.pinwheel.etcd.embedded.tls.CertificateAuthority;
 import dev.pinwheel.etcd.embedded.tls.CertificateSpec;
 import dev.pinwheel.etcd.embedded.tls.ServerTls;
 import dev.pinwheel.etcd.migrate.command.Printed;
+import dev.pinwheel.etcd.v2.EtcdV2Client;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
-import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,12 +26,12 @@ class TlsAdviceTest {
 
     @Test
     void unknownCa_namesTheOption() throws IOException {
-        assertThat(failure(ca.serverTls(), CertificateAuthority.create())).contains("pass the", "CA with --cacert");
+        assertThat(failure(ca.serverTls(), CertificateAuthority.create())).contains("Pass the", "CA with --cacert");
     }
 
     @Test
     void missingClientCertificate_namesTheOptions() throws IOException {
-        assertThat(failure(ca.mutualTls(), ca)).contains("pass one with --cert and --key");
+        assertThat(failure(ca.mutualTls(), ca)).contains("Pass one with --cert and --key");
     }
 
     @Test
@@ -53,18 +52,21 @@ class TlsAdviceTest {
             store.store(out, "secret".toCharArray());
         }
 
-        Command command = new Command(URI.create("https://localhost:2379"), "--check-upgrade", "--cacert=" + file);
+        try (EmbeddedEtcd etcd = EmbeddedEtcd.builder().members(1).tls(ca.serverTls()).start()) {
+Command command = new Command(etcd.endpoints().get(0), "--check-upgrade", "--cacert=" + file);
 
         assertThat(command.output()).contains("is a key store", "PEM files").doesNotContain("SSLContext", "Tls.");
+}
     }
 
     @Test
     void problemOfAWaitingCopy_namesTheOption() {
-        Progress waiting = Progress.START.withProblem(Optional.of("pass the current CA with tls(…)"));
-
-        assertThat(Printed.progressAndSummary(waiting))
-                .contains("CA with --cacert")
-                .doesNotContain("tls(");
+        try (EmbeddedEtcd etcd = EmbeddedEtcd.builder().members(1).tls(ca.serverTls()).start();
+                EtcdV2Client client = EtcdV2Client.builder().endpoints(etcd.endpoints()).build()) {
+            assertThat(OptionNamesTest.printed(OptionNamesTest.failureOf(client::version)))
+                    .contains("CA with --cacert")
+                    .doesNotContain("tls(");
+        }
     }
 
     private String failure(ServerTls server, CertificateAuthority trusted) throws IOException {

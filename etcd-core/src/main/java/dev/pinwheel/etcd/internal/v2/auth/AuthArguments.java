@@ -11,38 +11,37 @@ final class AuthArguments {
 
     /** The encoded path of a user or role. */
     static String pathOf(String path, String what, String name) {
-        String remedy = "; give one without a slash, such as \"" + (what.equals("user") ? "alice" : "reader") + "\"";
+        String remedy = ". Use a name such as \"" + (what.equals("user") ? "alice" : "reader") + "\"";
         if (name.isEmpty()) {
-            throw new IllegalArgumentException("the name of the " + what + " is empty" + remedy);
+            throw new IllegalArgumentException(what + " name must not be empty" + remedy);
         }
         if (name.contains("/")) {
-            throw new IllegalArgumentException("the name of the " + what
-                    + " has a slash, by which etcd would split it: \"" + name + "\"" + remedy);
+            throw new IllegalArgumentException(what
+                    + " name must not contain a slash, which etcd treats as a path separator: \"" + name + "\"" + remedy);
         }
         if (name.equals(".") || name.equals("..")) {
             throw new IllegalArgumentException(
-                    "the name of the " + what + " is \"" + name + "\", which etcd takes for a path" + remedy);
+                    what + " name must not be \"" + name + "\", which etcd treats as a relative path" + remedy);
         }
-        return path + "/" + Utf8.percentEncode("the name of the " + what, name, "");
+        return path + "/" + Utf8.percentEncode(what + " name", name, "");
     }
 
     /** Refuses a password that is empty or too long for etcd. The message does not show it (E9). */
     static void requirePassword(String password) {
         int length = Utf8.length("password", password);
         if (length == 0) {
-            throw new IllegalArgumentException("password is empty; give one, as etcd keeps no user without");
+            throw new IllegalArgumentException("password must not be empty");
         }
         if (length > MAX_PASSWORD_BYTES) {
-            throw new IllegalArgumentException("password has " + length + " bytes in UTF-8, and etcd looks at "
-                    + MAX_PASSWORD_BYTES + " only; give a shorter one, as the rest would protect nothing");
+            throw new IllegalArgumentException("password is too long: " + length + " bytes in UTF-8, but etcd only checks the first "
+                    + MAX_PASSWORD_BYTES + ". Use a shorter password");
         }
     }
 
     /** Refuses an empty pattern. etcd would crash on the requests of users who have it (seen on 3.4.23). */
     static void requirePattern(String pattern) {
         if (Utf8.length("pattern", pattern) == 0) {
-            throw new IllegalArgumentException("a permission's pattern is empty, and etcd would crash on it;"
-                    + " give one such as \"/app/*\", or \"*\" for all keys");
+            throw new IllegalArgumentException("permission pattern must not be empty, because that would crash etcd." + " Use a pattern such as \"/app/*\", or \"*\" for all keys");
         }
     }
 }

@@ -56,7 +56,7 @@ record RolesOperations(JsonApi api) {
     /** Without any pattern etcd would take a change for the creation of a role. */
     private static Permissions atLeastOne(Permissions permissions) {
         if (permissions.read().isEmpty() && permissions.write().isEmpty()) {
-            throw new IllegalArgumentException("no patterns; give at least one, such as \"/app/*\"");
+            throw new IllegalArgumentException("permissions must contain at least one pattern, such as \"/app/*\"");
         }
         return permissions;
     }

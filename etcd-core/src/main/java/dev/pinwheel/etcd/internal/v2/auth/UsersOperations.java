@@ -107,7 +107,7 @@ record UsersOperations(JsonApi api) {
 
     private static List<String> atLeastOne(String... roles) {
         if (roles.length == 0) {
-            throw new IllegalArgumentException("no roles; give at least one");
+            throw new IllegalArgumentException("roles must not be empty");
         }
         return checked(roles);
     }
@@ -116,7 +116,7 @@ record UsersOperations(JsonApi api) {
         List<String> checked = List.of(roles);
         for (String role : checked) {
             if (Utf8.length("role", role) == 0) {
-                throw new IllegalArgumentException("the name of a role is empty; give one such as \"reader\"");
+                throw new IllegalArgumentException("role name must not be empty. Use a name such as \"reader\"");
             }
         }
         return checked;

@@ -57,7 +57,7 @@ public record JsonApi(JsonFactory json, Refusal refusal) {
         if (answer.status() >= 400) {
             String reason = ErrorBody.parse(json, answer.body())
                     .map(ErrorBody::message)
-                    .orElseThrow(() -> new UnreadableResponseException("something that is not etcd's JSON"));
+                    .orElseThrow(() -> new UnreadableResponseException("a body that is not valid etcd JSON"));
             throw refusal.of(request.toString(), answer.status(), reason, answer.endpoint());
         }
         if (answer.status() < 200 || answer.status() >= 300) {

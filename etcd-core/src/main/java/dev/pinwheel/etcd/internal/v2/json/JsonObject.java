@@ -57,11 +57,11 @@ public final class JsonObject {
             }
             JsonObject object = object(parser, MAX_DEPTH);
             if (parser.nextToken() != null) {
-                throw new UnreadableResponseException("something after the end of its JSON");
+                throw new UnreadableResponseException("trailing data after the JSON object");
             }
             return object;
         } catch (JacksonException malformed) {
-            throw new UnreadableResponseException("something that is not etcd's JSON", malformed);
+            throw new UnreadableResponseException("a body that is not valid etcd JSON", malformed);
         }
     }
 
@@ -126,7 +126,7 @@ public final class JsonObject {
         if (fields.get(name) instanceof Long number) {
             return number;
         }
-        throw wrong(name, "a whole number");
+        throw wrong(name, "an integer");
     }
 
     /** Any number. */
@@ -142,7 +142,7 @@ public final class JsonObject {
         if (fields.get(name) instanceof Boolean flag) {
             return flag;
         }
-        throw wrong(name, "true or false");
+        throw wrong(name, "a boolean");
     }
 
     /** A time as RFC 3339 writes it. */
@@ -150,7 +150,7 @@ public final class JsonObject {
         try {
             return DateTimeFormatter.ISO_OFFSET_DATE_TIME.parse(text(name), Instant::from);
         } catch (DateTimeParseException notATime) {
-            throw new UnreadableResponseException("JSON whose \"" + name + "\" is not a time", notATime);
+            throw new UnreadableResponseException("JSON whose \"" + name + "\" is not a timestamp", notATime);
         }
     }
 
@@ -190,7 +190,7 @@ public final class JsonObject {
         if (value instanceof String text) {
             return text;
         }
-        throw wrong(name, "a text");
+        throw wrong(name, "a string");
     }
 
     /** A value of the field of that name, which must be an object. */

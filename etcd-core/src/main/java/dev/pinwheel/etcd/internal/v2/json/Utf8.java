@@ -58,7 +58,7 @@ public final class Utf8 {
             return Bytes.utf8(text).toByteArray();
         } catch (IllegalArgumentException unpaired) {
             throw new IllegalArgumentException(
-                    name + " has an unpaired surrogate, which UTF-8 cannot carry; fix the text");
+                    name + " has an unpaired surrogate, which cannot be encoded as UTF-8");
         }
     }
 

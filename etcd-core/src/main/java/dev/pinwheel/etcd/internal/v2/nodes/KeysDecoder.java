@@ -45,7 +45,7 @@ public record KeysDecoder(JsonFactory json, KeySpace space, RequestedKey asked) 
             }
             return object(parser, answer, expected);
         } catch (JacksonException malformed) {
-            throw new UnreadableResponseException("something that is not etcd's JSON", malformed);
+            throw new UnreadableResponseException("a body that is not valid etcd JSON", malformed);
         }
     }
 
@@ -62,8 +62,7 @@ public record KeysDecoder(JsonFactory json, KeySpace space, RequestedKey asked) 
     private static ClusterException inDoubt(Request request, KeysException refused) {
         ClusterException inDoubt = new ClusterException(
                 request
-                        + " may have been applied: an attempt was not answered, and the next one was refused; it can"
-                        + " still be applied after a read, so give such writes a condition, such as prevIndex",
+                        + " may have been applied: one attempt got no response, and the retry was rejected." + " The write may still be applied later, even after you read the key." + " Add a condition such as prevIndex to these writes",
                 List.of(),
                 Outcome.UNKNOWN);
         inDoubt.addSuppressed(refused);
@@ -80,7 +79,7 @@ public record KeysDecoder(JsonFactory json, KeySpace space, RequestedKey asked) 
     public ErrorBody refusal(Response answer) throws UnreadableResponseException {
         ErrorBody error = ErrorBody.parse(json, answer.body())
                 .filter(body -> body.code() != 0)
-                .orElseThrow(() -> new UnreadableResponseException("something that is not etcd's JSON"));
+                .orElseThrow(() -> new UnreadableResponseException("a body that is not valid etcd JSON"));
         asked.requireCause(error.cause());
         return error;
     }
@@ -100,13 +99,13 @@ public record KeysDecoder(JsonFactory json, KeySpace space, RequestedKey asked) 
             }
         }
         if (parser.currentToken() != JsonToken.END_OBJECT || parser.nextToken() != null) {
-            throw new UnreadableResponseException("something after the end of its JSON");
+            throw new UnreadableResponseException("trailing data after the JSON object");
         }
         if (node == null && expected == NodeExpected.ALWAYS) {
             throw new UnreadableResponseException("JSON without a node");
         }
         return new KeysResponse(
-                action.orElseThrow(() -> new UnreadableResponseException("JSON without an action that etcd knows")),
+                action.orElseThrow(() -> new UnreadableResponseException("JSON with a missing or unknown action")),
                 Optional.ofNullable(node),
                 Optional.ofNullable(prevNode),
                 index(answer),
@@ -116,7 +115,7 @@ public record KeysDecoder(JsonFactory json, KeySpace space, RequestedKey asked) 
 
     private Node node(String name, JsonToken value, JsonParser parser) throws UnreadableResponseException {
         if (value != JsonToken.START_OBJECT) {
-            throw new UnreadableResponseException("JSON whose \"" + name + "\" is not an object but " + value);
+            throw new UnreadableResponseException("JSON whose \"" + name + "\" is " + value + " instead of an object");
         }
         return NodeReader.read(parser, space, asked);
     }
@@ -139,7 +138,7 @@ public record KeysDecoder(JsonFactory json, KeySpace space, RequestedKey asked) 
         throw new UnreadableResponseException(
                 header.isEmpty()
                         ? "no X-Etcd-Index header"
-                        : "an X-Etcd-Index that is not an index: " + ServerText.printable(header));
+                        : "an invalid X-Etcd-Index header: " + ServerText.printable(header));
     }
 
     private static String clusterId(Response answer) throws UnreadableResponseException {

@@ -58,7 +58,7 @@ final class NodeReader {
             } else if (token == JsonToken.PROPERTY_NAME) {
                 readField(parser, node);
             } else if (token != JsonToken.END_ARRAY) {
-                throw new UnreadableResponseException("JSON with something that is not a node in \"nodes\": " + token);
+                throw new UnreadableResponseException("JSON whose \"nodes\" contains an element that is not a node: " + token);
             }
         }
     }
@@ -68,7 +68,7 @@ final class NodeReader {
         JsonToken value = parser.nextToken();
         if (name.equals("nodes") && value != JsonToken.VALUE_NULL) {
             if (value != JsonToken.START_ARRAY) {
-                throw new UnreadableResponseException("JSON whose \"nodes\" is not a list but " + value);
+                throw new UnreadableResponseException("JSON whose \"nodes\" is " + value + " instead of a list");
             }
         } else {
             node.field(name, value, parser);
@@ -134,17 +134,17 @@ final class NodeReader {
     }
 
     private static String text(String name, JsonToken token, JsonParser parser) throws UnreadableResponseException {
-        require(token == JsonToken.VALUE_STRING, name, "a text", token);
+        require(token == JsonToken.VALUE_STRING, name, "a string", token);
         return parser.getString();
     }
 
     private static long number(String name, JsonToken token, JsonParser parser) throws UnreadableResponseException {
-        require(token == JsonToken.VALUE_NUMBER_INT, name, "a whole number", token);
+        require(token == JsonToken.VALUE_NUMBER_INT, name, "an integer", token);
         return parser.getLongValue();
     }
 
     private static boolean bool(JsonToken token) throws UnreadableResponseException {
-        require(token == JsonToken.VALUE_TRUE || token == JsonToken.VALUE_FALSE, "dir", "true or false", token);
+        require(token == JsonToken.VALUE_TRUE || token == JsonToken.VALUE_FALSE, "dir", "a boolean", token);
         return token == JsonToken.VALUE_TRUE;
     }
 
@@ -153,14 +153,14 @@ final class NodeReader {
             return DateTimeFormatter.ISO_OFFSET_DATE_TIME.parse(text, Instant::from);
         } catch (DateTimeParseException notATime) {
             throw new UnreadableResponseException(
-                    "JSON whose \"expiration\" is not a time: " + ServerText.printable(text), notATime);
+                    "JSON whose \"expiration\" is not a timestamp: " + ServerText.printable(text), notATime);
         }
     }
 
     private static void require(boolean isRight, String name, String expected, JsonToken found)
             throws UnreadableResponseException {
         if (!isRight) {
-            throw new UnreadableResponseException("JSON whose \"" + name + "\" is not " + expected + " but " + found);
+            throw new UnreadableResponseException("JSON whose \"" + name + "\" is " + found + " instead of " + expected);
         }
     }
 }

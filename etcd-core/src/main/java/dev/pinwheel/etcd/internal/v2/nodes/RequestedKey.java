@@ -53,7 +53,7 @@ public record RequestedKey(String key, Match match) {
 
     private UnreadableResponseException unexpected(String found) {
         return new UnreadableResponseException("the key " + ServerText.printable(found) + " instead of "
-                + ServerText.printable(key) + ", which can be the response to another request");
+                + ServerText.printable(key) + ", so this may be the response to another request");
     }
 
     /** Whether a key lies below a directory. */

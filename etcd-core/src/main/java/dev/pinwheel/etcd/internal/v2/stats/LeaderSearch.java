@@ -36,7 +36,7 @@ record LeaderSearch(ApiCall<Optional<LeaderStats>> call, Iterator<URI> untried, 
         failures.addAll(ofLast);
         if (!untried.hasNext()) {
             throw new ClusterException(
-                    "no endpoint is the leader, asked by GET /v2/stats/leader (" + failures.size() + " tried)",
+                    "GET /v2/stats/leader failed: no endpoint responded as the leader (" + failures.size() + " tried)",
                     failures,
                     Outcome.NOT_APPLIED);
         }

@@ -24,7 +24,7 @@ public record StatsOperations(JsonApi api) {
     /** On whichever member is asked. */
     public StatsOperations(JsonFactory json) {
         this(new JsonApi(json, (call, status, reason, endpoint) -> {
-            throw new UnreadableResponseException("a refusal that is not etcd's");
+            throw new UnreadableResponseException("an error that etcd does not return for this request");
         }));
     }
 

@@ -11,6 +11,6 @@ import java.util.function.Function;
 /** The watcher that users of the v2 API get. */
 final class KeysWatcher extends BlockingWatcher<WatchEvent> implements Watcher {
     KeysWatcher(ClientRuntime runtime, WatchedKey key, Function<Source.Listener<WatchEvent>, EventSource> opening) {
-        super(runtime, "a change of " + key, WatchEvent::position, opening);
+        super(runtime, "a change to " + key, WatchEvent::position, opening);
     }
 }

@@ -36,12 +36,12 @@ class JsonObjectTest {
     void fieldOfTheWrongType_isNamed() throws UnreadableResponseException {
         JsonObject object = parse("{\"x\":null,\"d\":1.5,\"big\":9223372036854775808}");
 
-        assertThatThrownBy(() -> object.text("x")).hasMessage("JSON whose \"x\" is missing or not a text");
+        assertThatThrownBy(() -> object.text("x")).hasMessage("JSON whose \"x\" is missing or not a string");
         assertThatThrownBy(() -> object.text("missing")).hasMessageContaining("\"missing\"");
-        assertThatThrownBy(() -> object.number("d")).hasMessageContaining("not a whole number");
-        assertThatThrownBy(() -> object.number("big")).hasMessageContaining("not a whole number");
+        assertThatThrownBy(() -> object.number("d")).hasMessageContaining("not an integer");
+        assertThatThrownBy(() -> object.number("big")).hasMessageContaining("not an integer");
         assertThatThrownBy(() -> object.decimal("x")).hasMessageContaining("not a number");
-        assertThatThrownBy(() -> object.flag("d")).hasMessageContaining("not true or false");
+        assertThatThrownBy(() -> object.flag("d")).hasMessageContaining("not a boolean");
         assertThatThrownBy(() -> object.object("d")).hasMessageContaining("not an object");
         assertThatThrownBy(() -> object.texts("d")).hasMessageContaining("not a list");
         assertThatThrownBy(() -> object.texts("missing")).hasMessageContaining("not a list");

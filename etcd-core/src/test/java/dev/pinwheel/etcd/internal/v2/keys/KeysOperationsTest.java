@@ -55,7 +55,7 @@ class KeysOperationsTest {
     void blankKey_isRefused_withTheFix(String key) {
         assertThatThrownBy(() -> KeySpace.ALL.pathOf(key))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("key is blank: \"" + key + "\"")
+                .hasMessageContaining("key must not be blank: \"" + key + "\"")
                 .hasMessageContaining("\"/foo\"");
     }
 
@@ -65,7 +65,7 @@ class KeysOperationsTest {
         assertThatThrownBy(() -> KeySpace.ALL.pathOf(key))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("\"" + key + "\"")
-                .hasMessageContaining("write the path without it");
+                .hasMessageContaining("must not contain the segment");
     }
 
     @Test // E6

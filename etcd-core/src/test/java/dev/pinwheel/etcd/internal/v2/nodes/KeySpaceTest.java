@@ -48,6 +48,6 @@ class KeySpaceTest {
         assertThat(KeySpace.at("/proxied/v2/keys/").pathOf("/foo")).isEqualTo("/proxied/v2/keys/foo");
         assertThat(KeySpace.at("/proxied/v2/keys/app/"))
                 .isEqualTo(KeySpace.at("/proxied/v2/keys").below("/app"));
-        assertThatThrownBy(() -> KeySpace.at("v2/keys")).hasMessageContaining("give an absolute one");
+        assertThatThrownBy(() -> KeySpace.at("v2/keys")).hasMessageContaining("path must be absolute");
     }
 }

@@ -67,7 +67,7 @@ class V3MembersTest {
                 etcd.builder().endpointSelection(EndpointSelection.LEADER).build()) {
             assertThatThrownBy(client::sync)
                     .isInstanceOf(NoLeaderException.class)
-                    .hasMessageContaining("so the endpoints stay as they are");
+                    .hasMessageContaining("so the endpoints were not changed");
         }
     }
 }

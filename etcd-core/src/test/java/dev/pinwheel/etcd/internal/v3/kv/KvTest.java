@@ -298,8 +298,7 @@ class KvTest {
     void withDeadline_ofZero_isRefusedWithoutPromisingNone() {
         assertThatThrownBy(() -> client.withDeadline(Duration.ZERO))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("deadline is PT0S; give a time above zero, or use the client itself, which has the deadline"
-                        + " of its builder");
+                .hasMessage("deadline must be positive: PT0S. To keep the client's own deadline, omit withDeadline");
     }
 
     @Test

@@ -5,15 +5,15 @@ final class OptionNames {
     private OptionNames() {}
 
     static String inPlaceOfMethods(String message) {
-        return message.replace("CA with tls(…)", "CA with --cacert (for v3, --to-cacert)")
-                .replace("with tls(…)", "with --cert and --key (for v3, --to-cert and --to-key)")
-                .replaceAll(", or pass [a-z ]+ to Tls\\.withServerName\\(…\\)", "") // The command has no such option.
+        return message.replace("CA with tls(...)", "CA with --cacert (for v3, --to-cacert)")
+                .replace("with tls(...)", "with --cert and --key (for v3, --to-cert and --to-key)")
+                .replaceAll(", or pass [a-z ]+ to Tls\\.withServerName\\(\\.{3}\\)", "") // There is no such option.
                 .replace(
                         "make an SSLContext from it, and pass Tls.of(context)",
-                        "export its content, and give PEM files")
+                        "export its contents as PEM files, and pass those")
                 .replace(
                         "call credentials(user, password)",
-                        "give --user and --password-file (for v3, --to-user and --to-password-file)")
+                        "pass --user and --password-file (for v3, --to-user and --to-password-file)")
                 .replace("credentials(user, password) in the builder", "--to-user and --to-password-file")
                 .replace(", or the supplier of credentialsFrom", "")
                 .replace(
@@ -21,6 +21,6 @@ final class OptionNames {
                         "migrate smaller directories, one at a time")
                 .replaceAll("; exactlyOnce\\(\\) (avoids this|needs up to \\d+ of them)", "")
                 .replace(" (see maxConcurrentCalls)", "")
-                .replaceAll("\\(see (responseTimeout|deadline)\\)", "(see --timeout)");
+                .replaceAll("\\(see (responseTimeout|startupTimeout|deadline)\\)", "(see --timeout)");
     }
 }

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.tests.simulation;
 
+import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.tests.simulation.world.World;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +40,7 @@ final class FailedSteps extends Handler implements AutoCloseable {
     public synchronized void publish(LogRecord record) {
         if (equals(opener.get())
                 && World.isSimulated(Thread.currentThread())
-                && record.getMessage().equals("a task of the client threw")) {
+                && record.getMessage().equals(Futures.TASK_FAILED)) {
             failures.add(record.getThrown());
         }
     }

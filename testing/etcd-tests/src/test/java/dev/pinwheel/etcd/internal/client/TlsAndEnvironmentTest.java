@@ -163,7 +163,7 @@ class TlsAndEnvironmentTest {
                     .filteredOn(line -> line.startsWith("WARNING"))
                     .singleElement()
                     .asString()
-                    .contains("javax.net.ssl.keyStore", "presents no certificate");
+                    .contains("javax.net.ssl.keyStore", "will not present a certificate");
         } finally {
             System.clearProperty("javax.net.ssl.keyStore");
         }
@@ -190,8 +190,8 @@ class TlsAndEnvironmentTest {
             servers.forEach((name, server) -> userAt(server, builder).ifPresent(user -> words.add(user + "@" + name)));
             log.lines().stream()
                     .filter(line -> line.startsWith("WARNING ETCDCTL"))
-                    .map(line -> line.replaceFirst(".*SSLContext.*presents no certificate.*", "context"))
-                    .map(line -> line.replaceFirst(".*undoes withoutHostnameVerification.*", "hosts"))
+                    .map(line -> line.replaceFirst(".*SSLContext.*will not present a certificate.*", "context"))
+                    .map(line -> line.replaceFirst(".*overrides withoutHostnameVerification.*", "hosts"))
                     .forEach(words::add);
             return String.join(" ", words);
         } catch (IllegalArgumentException refusal) {

@@ -145,7 +145,7 @@ class RealClusterTest {
 
             assertThat(disabled)
                     .hasMessageContaining("the v2 API is disabled on this etcd 3.")
-                    .hasMessageContaining("start it with --enable-v2");
+                    .hasMessageContaining("Start it with --enable-v2");
         }
     }
 

@@ -99,8 +99,7 @@ class DiscoveryTest {
         try (NameServer names = NameServer.start(ORDERS)) {
             assertThatThrownBy(() -> endpoints(under(names)))
                     .isInstanceOf(DiscoveryException.class)
-                    .hasMessage("no SRV record _etcd-client-ssl._tcp.example.test or _etcd-client._tcp.example.test;"
-                            + " publish one, or give endpoints(…)");
+                    .hasMessage("no SRV record found for _etcd-client-ssl._tcp.example.test or _etcd-client._tcp.example.test. Publish one, or call endpoints(...)");
         }
     }
 
@@ -125,7 +124,7 @@ class DiscoveryTest {
 
             assertThatThrownBy(() -> endpoints(discovery))
                     .isInstanceOf(DiscoveryException.class)
-                    .hasMessageContaining("_etcd-client-ssl._tcp.example.test cannot be looked up");
+                    .hasMessageContaining("SRV lookup for _etcd-client-ssl._tcp.example.test failed");
             return Duration.between(before, Instant.now());
         }
     }

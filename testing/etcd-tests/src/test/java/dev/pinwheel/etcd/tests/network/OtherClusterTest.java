@@ -97,7 +97,7 @@ class OtherClusterTest {
                             gap -> assertThat(gap.reason()).isEqualTo(GapReason.OTHER_CLUSTER));
             eventually().until(() -> losses.get() == 1 && !application.lease().isAlive());
             assertThatThrownBy(lock::fencingToken).hasMessageContaining("another cluster");
-            awaitWarning("this client uses the cluster " + idOf(ofOther), "instead of " + idOf(ofOurs));
+            awaitWarning("this client now uses cluster " + idOf(ofOther), "instead of " + idOf(ofOurs));
             eventually().until(() -> mirror.get("watched/foreign").isPresent());
             assertThat(mirror.entries()).hasSize(1);
             assertThat(idOf(client)).isEqualTo(idOf(ofOther));

@@ -133,7 +133,7 @@ class ClientStateTest {
         }
         assertThat(log.lines())
                 .hasSize(4)
-                .filteredOn(line -> line.endsWith("goes on with a snapshot"))
+                .filteredOn(line -> line.endsWith("Resuming from a snapshot"))
                 .hasSize(2);
     }
 

@@ -41,7 +41,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 @Tag("more-etcd")
 class ChangedCertificatesTest {
     private static final List<String> USERS = List.of("ann", "bob");
-    private static final String UNKNOWN_AUTHORITY = "an authority that this client does not trust";
+    private static final String UNKNOWN_AUTHORITY = "was not issued by a trusted CA";
     private static final CertificateAuthority AUTHORITY = CertificateAuthority.create();
     private static final Identity ANN = AUTHORITY.issue(CertificateSpec.client("ann"));
     private static final Identity BOB = AUTHORITY.issue(CertificateSpec.client("bob"));

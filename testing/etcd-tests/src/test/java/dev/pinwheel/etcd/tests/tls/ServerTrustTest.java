@@ -80,7 +80,7 @@ class ServerTrustTest {
         if (isTrusted) {
             read(etcd, V3Clients.TRANSPORT, tls);
         } else {
-            assertThatThrownBy(() -> read(etcd, V3Clients.TRANSPORT, tls)).hasMessageContaining("does not trust");
+            assertThatThrownBy(() -> read(etcd, V3Clients.TRANSPORT, tls)).hasMessageContaining("not issued by a trusted CA");
         }
     }
 

@@ -151,7 +151,7 @@ class BrokenLeaseStepsTest {
 
     @Test
     void revocations_goOnAfterABrokenOne() {
-        try (LeaseMishapsTest.Warnings warnings = LeaseMishapsTest.Warnings.collect("a task of the client threw")) {
+        try (LeaseMishapsTest.Warnings warnings = LeaseMishapsTest.Warnings.collect("an internal client task threw an exception")) {
             Lease first = client.leases().grant(TTL);
             etcd.faults()
                     .always()
