@@ -14,7 +14,7 @@ public final class Work {
     private final Runnable abort;
     private volatile Runnable onWait = () -> {};
     private volatile @Nullable Work next;
-    private volatile boolean isGivenUp;
+    private volatile boolean isCancelled;
     private volatile boolean isAwaited;
 
     /** Both actions can run several times, and after the end of the work. */
@@ -36,7 +36,7 @@ public final class Work {
         if (other != null && other.last(work -> {}) != this) { // A future can wait for itself.
             next = other;
         }
-        if (isGivenUp) {
+        if (isCancelled) {
             beforeCancel();
             abort();
         }
@@ -47,11 +47,11 @@ public final class Work {
 
     /** Prepares for a cancellation, before any thread can see it. */
     public void beforeCancel() {
-        last(work -> work.isGivenUp = true).beforeCancel.run();
+        last(work -> work.isCancelled = true).beforeCancel.run();
     }
 
     public void abort() {
-        last(work -> work.isGivenUp = true).abort.run();
+        last(work -> work.isCancelled = true).abort.run();
     }
 
     /** Sets the action that runs when a thread begins to wait for the work. */

@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the transports on the class path or module path, and chooses one. */
 final class TransportFactories {
-    private static final String WAYS =
+    private static final String ARTIFACTS =
             "dev.pinwheel.etcd:etcd-transport-apache, etcd-transport-okhttp or etcd-transport-jetty";
-    private static final String MERGE = ". In a fat jar, merge the files in META-INF/services";
-    private static final String DECLARE =
-            "Add a dependency on " + WAYS + ", or on etcd-transport-jdk if you only need the v3 API" + MERGE;
+    private static final String FAT_JAR_ADVICE = ". In a fat jar, merge the files in META-INF/services";
+    private static final String DEPENDENCY_ADVICE =
+            "Add a dependency on " + ARTIFACTS + ", or on etcd-transport-jdk if you only need the v3 API" + FAT_JAR_ADVICE;
     private static final String FALLBACK = "jdk";
 
     private TransportFactories() {}
@@ -61,7 +61,7 @@ final class TransportFactories {
      */
     static TransportFactory only(List<TransportFactory> factories) {
         if (factories.isEmpty()) {
-            throw new IllegalStateException("no etcd transport on the class path or module path. " + DECLARE);
+            throw new IllegalStateException("no etcd transport on the class path or module path. " + DEPENDENCY_ADVICE);
         }
         List<TransportFactory> declared = factories.stream()
                 .filter(factory -> !factory.name().equals(FALLBACK))
@@ -85,7 +85,7 @@ final class TransportFactories {
                 .findFirst()
                 .orElseThrow(() -> new IllegalStateException("no etcd transport named \"" + name
                         + "\" on the class path or module path. "
-                        + (factories.isEmpty() ? "No transports were found. " + DECLARE : "Found " + describe(factories) + MERGE)));
+                        + (factories.isEmpty() ? "No transports were found. " + DEPENDENCY_ADVICE : "Found " + describe(factories) + FAT_JAR_ADVICE)));
     }
 
     /**
@@ -97,7 +97,7 @@ final class TransportFactories {
         if (!factory.capabilities().contains(Capability.GRPC)) {
             throw new IllegalStateException("the transport \"" + factory.name()
                     + "\" does not support the v3 API because it lacks the GRPC capability. Use "
-                    + WAYS
+                    + ARTIFACTS
                     + " instead. Alternatively, add etcd-transport-jdk and" + " choose it with transport(\"jdk\"), or use the v2 API");
         }
     }

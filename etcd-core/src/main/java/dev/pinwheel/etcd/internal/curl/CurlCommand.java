@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** Writes a request as a curl command for a POSIX shell, on one line. */
 record CurlCommand(Secrets secrets) {
     /** Headers that every request has. */
-    private static final Set<String> PLAIN = Set.of("accept-encoding", "user-agent");
+    private static final Set<String> OMITTED_HEADERS = Set.of("accept-encoding", "user-agent");
 
     /** Linux takes no longer argument than 128 KiB. */
     private static final int MAX_ARGUMENT_LENGTH = 100_000;
@@ -27,7 +27,7 @@ record CurlCommand(Secrets secrets) {
         }
         line.append(' ').append(quoted(secrets.maskedUri(request.uri())));
         for (Headers.Field field : request.headers().fields()) {
-            if (!PLAIN.contains(field.name().toLowerCase(Locale.ROOT))) {
+            if (!OMITTED_HEADERS.contains(field.name().toLowerCase(Locale.ROOT))) {
                 line.append(" -H ").append(quoted(field.toString())); // It masks the secret ones itself.
             }
         }

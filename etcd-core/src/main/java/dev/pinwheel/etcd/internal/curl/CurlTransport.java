@@ -23,17 +23,17 @@ public final class CurlTransport implements Transport {
 
     @Override
     public void execute(HttpRequest request, ResponseListener response) {
-        tell(request);
+        reportCommand(request);
         transport.execute(request, response);
     }
 
     @Override
     public void executeOnCaller(HttpRequest request, ResponseListener response) {
-        tell(request);
+        reportCommand(request);
         transport.executeOnCaller(request, response);
     }
 
-    private void tell(HttpRequest request) {
+    private void reportCommand(HttpRequest request) {
         try {
             listener.accept(command.of(request));
         } catch (Throwable thrown) {

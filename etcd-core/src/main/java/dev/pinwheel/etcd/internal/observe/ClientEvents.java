@@ -127,7 +127,7 @@ public final class ClientEvents {
     /** Reports that the key of a lost registration exists again. */
     public void registrationRestored(Bytes key, boolean isLogged) {
         LOG.log(isLogged ? Level.INFO : Level.DEBUG, key + " is registered again");
-        tell(to -> to.registrationRestored(new String(key.toByteArray(), StandardCharsets.UTF_8)));
+        notifyListeners(to -> to.registrationRestored(new String(key.toByteArray(), StandardCharsets.UTF_8)));
     }
 
     /** Reports the loss of a lock or a leadership. {@code what} names it in the log. */
@@ -146,7 +146,7 @@ public final class ClientEvents {
      * @param cause a {@link GapReason}, or a constant of its copy in {@code etcd-v2-names}
      */
     @SuppressWarnings("EnumOrdinal") // The copy has the same order, but other names.
-    public void watchGap(String range, Enum<?> cause, boolean goesOn) {
+    public void watchGap(String range, Enum<?> cause, boolean resumes) {
         GapReason reason = GapReason.values()[cause.ordinal()];
         String why = switch (reason) {
             case HISTORY_CLEARED -> "they are no longer in etcd's history";
@@ -155,13 +155,13 @@ public final class ClientEvents {
         };
         warn(
                 "watch on " + range + " may have missed changes because " + why
-                        + (goesOn ? ". Resuming from a snapshot" : ". The watch will fail with a WatchGapException"),
+                        + (resumes ? ". Resuming from a snapshot" : ". The watch will fail with a WatchGapException"),
                 to -> to.watchGap(range, reason));
     }
 
     /** Reports that an attempt has failed. */
     public void attemptFailed(Object request, URI endpoint, Duration took, String reason) {
-        LOG.log(Level.DEBUG, () -> request + " failed at " + endpoint + " after " + inWords(took) + ": " + reason);
+        LOG.log(Level.DEBUG, () -> request + " failed at " + endpoint + " after " + inMillis(took) + ": " + reason);
         Event event = new Event(endpoint, request.toString(), took, reason);
         listeners.forEach(listener -> listener.add(to -> to.attemptFailed(event), MAX_ATTEMPTS));
     }
@@ -227,7 +227,7 @@ public final class ClientEvents {
         }
         if (suspicions.addEndpoint(endpoint, suspicion)) {
             Event event = new Event(endpoint, call, waited, reason);
-            tell(to -> to.endpointSuspected(event));
+            notifyListeners(to -> to.endpointSuspected(event));
         }
     }
 
@@ -238,14 +238,14 @@ public final class ClientEvents {
                 .ifPresent(ended -> LOG.log(
                         ended.level(),
                         () -> Targets.describe(target) + " recovered after "
-                                + inWords(suspicions.lengthOf(ended))));
+                                + inMillis(suspicions.lengthOf(ended))));
         endpointRecovered(Targets.endpointOf(target), call, "it responded to " + call);
     }
 
     private void endpointRecovered(URI endpoint, String call, String reason) {
         suspicions.removeEndpoint(endpoint).ifPresent(ended -> {
             Event event = new Event(endpoint, call, suspicions.lengthOf(ended), reason);
-            tell(to -> to.endpointRecovered(event));
+            notifyListeners(to -> to.endpointRecovered(event));
         });
     }
 
@@ -274,19 +274,19 @@ public final class ClientEvents {
     public void endpointsChanged(List<URI> endpoints) {
         unreachable.retainAll(endpoints);
         LOG.log(Level.INFO, () -> "endpoints changed to " + endpoints);
-        tell(to -> to.endpointsChanged(endpoints));
+        notifyListeners(to -> to.endpointsChanged(endpoints));
     }
 
     /** Reports that a round of automatic syncs has failed. */
     public void syncFailed(RuntimeException failure) {
         LOG.log(Level.DEBUG, "endpoint sync failed", failure);
-        tell(to -> to.syncFailed(failure));
+        notifyListeners(to -> to.syncFailed(failure));
     }
 
     /** Reports that a sync has left out a member. */
     public void memberSkipped(MemberAddress member, String reason) {
         LOG.log(Level.DEBUG, () -> "endpoint sync skipped " + ServerText.printable(member.toString()) + ": " + reason);
-        tell(to -> to.memberSkipped(member, reason));
+        notifyListeners(to -> to.memberSkipped(member, reason));
     }
 
     /** Reports a resource that the application has not closed. */
@@ -296,13 +296,13 @@ public final class ClientEvents {
                 Level.WARNING,
                 what + " was not closed, so " + effect + ". The stack trace shows where it was opened",
                 openedHere);
-        tell(to -> to.notClosed(what, openedHere));
+        notifyListeners(to -> to.notClosed(what, openedHere));
     }
 
     /** Reports that a mirror is no longer updated. Its methods throw the reason, but its listeners are not called. */
     public void mirrorEnded(String range, RuntimeException reason) {
         LOG.log(Level.WARNING, "the mirror of " + range + " has stopped and will no longer call its listeners", reason);
-        tell(to -> to.mirrorEnded(range, reason));
+        notifyListeners(to -> to.mirrorEnded(range, reason));
     }
 
     /** Reports the gap of a mirror whose watch has fallen silent. */
@@ -323,7 +323,7 @@ public final class ClientEvents {
     /** Reports an exception of one of the application's callbacks. */
     public void callbackFailed(Throwable failure) {
         LOG.log(Level.WARNING, "a callback threw an exception", failure);
-        tell(to -> to.callbackFailed(failure));
+        notifyListeners(to -> to.callbackFailed(failure));
     }
 
     private void warn(String line, Consumer<ClientListener> event) {
@@ -333,11 +333,11 @@ public final class ClientEvents {
     private void warn(boolean isLogged, String line, Consumer<ClientListener> event) {
         if (!isClosing) {
             LOG.log(isLogged ? Level.WARNING : Level.DEBUG, line);
-            tell(event);
+            notifyListeners(event);
         }
     }
 
-    private void tell(Consumer<ClientListener> event) {
+    private void notifyListeners(Consumer<ClientListener> event) {
         listeners.forEach(listener -> listener.add(event, MAX_EVENTS));
     }
 
@@ -364,7 +364,7 @@ public final class ClientEvents {
                 .collect(Collectors.joining("; "));
     }
 
-    private static String inWords(Duration time) {
+    private static String inMillis(Duration time) {
         return time.toMillis() + " ms";
     }
 

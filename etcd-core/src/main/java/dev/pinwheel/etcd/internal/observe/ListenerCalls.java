@@ -17,11 +17,11 @@ final class ListenerCalls {
     private final ClientListener listener;
     private final Mailbox calls;
     private final AtomicInteger waiting = new AtomicInteger();
-    private volatile boolean drops;
+    private volatile boolean isDropping;
     private volatile boolean hasEnded;
 
     /** The outage that the listener knows of. Only events use it. */
-    private Optional<ClientEvents.Outage> told = Optional.empty();
+    private Optional<ClientEvents.Outage> reportedOutage = Optional.empty();
 
     ListenerCalls(ClientListener listener, Executor executor, ClientRuntime runtime) {
         this.listener = listener;
@@ -30,8 +30,8 @@ final class ListenerCalls {
 
     void add(Consumer<ClientListener> event, int maxWaiting) {
         if (waiting.get() >= maxWaiting) {
-            if (!drops) {
-                drops = true;
+            if (!isDropping) {
+                isDropping = true;
                 LOG.log(System.Logger.Level.WARNING, "dropping events because a ClientListener is too slow");
             }
             return;
@@ -50,16 +50,16 @@ final class ListenerCalls {
 
     /** Runs as an event. A listener that is added while an outage is reported would otherwise get it twice. */
     void unavailable(ClientEvents.Outage outage, Duration since) {
-        if (!told.equals(Optional.of(outage))) {
-            told = Optional.of(outage);
+        if (!reportedOutage.equals(Optional.of(outage))) {
+            reportedOutage = Optional.of(outage);
             listener.unavailable(since, outage.reason());
         }
     }
 
     /** Runs as an event. A listener gets the end of an outage only after its begin. */
     void available(Optional<ClientEvents.Outage> ended, Duration after) {
-        if (told.equals(ended)) {
-            told = Optional.empty();
+        if (reportedOutage.equals(ended)) {
+            reportedOutage = Optional.empty();
             listener.available(after);
         }
     }
@@ -73,7 +73,7 @@ final class ListenerCalls {
             LOG.log(System.Logger.Level.WARNING, "a ClientListener threw an exception", thrown);
         } finally {
             if (waiting.decrementAndGet() == 0) {
-                drops = false;
+                isDropping = false;
             }
         }
     }

@@ -21,7 +21,7 @@ public final class Caller implements Interruptible {
 
     private final ClientRuntime runtime;
     private final Thread thread = Thread.currentThread();
-    private final Executor afterwards;
+    private final Executor fallback;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private volatile boolean isOver;
     private @Nullable Throwable failure; // Written before isOver.
@@ -30,10 +30,10 @@ public final class Caller implements Interruptible {
     private @Nullable Runnable endStep;
     private boolean wasInterrupted;
 
-    /** The current thread. {@code afterwards} gets the tasks that come after the wait (E13). */
-    public Caller(Executor afterwards, ClientRuntime runtime) {
+    /** The current thread. {@code fallback} gets the tasks that come after the wait (E13). */
+    public Caller(Executor fallback, ClientRuntime runtime) {
         this.runtime = runtime;
-        this.afterwards = afterwards;
+        this.fallback = fallback;
     }
 
     /** Returns the result of the work, or throws its exception. After an interrupt, the thread's flag is set (E1). */
@@ -69,7 +69,7 @@ public final class Caller implements Interruptible {
         isOver = true;
         work.cancel(true);
         for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
-            afterwards.execute(task);
+            fallback.execute(task);
         }
     }
 
@@ -94,7 +94,7 @@ public final class Caller implements Interruptible {
         if (!isOver) {
             wake();
         } else if (tasks.remove(task)) {
-            afterwards.execute(task);
+            fallback.execute(task);
         }
     }
 

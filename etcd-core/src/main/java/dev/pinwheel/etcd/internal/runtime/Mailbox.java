@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * handler has to end the work that the task belongs to.
  */
 public final class Mailbox implements Executor {
-    private static final long TURN = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final long TIME_SLICE = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final Executor executor;
     private final LongSupplier clock; // Stands still if the tasks need not share the threads.
@@ -61,7 +61,7 @@ public final class Mailbox implements Executor {
             if (waiting.decrementAndGet() == 0) {
                 return;
             }
-            if (clock.getAsLong() - start >= TURN) {
+            if (clock.getAsLong() - start >= TIME_SLICE) {
                 if (tryYield()) {
                     return;
                 }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Timer implements AutoCloseable {
     /** Half of what a long holds, so that sums with a clock cannot overflow. */
-    private static final long FOR_EVER = Long.MAX_VALUE / 2;
+    private static final long MAX_NANOS = Long.MAX_VALUE / 2;
 
     /** After this many new tasks the thread wakes anyway, so that cancelled ones do not pile up. */
     private static final int BATCH = 2_048;
@@ -40,13 +40,13 @@ public final class Timer implements AutoCloseable {
     }
 
     /** Tasks that are due at the same time run in the order in which they were added. */
-    private final class Due implements Task, Comparable<Due> {
+    private final class ScheduledTask implements Task, Comparable<ScheduledTask> {
         private final long at;
         private final long number = numbers.incrementAndGet();
         private volatile @Nullable Runnable action;
         private volatile boolean isSorted;
 
-        Due(long at, Runnable action) {
+        ScheduledTask(long at, Runnable action) {
             this.at = at;
             this.action = action;
         }
@@ -71,13 +71,13 @@ public final class Timer implements AutoCloseable {
         }
 
         @Override
-        public int compareTo(Due other) {
+        public int compareTo(ScheduledTask other) {
             return at == other.at ? Long.compare(number, other.number) : Long.signum(at - other.at);
         }
     }
 
-    private final Queue<Due> added = new ConcurrentLinkedQueue<>();
-    private final ConcurrentSkipListMap<Due, Runnable> sorted = new ConcurrentSkipListMap<>();
+    private final Queue<ScheduledTask> added = new ConcurrentLinkedQueue<>();
+    private final ConcurrentSkipListMap<ScheduledTask, Runnable> sorted = new ConcurrentSkipListMap<>();
     private final AtomicLong numbers = new AtomicLong();
     private final AtomicBoolean started = new AtomicBoolean();
     private final ClientRuntime runtime;
@@ -92,8 +92,8 @@ public final class Timer implements AutoCloseable {
     /** A timer whose thread has this name. The first task starts the thread. */
     public Timer(ClientRuntime runtime, String name) {
         this.runtime = runtime;
-        this.thread = runtime.threads(name).newThread(this::keepTime);
-        this.wakesAt = runtime.nanoTime() + FOR_EVER;
+        this.thread = runtime.threads(name).newThread(this::runLoop);
+        this.wakesAt = runtime.nanoTime() + MAX_NANOS;
     }
 
     public ClientRuntime runtime() {
@@ -105,7 +105,7 @@ public final class Timer implements AutoCloseable {
      * ended all exchanges.
      */
     public Task after(Duration delay, Runnable task) {
-        Due due = new Due(runtime.nanoTime() + nanos(delay), task);
+        ScheduledTask due = new ScheduledTask(runtime.nanoTime() + nanos(delay), task);
         added.add(due);
         if (closed) {
             added.clear();
@@ -126,7 +126,7 @@ public final class Timer implements AutoCloseable {
         }
     }
 
-    private void keepTime() {
+    private void runLoop() {
         while (!closed) {
             try {
                 runOrSleep();
@@ -139,9 +139,9 @@ public final class Timer implements AutoCloseable {
 
     private void runOrSleep() {
         // after() wakes this thread if it adds a task that is due earlier than wakesAt.
-        wakesAt = runtime.nanoTime() + FOR_EVER;
+        wakesAt = runtime.nanoTime() + MAX_NANOS;
         boolean hasAll = sortAdded();
-        Map.Entry<Due, Runnable> first = sorted.firstEntry();
+        Map.Entry<ScheduledTask, Runnable> first = sorted.firstEntry();
         if (first != null) {
             wakesAt = first.getKey().at;
         }
@@ -158,7 +158,7 @@ public final class Timer implements AutoCloseable {
     /** Sorts at most one batch, so that new tasks cannot hold up those that are due. Returns whether that was all. */
     private boolean sortAdded() {
         for (int i = 0; i < BATCH; i++) {
-            Due next = added.peek();
+            ScheduledTask next = added.peek();
             if (next == null) {
                 return true;
             }
@@ -170,7 +170,7 @@ public final class Timer implements AutoCloseable {
 
     /** Returns a time in nanoseconds, at most half the range of a long, so that sums with a clock cannot overflow. */
     public static long nanos(Duration time) {
-        return time.compareTo(Duration.ofNanos(FOR_EVER)) < 0 ? time.toNanos() : FOR_EVER;
+        return time.compareTo(Duration.ofNanos(MAX_NANOS)) < 0 ? time.toNanos() : MAX_NANOS;
     }
 
     @Override

@@ -79,7 +79,7 @@ public record Redirects(RedirectPolicy policy, RingHolder ringHolder) {
     }
 
     private Headers headersFor(URI to, Headers headers) {
-        if (ringHolder.current().all().stream().anyMatch(endpoint -> isOneOrigin(endpoint, to))) {
+        if (ringHolder.current().all().stream().anyMatch(endpoint -> isSameOrigin(endpoint, to))) {
             return headers;
         }
         return new Headers(headers.fields().stream()
@@ -87,7 +87,7 @@ public record Redirects(RedirectPolicy policy, RingHolder ringHolder) {
                 .toList());
     }
 
-    private static boolean isOneOrigin(URI one, URI other) {
+    private static boolean isSameOrigin(URI one, URI other) {
         return one.getScheme().equalsIgnoreCase(other.getScheme())
                 && HttpUris.host(one).equalsIgnoreCase(HttpUris.host(other))
                 && port(one) == port(other);

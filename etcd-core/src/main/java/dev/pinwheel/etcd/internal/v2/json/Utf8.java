@@ -16,7 +16,7 @@ public final class Utf8 {
      * @throws IllegalArgumentException if the text has an unpaired surrogate; {@code name} says which text it is
      */
     public static String percentEncode(String name, String text, String kept) {
-        if (staysAsItIs(text, kept)) {
+        if (needsNoEncoding(text, kept)) {
             return text;
         }
         byte[] bytes = encode(name, text);
@@ -43,7 +43,7 @@ public final class Utf8 {
         return encode(name, text).length;
     }
 
-    private static boolean staysAsItIs(String text, String kept) {
+    private static boolean needsNoEncoding(String text, String kept) {
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
             if (!isUnreserved(c) && kept.indexOf(c) < 0) {

@@ -23,8 +23,8 @@ final class NodeReader {
 
     private final KeySpace space;
     private final RequestedKey asked;
-    private final @Nullable NodeReader above;
-    private @Nullable NodeReader below;
+    private final @Nullable NodeReader parent;
+    private @Nullable NodeReader childReader;
     private String key = ROOT;
     private String value = "";
     private boolean dir;
@@ -34,10 +34,10 @@ final class NodeReader {
     private @Nullable Instant expiration;
     private long ttlSeconds;
 
-    private NodeReader(KeySpace space, RequestedKey asked, @Nullable NodeReader above) {
+    private NodeReader(KeySpace space, RequestedKey asked, @Nullable NodeReader parent) {
         this.space = space;
         this.asked = asked;
-        this.above = above;
+        this.parent = parent;
     }
 
     /** Reads the node whose opening brace is the parser's current token, up to its closing brace. */
@@ -46,15 +46,15 @@ final class NodeReader {
         while (true) {
             JsonToken token = parser.nextToken();
             if (token == JsonToken.START_OBJECT) {
-                node = node.below();
+                node = node.childReader();
             } else if (token == JsonToken.END_OBJECT) {
                 Node read = node.build();
-                NodeReader above = node.above;
-                if (above == null) {
+                NodeReader parent = node.parent;
+                if (parent == null) {
                     return read;
                 }
-                above.child(read);
-                node = above;
+                parent.child(read);
+                node = parent;
             } else if (token == JsonToken.PROPERTY_NAME) {
                 readField(parser, node);
             } else if (token != JsonToken.END_ARRAY) {
@@ -76,9 +76,9 @@ final class NodeReader {
     }
 
     /** The reader for the next child. Only one child is open at a time. */
-    private NodeReader below() {
-        NodeReader child = below == null ? new NodeReader(space, asked, this) : below;
-        below = child;
+    private NodeReader childReader() {
+        NodeReader child = childReader == null ? new NodeReader(space, asked, this) : childReader;
+        childReader = child;
         return child;
     }
 
@@ -105,7 +105,7 @@ final class NodeReader {
 
     /** Returns the node, and prepares for the next one. */
     private Node build() throws UnreadableResponseException {
-        if (above == null) {
+        if (parent == null) {
             asked.requireNode(key);
         } else {
             asked.requireListed(key);

@@ -12,7 +12,7 @@ record FailureCount(int count, int invalid, int headTimeouts) {
     static final FailureCount NONE = new FailureCount(0, 0, 0);
 
     /** A poll that was open for this long counts as a success before its failure. */
-    static final Duration LASTING = Duration.ofSeconds(1);
+    static final Duration MIN_STABLE_TIME = Duration.ofSeconds(1);
 
     private static final int MAX_INVALID = 3;
 
@@ -26,7 +26,7 @@ record FailureCount(int count, int invalid, int headTimeouts) {
 
     /** A poll that has lasted needs no pause after it. So a poll is always open if a proxy holds back its head. */
     FailureCount afterHeadTimeout(Duration waited) {
-        return new FailureCount(waited.compareTo(LASTING) >= 0 ? 1 : count + 1, invalid, headTimeouts + 1);
+        return new FailureCount(waited.compareTo(MIN_STABLE_TIME) >= 0 ? 1 : count + 1, invalid, headTimeouts + 1);
     }
 
     FailureCount afterHead() {
@@ -34,7 +34,7 @@ record FailureCount(int count, int invalid, int headTimeouts) {
     }
 
     /** Whether so many responses were invalid that the watch gives up. */
-    boolean isHopeless() {
+    boolean hasTooManyInvalid() {
         return invalid >= MAX_INVALID;
     }
 }

@@ -31,10 +31,10 @@ import java.util.Optional;
 record PollingState(
         Scope scope, OnGap onGap, String clusterId, long next, long searched, Phase phase, FailureCount failures) {
     /** How long a poll may be open after a failure: something may be ending connections that are silent for long. */
-    private static final Duration AFTER_FAILURE = Duration.ofSeconds(10);
+    private static final Duration POLL_TIME_AFTER_FAILURE = Duration.ofSeconds(10);
 
     /** The number of undecided changes at which a watch hurries, as members remember 1,000. */
-    private static final long URGENT = 600;
+    private static final long URGENT_BACKLOG = 600;
 
     private static final long MAX_INDEX = 999_999_999_999_999_999L;
 
@@ -59,10 +59,10 @@ record PollingState(
      * watches that return would poll again while the last ones still wait for retry permits, and overload the member.
      */
     Duration pollTime(boolean hasPassword) {
-        if (((Waiting) phase).head().index() - next >= URGENT) {
+        if (((Waiting) phase).head().index() - next >= URGENT_BACKLOG) {
             return ChangeRate.MIN_POLL_TIME;
         }
-        return failures.count() > 0 && !hasPassword ? AFTER_FAILURE : ChangeRate.MAX_POLL_TIME;
+        return failures.count() > 0 && !hasPassword ? POLL_TIME_AFTER_FAILURE : ChangeRate.MAX_POLL_TIME;
     }
 
     /** Whether the read of this phase needs everything below the key, too. */
@@ -197,7 +197,7 @@ record PollingState(
 
     private PollingState interrupted(Duration at) {
         boolean hasLasted = phase instanceof Waiting waiting
-                && at.minus(waiting.head().at()).compareTo(FailureCount.LASTING) >= 0;
+                && at.minus(waiting.head().at()).compareTo(FailureCount.MIN_STABLE_TIME) >= 0;
         FailureCount now = (hasLasted ? FailureCount.NONE : failures).oneMore();
         return with(Opening.at(Target.ANOTHER_ENDPOINT), now);
     }
@@ -253,13 +253,13 @@ record PollingState(
 
     private PollingState afterInvalid(InvalidResponse response, Phase retry) {
         FailureCount now = failures.oneMoreInvalid();
-        return with(now.isHopeless() ? new Ended(new WatchEnd.Invalid(response)) : retry, now);
+        return with(now.hasTooManyInvalid() ? new Ended(new WatchEnd.Invalid(response)) : retry, now);
     }
 
     /** Another member may have an intact history. If several in a row have not, the changes count as forgotten. */
     private PollingState afterDamage() {
         FailureCount now = failures.oneMoreInvalid();
-        return with(now.isHopeless() ? new Reading(Purpose.HISTORY_CLEARED) : Opening.at(Target.ANOTHER_ENDPOINT), now);
+        return with(now.hasTooManyInvalid() ? new Reading(Purpose.HISTORY_CLEARED) : Opening.at(Target.ANOTHER_ENDPOINT), now);
     }
 
     private boolean isForeign(String id) {
