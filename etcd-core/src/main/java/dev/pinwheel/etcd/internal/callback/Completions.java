@@ -22,7 +22,7 @@ public final class Completions implements Executor {
         callbacks.submit(completion, this);
     }
 
-    /** The current thread begins to wait for the future of the operation. */
+    /** Records that the current thread is about to block on the operation's future. */
     public void awaited() {
         isAwaited = true;
         Task current = callbacks.current();
@@ -40,7 +40,8 @@ public final class Completions implements Executor {
     }
 
     /**
-     * The running callback that has led to the operation or waits for it. It can wait in ways that no future notices.
+     * Returns the running callback that started or awaits this operation, if any. The one that started it counts as a
+     * waiter because it may block in a way that the future cannot detect, such as on a latch.
      */
     @Nullable
     Task waiter() {

@@ -5,7 +5,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/** A callback, or the completion of a future. Several executors can have it, and the first one runs it. Thread-safe. */
+/**
+ * A callback or the completion of a future. It may be submitted to several executors, but only runs once. Thread-safe.
+ */
 final class Task implements Runnable {
     private final ThreadLocal<@Nullable Task> current;
     private final AtomicReference<@Nullable Runnable> action;
@@ -13,14 +15,17 @@ final class Task implements Runnable {
     private volatile @Nullable Completions operation;
     private volatile @Nullable Thread runner;
 
-    /** The waiter of its operation. It may also wait for the operations that this task starts, as with thenCompose. */
+    /**
+     * The callback that may be waiting for this task's operation. It may also be waiting for any operation that this
+     * task starts, for example through {@code thenCompose}.
+     */
     private volatile @Nullable Task waiter;
 
     /**
-     * A task that has not begun.
+     * Creates a task.
      *
-     * @param operation whose future it completes; null for a callback
-     * @param current holds this task while it runs
+     * @param operation the operation whose future this task completes; null for a callback
+     * @param current set to this task while it runs
      */
     Task(Runnable action, @Nullable Completions operation, ThreadLocal<@Nullable Task> current, long createdAt) {
         this.createdAt = createdAt;
@@ -37,20 +42,22 @@ final class Task implements Runnable {
         }
         Completions completed = operation;
         waiter = completed == null ? null : completed.waiter();
-        operation = null; // Or else a loop of calls would keep all of its tasks.
+        operation = null; // Otherwise a long chain of calls would retain all its tasks.
         Task outer = current.get();
         current.set(this);
         runner = Thread.currentThread();
         try {
             mine.run();
         } finally {
-            waiter = firstRunning(waiter); // For the same reason.
+            waiter = firstRunning(waiter); // Skip finished waiters, so that they can be collected.
             runner = null;
             current.set(outer);
         }
     }
 
-    /** Returns a task while it runs, and afterwards the nearest of its waiters that still does. */
+    /**
+     * Returns the first running task in the chain of waiters that starts with {@code task}, or null if there is none.
+     */
     static @Nullable Task firstRunning(@Nullable Task task) {
         Task first = task;
         while (first != null && first.runner == null) {
@@ -63,13 +70,13 @@ final class Task implements Runnable {
         return action.get() == null;
     }
 
-    /** Whether it has begun, and its thread waits for something. */
+    /** Returns whether this task is running and its thread is blocked or waiting. */
     boolean isBlocked() {
         Thread thread = runner;
         return thread != null && thread.getState() != Thread.State.RUNNABLE;
     }
 
-    /** Whether it has begun, and its thread is in {@code join} or {@code get} of any future. */
+    /** Returns whether this task is blocked in {@code join} or {@code get} on any {@code CompletableFuture}. */
     boolean waitsForFuture() {
         Thread thread = runner;
         return thread != null && LockSupport.getBlocker(thread) instanceof CompletableFuture.AsynchronousCompletionTask;

@@ -4,10 +4,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The work that a future waits for, together with the futures derived from it. Thread-safe.
+ * Links a future, and the futures derived from it, to the operation behind them, so that they can cancel it or report
+ * that a thread is waiting. Thread-safe.
  *
- * <p>The future of {@code thenCompose} waits first for one work and then for another. So a work can stand for another
- * one. Such chains can be very long, and are never followed by recursion.
+ * <p>A {@code thenCompose} future depends first on one operation and then on another, so one {@code Work} can delegate
+ * to another. These chains can be very long, so they are traversed iteratively.
  */
 public final class Work {
     private final Runnable beforeCancel;
@@ -17,23 +18,23 @@ public final class Work {
     private volatile boolean isCancelled;
     private volatile boolean isAwaited;
 
-    /** Both actions can run several times, and after the end of the work. */
+    /** Both actions may be called more than once, even after the work has finished. */
     public Work(Runnable beforeCancel, Runnable abort) {
         this.beforeCancel = beforeCancel;
         this.abort = abort;
     }
 
-    /** Returns work that stands for this one until {@link #goOnWith} is called. */
+    /** Returns a {@code Work} that delegates to this one until {@link #goOnWith} is called. */
     public Work composed() {
         Work composed = new Work(() -> {}, () -> {});
         composed.next = this;
         return composed;
     }
 
-    /** Stands for other work from now on; null if that is no work of a client. */
+    /** Delegates to {@code other} from now on. Pass null if the next future is not backed by a client operation. */
     public void goOnWith(@Nullable Work other) {
         next = null;
-        if (other != null && other.last(work -> {}) != this) { // A future can wait for itself.
+        if (other != null && other.last(work -> {}) != this) { // Avoid a cycle.
             next = other;
         }
         if (isCancelled) {
@@ -45,7 +46,9 @@ public final class Work {
         }
     }
 
-    /** Prepares for a cancellation, before any thread can see it. */
+    /**
+     * Notifies the operation that its future is about to be cancelled, before any thread can observe the cancellation.
+     */
     public void beforeCancel() {
         last(work -> work.isCancelled = true).beforeCancel.run();
     }
@@ -59,12 +62,15 @@ public final class Work {
         onWait = action;
     }
 
-    /** The current thread begins to wait for the work. */
+    /** Records that the current thread is about to block on this work. */
     public void awaited() {
         last(work -> work.isAwaited = true).onWait.run();
     }
 
-    /** Marks each link before it reads the next one, so that {@link #goOnWith} cannot miss the mark. */
+    /**
+     * Returns the end of the chain. Marks each link before reading its {@code next}, so that a concurrent
+     * {@link #goOnWith} cannot miss the mark.
+     */
     private Work last(Consumer<Work> mark) {
         Work last = this;
         for (Work work = this; work != null; work = work.next) {

@@ -24,7 +24,7 @@ public final class CoreClientProvider implements ClientProvider {
         return newV3Builder(new SystemRuntime());
     }
 
-    /** Returns a builder whose clients have another clock and other threads, for tests. */
+    /** Returns a builder whose clients use the given runtime's clock and threads, for tests. */
     public static EtcdClient.Builder newV3Builder(ClientRuntime runtime) {
         return new V3ClientBuilder(runtime);
     }

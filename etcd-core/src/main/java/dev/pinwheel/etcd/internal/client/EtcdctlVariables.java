@@ -15,9 +15,10 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
 /**
- * Configures a client with the environment variables of {@code etcdctl}. As there, an empty variable counts as not set.
+ * Configures a client from {@code etcdctl}'s environment variables. Like {@code etcdctl}, it treats an empty variable
+ * as unset.
  *
- * @param environment all variables of the process
+ * @param environment all environment variables of the process
  */
 record EtcdctlVariables(Map<String, String> environment) {
     private static final System.Logger LOG = System.getLogger("dev.pinwheel.etcd");
@@ -104,7 +105,7 @@ record EtcdctlVariables(Map<String, String> environment) {
                     (has(AUTHORITIES) ? AUTHORITIES : CERTIFICATE)
                             + " overrides withoutHostnameVerification(), so the client" + " will verify the hostnames in the members' certificates");
         }
-        // A server name belongs to the endpoints in the code.
+        // Drop the server name if ETCDCTL_ENDPOINTS replaces the endpoints that it was meant for.
         Optional<String> serverName = has(ENDPOINTS) ? Optional.empty() : earlier.flatMap(Tls::serverName);
         return serverName.map(merged::withServerName).orElse(merged);
     }
@@ -141,7 +142,7 @@ record EtcdctlVariables(Map<String, String> environment) {
         try {
             SSLContext context = SSLContext.getDefault();
             if (!isCreatedByJvm(context)) {
-                // Any library may have set this context, so a refusal would stop programs that are right.
+                // Only warn: any library may have set this context, so failing would break correct applications.
                 LOG.log(
                         Level.WARNING,
                         CERTIFICATE + " replaces the context set with SSLContext.setDefault," + " so the client will trust the platform's CAs. To trust other CAs, set " + AUTHORITIES + " as well");
@@ -165,7 +166,7 @@ record EtcdctlVariables(Map<String, String> environment) {
         return !value(variable).isEmpty();
     }
 
-    /** Returns the value without line ends at its end, which files with variables and secrets often have. */
+    /** Returns the value without trailing newlines, which env files and secrets often contain. */
     private String value(String variable) {
         return environment.getOrDefault(variable, "").replaceFirst("[\\r\\n]+$", "");
     }

@@ -16,7 +16,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 
-/** What the clients of all API versions do in the same way. Thread-safe. */
+/** The base class of the v2 and v3 clients. Thread-safe. */
 abstract class SharedClient implements ClusterClient {
     private final Cluster cluster;
     private final Calls calls;
@@ -28,7 +28,7 @@ abstract class SharedClient implements ClusterClient {
         this.close = close;
     }
 
-    /** Returns calls with a deadline for each. */
+    /** Returns a view of {@code calls} that applies {@code deadline} to each call. */
     static Calls within(Calls calls, Duration deadline) {
         Durations.requirePositive("deadline", deadline, "To keep the client's own deadline, if any, omit withDeadline");
         return calls.withinChosen(deadline, false);

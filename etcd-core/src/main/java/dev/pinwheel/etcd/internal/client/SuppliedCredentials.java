@@ -18,7 +18,10 @@ import java.util.function.Supplier;
 final class SuppliedCredentials implements CredentialsSource {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    /** A supplier that hangs and ignores interrupts must not use up the threads of the process. */
+    /**
+     * Caps concurrent supplier calls, so that a supplier that hangs and ignores interrupts cannot exhaust the process's
+     * threads.
+     */
     private static final int MAX_THREADS = 8;
 
     private final Supplier<Secret> supplier;

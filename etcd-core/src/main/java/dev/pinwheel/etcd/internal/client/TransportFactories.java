@@ -22,10 +22,7 @@ final class TransportFactories {
 
     private TransportFactories() {}
 
-    /**
-     * Returns the transports that the thread's class loader finds, or else those that the class loader of this class
-     * finds.
-     */
+    /** Finds transports with the context class loader, falling back to this class's own loader if there are none. */
     static List<TransportFactory> onPath() {
         List<TransportFactory> found = new ArrayList<>();
         addUsable(Thread.currentThread().getContextClassLoader(), found);
@@ -35,7 +32,9 @@ final class TransportFactories {
         return List.copyOf(found);
     }
 
-    /** Leaves out the transports that are made for another copy of Pinwheel, such as that of a plug-in's host. */
+    /**
+     * Adds a loader's transports, skipping any that belong to another copy of Pinwheel, for example in a plugin's host.
+     */
     private static void addUsable(@Nullable ClassLoader loader, List<TransportFactory> found) {
         Iterator<TransportFactory> all =
                 ServiceLoader.load(TransportFactory.class, loader).iterator();
@@ -54,10 +53,10 @@ final class TransportFactories {
     }
 
     /**
-     * Returns the only transport. That of the JDK counts only if there is no other: a library may bring it along, and
-     * must not change the choice of the application.
+     * Returns the only transport. The JDK transport is ignored if there is another one, because a library may pull it
+     * in transitively, and that must not affect the application's choice.
      *
-     * @throws IllegalStateException if there is none, or more than one; the message names the jars and the ways out
+     * @throws IllegalStateException if there is none or more than one; the message lists the jars and how to fix it
      */
     static TransportFactory only(List<TransportFactory> factories) {
         if (factories.isEmpty()) {

@@ -43,7 +43,7 @@ final class V2ClientBuilder extends SharedClientBuilder<EtcdV2Client.Builder, Et
     private static Credentials withoutColon(Credentials who) {
         int colon = who.userName().indexOf(':');
         if (colon >= 0) {
-            // Perhaps the password follows the colon.
+            // Mask everything after the colon, because it may be the password.
             throw new IllegalArgumentException("userName must not contain a colon: \"" + who.userName().substring(0, colon)
                     + ":***\". Basic authentication does not allow it. Pass the password separately");
         }

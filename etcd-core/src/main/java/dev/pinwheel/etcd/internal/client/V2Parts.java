@@ -18,7 +18,9 @@ import dev.pinwheel.etcd.v2.RedirectPolicy;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.json.JsonFactory;
 
-/** The parts that all views of one v2 client share. Its calls have no deadline. Thread-safe. */
+/**
+ * The components shared by all views of a v2 client. {@code calls} has no deadline; the views add theirs. Thread-safe.
+ */
 record V2Parts(
         Engine engine,
         Calls calls,
@@ -29,10 +31,13 @@ record V2Parts(
         AuthOperations auth,
         StatsOperations stats) {
 
-    /** A directory takes two levels of JSON, and a request line has room for some 2,000 segments. */
+    /**
+     * Allows the deepest possible tree: a request line fits about 2,000 path segments, and each directory adds two JSON
+     * levels.
+     */
     private static final int MAX_JSON_DEPTH = 5_000;
 
-    /** Creates the parts of one client. The kind of unconditional sets says whether they may be repeated (F6). */
+    /** Creates a client's components. {@code unconditionalSets} determines whether those sets may be retried (F6). */
     static V2Parts create(ClientConfig config, Transport transport, RedirectPolicy policy, CallKind unconditionalSets) {
         JsonFactory json = JsonFactory.builder()
                 .streamReadConstraints(StreamReadConstraints.builder()
@@ -44,7 +49,7 @@ record V2Parts(
         V2Protocol protocol = new V2Protocol(json, members, redirects);
         Engine engine = config.newEngine(transport, protocol);
         Calls calls = new Calls(engine);
-        calls.authorize(); // The first request has the password.
+        calls.authorize(); // Fetch the credentials now, so that the first request includes them.
         return new V2Parts(
                 engine,
                 calls,

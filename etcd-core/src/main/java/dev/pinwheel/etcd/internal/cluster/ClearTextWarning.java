@@ -4,7 +4,10 @@ import java.net.URI;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Warns once if a client with TLS settings is given http endpoints, for which jetcd would use TLS. Thread-safe. */
+/**
+ * Warns once if a client with TLS settings is given http endpoints. We use plaintext for them, which may surprise users
+ * of jetcd, where they would use TLS. Thread-safe.
+ */
 final class ClearTextWarning {
     private static final System.Logger LOG = System.getLogger("dev.pinwheel.etcd");
 

@@ -7,7 +7,7 @@ import dev.pinwheel.etcd.internal.protocol.Protocol;
 import java.util.List;
 import java.util.Optional;
 
-/** Adds the calls that syncs and health checks need to the protocol of an API. Thread-safe. */
+/** Extends {@link Protocol} with the calls needed for endpoint syncs and health checks. Thread-safe. */
 public interface ClusterProtocol extends Protocol {
     /** Returns the call that lists the cluster's members. */
     ApiCall<List<MemberAddress>> members();
@@ -18,7 +18,7 @@ public interface ClusterProtocol extends Protocol {
     /** Whether a server failed to answer {@link #leaderId} because it knows no leader. */
     boolean isWithoutLeader(EndpointFailure failure);
 
-    /** Returns the call that lists the alarms which a member knows; empty if its health check has them. */
+    /** Returns the call that lists a member's alarms, or empty if this API's health check already covers alarms. */
     default Optional<ApiCall<List<String>>> alarms() {
         return Optional.empty();
     }

@@ -17,10 +17,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Finds out whether reads and writes work at an endpoint: whether it reaches a quorum, and then whether there is an
- * alarm, as {@code etcdctl endpoint health} does. Thread-safe.
+ * Checks whether an endpoint can serve reads and writes. Like {@code etcdctl endpoint health}, it checks for a quorum
+ * and then for alarms. Thread-safe.
  *
- * @param calls have no deadline
+ * @param calls runs the requests, and has no deadline of its own
  */
 record HealthCheck(Calls calls, ClusterProtocol protocol, Probes probes) {
 
@@ -30,14 +30,17 @@ record HealthCheck(Calls calls, ClusterProtocol protocol, Probes probes) {
         return prepared(until).thenCompose(ready -> Futures.forAll(endpoints, endpoint -> check(endpoint, until)));
     }
 
-    /** Waits for the addresses and the identity of the cluster, but leaves most of the time to the checks. */
+    /** Waits for DNS resolution and the cluster ID, but for at most a quarter of the remaining time. */
     private CompletableFuture<Boolean> prepared(Optional<Deadline> until) {
         CompletableFuture<Boolean> ready = calls.options().prepare();
         Pauses pauses = calls.options().environment().pauses();
         return until.isEmpty() ? ready : pauses.completeAfter(until.get().left().dividedBy(4), ready, true);
     }
 
-    /** Checks an endpoint, which is healthy as soon as one of its addresses is. Otherwise one that responds counts. */
+    /**
+     * Checks all addresses of an endpoint, and reports it healthy as soon as one of them is. If none is, prefers the
+     * result of an address that responded.
+     */
     private CompletableFuture<EndpointHealth> check(URI endpoint, Optional<Deadline> until) {
         List<URI> targets = calls.options().ringHolder().current().targetsOf(endpoint);
         CompletableFuture<EndpointHealth> best = new CompletableFuture<>();
@@ -54,7 +57,7 @@ record HealthCheck(Calls calls, ClusterProtocol protocol, Probes probes) {
         return best;
     }
 
-    /** Checks a target. If it does not respond, that is the result, shortly before the deadline passes. */
+    /** Checks one target. If it does not respond, reports it as unreachable shortly before the deadline. */
     private CompletableFuture<EndpointHealth> checkTarget(URI target, Optional<Deadline> until) {
         Optional<ApiCall<List<String>>> alarms = protocol.alarms();
         return probes.health(target, until)
@@ -63,7 +66,10 @@ record HealthCheck(Calls calls, ClusterProtocol protocol, Probes probes) {
                         : CompletableFuture.completedFuture(health));
     }
 
-    /** An endpoint that does not tell its alarms, perhaps because it wants to know the user, still reaches a quorum. */
+    /**
+     * Marks the endpoint unhealthy if it reports an alarm. If the request fails, for example because it requires
+     * authentication, the endpoint stays healthy, since it did reach a quorum.
+     */
     private CompletableFuture<EndpointHealth> withAlarms(
             URI target, EndpointHealth health, ApiCall<List<String>> alarms, Optional<Deadline> until) {
         Calls there = calls.trusts(target) ? calls.atMembers(List.of(target)) : calls.at(target);

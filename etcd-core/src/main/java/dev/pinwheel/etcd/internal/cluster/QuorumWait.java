@@ -21,8 +21,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * One call of {@code awaitAvailable} (C11). It repeats the request of a probe as an ordinary call, which logs in, looks
- * for new addresses, and leaves later calls at the endpoint that has answered. For one thread.
+ * Implements one {@code awaitAvailable} call (C11). It repeatedly sends the quorum probe's request as an ordinary call,
+ * because a call also authenticates, looks up new addresses, and pins the endpoint that responds. Not thread-safe.
  */
 public final class QuorumWait {
     private static final BackOff PAUSES = new BackOff(Duration.ofMillis(100), Duration.ofSeconds(1));
@@ -31,7 +31,7 @@ public final class QuorumWait {
     private final Deadline deadline;
     private String reason = "";
 
-    /** A wait whose time begins now. */
+    /** Starts the {@code atMost} timeout immediately. */
     public QuorumWait(Calls calls, Duration atMost) {
         Durations.requirePositive("atMost", atMost, "Use health() to check once without waiting");
         this.calls = calls;
@@ -65,9 +65,9 @@ public final class QuorumWait {
             throw cancelled;
         } catch (EtcdException failure) {
             if (failure instanceof RefusedException refused && refused.reason() != RefusedException.Reason.OTHER) {
-                throw failure; // Such as a wrong password. Proxies refuse for other reasons while they start.
+                throw failure; // For example, a wrong password. OTHER is retried: a proxy may be starting up.
             }
-            if (reason.isEmpty() || !deadline.left().isZero()) { // A try that was cut short says less.
+            if (reason.isEmpty() || !deadline.left().isZero()) { // Prefer an earlier reason to the final timeout.
                 reason = String.valueOf(failure.getMessage());
             }
             return false;

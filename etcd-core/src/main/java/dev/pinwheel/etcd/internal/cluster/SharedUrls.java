@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Knows the URLs that several members advertise, such as that of loopback or of a balancer. Such a URL does not lead to
- * one member. etcd sorts a member's URLs by their text, so it often lists that one first.
+ * Identifies URLs that several members advertise, such as a loopback or load balancer URL. These do not identify a
+ * single member, yet they often come first, because etcd sorts each member's URLs alphabetically.
  */
 public final class SharedUrls {
     private final Map<URI, Long> advertisers;

@@ -12,14 +12,14 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Which endpoints follow from a list of members (C1, C5, C9).
+ * The endpoints derived from a member list (C1, C5, C9).
  *
- * @param endpoints of all members that can be used, distinct
- * @param skipped the members and URLs that are left out
+ * @param endpoints the usable endpoints of all members, without duplicates
+ * @param skipped the members and URLs that cannot be used
  */
 record SyncPlan(List<URI> endpoints, List<Skipped> skipped) {
 
-    /** A member that is left out, or one of its URLs, and the reason. */
+    /** Why a member, or one of its URLs, was skipped. */
     record Skipped(MemberAddress member, String reason) {
         @Override
         public String toString() {

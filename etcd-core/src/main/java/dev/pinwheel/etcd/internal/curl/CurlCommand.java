@@ -10,25 +10,25 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes a request as a curl command for a POSIX shell, on one line. */
 record CurlCommand(Secrets secrets) {
-    /** Headers that every request has. */
+    /** Headers that are the same for every request, and would only clutter the command. */
     private static final Set<String> OMITTED_HEADERS = Set.of("accept-encoding", "user-agent");
 
-    /** Linux takes no longer argument than 128 KiB. */
+    /** Stays below Linux's limit of 128 KiB per argument. */
     private static final int MAX_ARGUMENT_LENGTH = 100_000;
 
     String of(HttpRequest request) {
-        // -g: curl would take the brackets of an IPv6 address for a pattern.
+        // -g disables globbing, which would misread the brackets of an IPv6 address.
         StringBuilder line = new StringBuilder("curl -g");
         byte @Nullable [] body = request.body().orElse(null);
         if (request.method().equals("HEAD")) {
-            line.append(" --head"); // With -X it would wait for a body.
+            line.append(" --head"); // With -X HEAD, curl would wait for a body.
         } else if (!request.method().equals("GET") || body != null) {
             line.append(" -X ").append(request.method());
         }
         line.append(' ').append(quoted(secrets.maskedUri(request.uri())));
         for (Headers.Field field : request.headers().fields()) {
             if (!OMITTED_HEADERS.contains(field.name().toLowerCase(Locale.ROOT))) {
-                line.append(" -H ").append(quoted(field.toString())); // It masks the secret ones itself.
+                line.append(" -H ").append(quoted(field.toString())); // Field.toString() masks secret values.
             }
         }
         return body == null ? line.toString() : withBody(line, secrets.maskedBody(request, body));
@@ -55,7 +55,7 @@ record CurlCommand(Secrets secrets) {
         return "'" + text.replace("'", "'\\''") + "'";
     }
 
-    /** Returns the format with which printf writes these bytes. A command line cannot hold all of them. */
+    /** Returns a printf format string that outputs these bytes, escaping those that cannot appear on a command line. */
     private static String format(byte[] bytes) {
         StringBuilder format = new StringBuilder("'");
         for (int i = 0; i < bytes.length; i++) {

@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import tools.jackson.core.json.JsonFactory;
 
-/** A transport that passes each request to a listener, as a command, before it sends it. Thread-safe. */
+/** Passes each request to a listener as a curl command, and then sends it. Thread-safe. */
 public final class CurlTransport implements Transport {
     private final Transport transport;
     private final Consumer<String> listener;
@@ -37,7 +37,7 @@ public final class CurlTransport implements Transport {
         try {
             listener.accept(command.of(request));
         } catch (Throwable thrown) {
-            // Debugging must not change what happens.
+            // A failing debug listener must not affect the request.
             Level level = hasWarned.getAndSet(true) ? Level.DEBUG : Level.WARNING;
             System.getLogger("dev.pinwheel.etcd")
                     .log(

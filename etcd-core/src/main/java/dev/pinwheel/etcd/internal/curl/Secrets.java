@@ -43,7 +43,10 @@ record Secrets(JsonFactory json) {
                 .orElseGet(() -> mayHoldSecret(request, text) ? MASK.getBytes(UTF_8) : body);
     }
 
-    /** Whether a body that is not valid JSON can have a password in it. etcd reads only the first value of a body. */
+    /**
+     * Returns whether a body that is not valid JSON may contain a password. etcd may still accept that body, because it
+     * only reads the first JSON value.
+     */
     private static boolean mayHoldSecret(HttpRequest request, String text) {
         return request.uri().getPath().contains("/auth/")
                 || text.toLowerCase(Locale.ROOT).contains(SECRET);
@@ -94,7 +97,7 @@ record Secrets(JsonFactory json) {
         return Optional.of(masked.toString());
     }
 
-    /** etcd takes names in any case. */
+    /** Ignores case, as etcd does for field names. */
     private static boolean isSecret(String name) {
         return name.equalsIgnoreCase(SECRET);
     }

@@ -1,4 +1,4 @@
-/** Requests as commands for a shell, for debugging. */
+/** Formats requests as curl commands, for debugging. */
 @NullMarked
 package dev.pinwheel.etcd.internal.curl;
 

@@ -15,9 +15,9 @@ import java.util.Set;
 import javax.net.ssl.SSLContext;
 
 /**
- * Explains why a server refuses the client's certificate. Many servers send no reason, or close the connection so
- * quickly that it is lost. But the client knows whether the server has asked for a certificate, and which one it has
- * shown, if it comes from a file.
+ * Explains why a server rejected the client's certificate. Many servers send no reason, or close the connection before
+ * the reason arrives. If the TLS settings come from files, however, the client knows whether the server requested a
+ * certificate and which one was presented.
  */
 public final class ClientCertificates {
     private static final int HTTPS_PORT = 443;
@@ -31,10 +31,10 @@ public final class ClientCertificates {
     private final Optional<Optional<ShownCertificate>> shown;
 
     /**
-     * Finds out what a server has asked.
+     * Looks up whether the server requested a client certificate, and which one was presented.
      *
-     * @param server the URI of the request
-     * @param tls the context of https connections, unless it is that of the platform
+     * @param server the request URI
+     * @param tls the context for https connections; empty for the platform default
      */
     public ClientCertificates(URI server, Optional<String> serverName, Optional<SSLContext> tls) {
         host = serverName.orElse(HttpUris.host(server));
@@ -62,15 +62,19 @@ public final class ClientCertificates {
         return isUnasked ? "" : ". If it requires a client certificate, pass one with tls(...)";
     }
 
-    /** Returns whether the client has shown a certificate, or may have, because its TLS context is the user's own. */
+    /**
+     * Returns whether the client may have presented a certificate. Always true for a custom TLS context, which we
+     * cannot inspect.
+     */
     public boolean mayBeShown() {
         return requests.isEmpty() || shown.flatMap(certificate -> certificate).isPresent();
     }
 
     /**
-     * Returns what is wrong with the certificate; empty if the server has not asked for one.
+     * Describes what is wrong with the client certificate. Returns empty if the server did not request one.
      *
-     * @param isRefused whether the server has probably refused the client. If not, only an outdated certificate counts
+     * @param isRefused whether the server probably rejected the client. If false, only a certificate that has expired
+     *     or is not yet valid is reported
      */
     Optional<String> problem(boolean isRefused) {
         if (shown.isEmpty()) {
@@ -117,7 +121,7 @@ public final class ClientCertificates {
             List<String> usages = certificate.getExtendedKeyUsage();
             return usages == null || usages.stream().anyMatch(FOR_CLIENTS::contains);
         } catch (CertificateParsingException unreadable) {
-            return false; // A server cannot find the usage in it either.
+            return false; // The server cannot parse the usage either.
         }
     }
 

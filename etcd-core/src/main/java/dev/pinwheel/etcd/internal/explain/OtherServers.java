@@ -16,7 +16,7 @@ public final class OtherServers {
         if (EXPECTS_TLS.matcher(bodyStart).matches()) {
             return ". The server expects TLS on this port. Use " + ConnectionFailures.origin("https", endpoint);
         }
-        // etcd sends neither.
+        // etcd sends neither of these headers.
         return headers.first("Server")
                 .or(() -> headers.first("Via"))
                 .map(name -> ". The response came from \"" + ServerText.printable(name)

@@ -1,6 +1,6 @@
 /**
- * The texts that explain failures to users: what went wrong, and what to change. All HTTP stacks share them. Knows no
- * call and no socket.
+ * Builds the messages that explain connection failures to users: what went wrong, and how to fix it. Shared by all
+ * transports, and independent of calls and sockets.
  */
 @NullMarked
 package dev.pinwheel.etcd.internal.explain;

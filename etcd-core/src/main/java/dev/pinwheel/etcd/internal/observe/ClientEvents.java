@@ -34,7 +34,7 @@ import java.util.stream.Collectors;
 public final class ClientEvents {
     private static final System.Logger LOG = System.getLogger("dev.pinwheel.etcd");
 
-    // How many events may wait for a listener. A flood of failed attempts leaves room for the changes of state.
+    // Limits on a listener's backlog. Attempt events are dropped first, to leave room for state changes.
     private static final int MAX_ATTEMPTS = 10_000;
     private static final int MAX_EVENTS = 100_000;
 
@@ -51,10 +51,13 @@ public final class ClientEvents {
     private volatile Optional<Outage> outage = Optional.empty();
     private volatile boolean isClosing;
 
-    /** A reported outage. It began at a reading of the runtime's clock. */
+    /** A reported outage. {@code began} is a reading of {@link ClientRuntime#nanoTime}. */
     record Outage(long began, String reason) {}
 
-    /** Calls the listeners on the executor, and tells them about whole endpoints, not about single targets. */
+    /**
+     * Listeners run on {@code executor}. Their events describe whole endpoints, not targets (an endpoint's individual
+     * addresses).
+     */
     public ClientEvents(
             List<ClientListener> listeners, Executor executor, Supplier<List<URI>> targets, ClientRuntime runtime) {
         this.suspicions = new ReportedSuspects(targets, runtime);
@@ -63,7 +66,7 @@ public final class ClientEvents {
         listeners.forEach(listener -> this.listeners.add(new ListenerCalls(listener, executor, runtime)));
     }
 
-    /** Adds a listener, and tells it about an outage that still lasts when its turn comes (O3.2). */
+    /** Adds a listener. Notifies it of the current outage, unless that ends before the event is delivered (O3.2). */
     public void add(ClientListener listener) {
         ListenerCalls added = new ListenerCalls(listener, executor, runtime);
         listeners.add(added);
@@ -75,7 +78,7 @@ public final class ClientEvents {
         }
     }
 
-    /** Removes a listener, and drops the events that wait for it. */
+    /** Removes a listener and drops its queued events. */
     public void remove(ClientListener listener) {
         List<ListenerCalls> found =
                 listeners.stream().filter(calls -> calls.isFor(listener)).toList();
@@ -83,7 +86,7 @@ public final class ClientEvents {
         listeners.removeAll(found);
     }
 
-    /** Stops the reports of losses: leases and locks end with their client. */
+    /** Suppresses loss and outage reports, because leases and locks are expected to end when the client closes. */
     public void closing() {
         isClosing = true;
     }
@@ -108,7 +111,7 @@ public final class ClientEvents {
         listeners.forEach(listener -> listener.add(to -> listener.available(ended, after), MAX_EVENTS));
     }
 
-    /** Reports that a lease has ended which the client kept alive. */
+    /** Reports the loss of a lease that the client was keeping alive. */
     public void leaseLost(long id, Duration ttl, String reason) {
         warn(
                 "lost lease " + Long.toHexString(id) + " (TTL " + ttl.toSeconds() + " s) and its keys: "
@@ -135,7 +138,7 @@ public final class ClientEvents {
         lockLost(name, what, reason, true);
     }
 
-    /** Reports such a loss, perhaps only to the listeners and the debug log. */
+    /** Reports the loss of a lock or a leadership. If {@code isLogged} is false, logs at DEBUG instead of WARNING. */
     public void lockLost(String name, String what, String reason, boolean isLogged) {
         warn(isLogged, what + " was lost, and another process may hold it: " + reason, to -> to.lockLost(name, reason));
     }
@@ -170,7 +173,7 @@ public final class ClientEvents {
     public void failedOver(Object request, URI answered, Duration took, List<EndpointFailure> before) {
         unreachable.remove(answered);
         for (EndpointFailure failure : before) {
-            // A member that refuses connections delays no call, so it does not become suspect.
+            // Log connect failures here. A refused connection delays no call, so it is not reported as suspect.
             if (failure instanceof EndpointFailure.NotSent notSent
                     && notSent.error().kind() == TransportException.Kind.CONNECT_FAILED) {
                 logUnreachable(failure, answered);
@@ -191,7 +194,7 @@ public final class ClientEvents {
         }
     }
 
-    /** Reports what a call has changed in the ring. */
+    /** Reports how a call changed the endpoint ring: a new first target, new suspects and recoveries. */
     public void ringChanged(RingChange change, Object request, Duration took, List<EndpointFailure> failures) {
         if (change.after().endpointCount() == 1) {
             return; // Calls have nowhere else to go.
@@ -213,9 +216,10 @@ public final class ClientEvents {
         change.recovered().forEach(endpoint -> recovered(endpoint, request.toString()));
     }
 
-    /** Reports that a target is suspect, unless that is known. */
+    /** Reports that a target is suspect, unless that has already been reported. */
     public void suspected(URI target, String call, Duration waited, String reason) {
-        // Without a quorum, a member can answer reads and ignore writes, and so become suspect again and again.
+        // Log repeats during an outage at DEBUG. Without a quorum, a member can serve reads but ignore writes, so it
+        // keeps recovering and becoming suspect again.
         Level level = outage.isPresent() && !suspectedInOutage.add(target) ? Level.DEBUG : Level.INFO;
         Suspicion suspicion = suspicions.begin(level);
         URI endpoint = Targets.endpointOf(target);
@@ -231,7 +235,7 @@ public final class ClientEvents {
         }
     }
 
-    /** Reports that a target is no longer suspect, unless that is known. */
+    /** Reports that a target is no longer suspect, unless that has already been reported. */
     public void recovered(URI target, String call) {
         suspicions
                 .removeTarget(target)
@@ -262,7 +266,7 @@ public final class ClientEvents {
                 to -> {});
     }
 
-    /** Reports that the client uses another cluster. */
+    /** Reports that the client has switched to a different cluster. */
     public void clusterReplaced(long before, long now, String reason) {
         warn(
                 "this client now uses cluster " + Long.toHexString(now) + " instead of " + Long.toHexString(before)
@@ -270,7 +274,7 @@ public final class ClientEvents {
                 to -> {});
     }
 
-    /** Reports that the client has other endpoints. */
+    /** Reports that the client's endpoints have changed. */
     public void endpointsChanged(List<URI> endpoints) {
         unreachable.retainAll(endpoints);
         LOG.log(Level.INFO, () -> "endpoints changed to " + endpoints);
@@ -299,13 +303,15 @@ public final class ClientEvents {
         notifyListeners(to -> to.notClosed(what, openedHere));
     }
 
-    /** Reports that a mirror is no longer updated. Its methods throw the reason, but its listeners are not called. */
+    /**
+     * Reports that a mirror has stopped. Its methods now throw {@code reason}, but its own listeners are not notified.
+     */
     public void mirrorEnded(String range, RuntimeException reason) {
         LOG.log(Level.WARNING, "the mirror of " + range + " has stopped and will no longer call its listeners", reason);
         notifyListeners(to -> to.mirrorEnded(range, reason));
     }
 
-    /** Reports the gap of a mirror whose watch has fallen silent. */
+    /** Reports that a mirror missed changes because its watch stalled. */
     public void mirrorReloaded(String range) {
         warn(
                 "the mirror of " + range + " missed changes because its watch stopped delivering events. Resuming from a snapshot",
@@ -341,7 +347,7 @@ public final class ClientEvents {
         listeners.forEach(listener -> listener.add(event, MAX_EVENTS));
     }
 
-    /** Returns a target and why it has failed, with its address only once. */
+    /** Formats a target and its failure without repeating the address. */
     public static String describe(URI target, String failure) {
         return Targets.describe(target) + ": " + withoutAddress(target, failure);
     }

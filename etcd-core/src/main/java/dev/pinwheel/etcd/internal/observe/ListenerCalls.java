@@ -10,7 +10,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
-/** Calls a user's listener on an executor, one event after the other. Drops events when too many wait. Thread-safe. */
+/** Delivers events to one listener, serially, on an executor. Drops events if the backlog is too long. Thread-safe. */
 final class ListenerCalls {
     private static final System.Logger LOG = System.getLogger("dev.pinwheel.etcd");
 
@@ -20,7 +20,7 @@ final class ListenerCalls {
     private volatile boolean isDropping;
     private volatile boolean hasEnded;
 
-    /** The outage that the listener knows of. Only events use it. */
+    /** The ongoing outage that was reported to this listener. Only accessed from the mailbox. */
     private Optional<ClientEvents.Outage> reportedOutage = Optional.empty();
 
     ListenerCalls(ClientListener listener, Executor executor, ClientRuntime runtime) {
@@ -48,7 +48,10 @@ final class ListenerCalls {
         hasEnded = true;
     }
 
-    /** Runs as an event. A listener that is added while an outage is reported would otherwise get it twice. */
+    /**
+     * Reports an outage at most once. A listener added just as an outage is being reported would otherwise see it
+     * twice. Must run in the mailbox.
+     */
     void unavailable(ClientEvents.Outage outage, Duration since) {
         if (!reportedOutage.equals(Optional.of(outage))) {
             reportedOutage = Optional.of(outage);
@@ -56,7 +59,7 @@ final class ListenerCalls {
         }
     }
 
-    /** Runs as an event. A listener gets the end of an outage only after its begin. */
+    /** Reports the end of an outage, but only if this listener saw its start. Must run in the mailbox. */
     void available(Optional<ClientEvents.Outage> ended, Duration after) {
         if (reportedOutage.equals(ended)) {
             reportedOutage = Optional.empty();

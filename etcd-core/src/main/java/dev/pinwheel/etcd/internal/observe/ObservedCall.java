@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the attempts of all requests that one call of the application needs, for its observers. Thread-safe. */
+/** Collects the attempts of one application call, which may span several requests, for the observers. Thread-safe. */
 public final class ObservedCall {
     /** The operation that waits for a lock. */
     public static final String ACQUIRE = "Lock/Acquire";
@@ -21,14 +21,14 @@ public final class ObservedCall {
     /** The operation that waits for a leadership. */
     public static final String CAMPAIGN = "Election/Campaign";
 
-    /** A wait for a lock can outlast an outage of hours. */
+    /** Caps the recorded failures, because a lock acquisition can keep retrying through hours of outage. */
     private static final int MAX_ATTEMPTS = 16;
 
     private final Named call;
     private final AtomicReference<List<EndpointFailure>> failures = new AtomicReference<>(List.of());
     private volatile @Nullable URI answered;
 
-    /** Null after the end, so that a lock or a lease does not keep the span that has acquired it. */
+    /** Cleared when the call ends, so that a lock or lease does not retain the tracing span that acquired it. */
     private final AtomicReference<@Nullable Observation> observation;
 
     private record Named(String operation, Object subject) implements CallObserver.Call {
@@ -63,7 +63,7 @@ public final class ObservedCall {
                 : before);
     }
 
-    /** Runs the call or its start, and ends the observation if that throws. */
+    /** Runs a blocking call or starts an asynchronous one. Ends the observation if {@code work} throws. */
     public <T> T run(Supplier<T> work) {
         try {
             return work.get();

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Calls the observers of a client, and keeps their exceptions away from the calls. Thread-safe. */
+/** Invokes a client's observers, and logs their exceptions so that they cannot fail a call. Thread-safe. */
 public final class Observers {
     private static final System.Logger LOG = System.getLogger("dev.pinwheel.etcd");
 
@@ -24,7 +24,7 @@ public final class Observers {
         return all.isEmpty();
     }
 
-    /** Returns one observation that ends those of all observers. */
+    /** Notifies all observers. Returns a composite that ends their observations in reverse order. */
     Observation started(CallObserver.Call call) {
         List<Observation> started = new ArrayList<>(all.size());
         for (CallObserver observer : all) {

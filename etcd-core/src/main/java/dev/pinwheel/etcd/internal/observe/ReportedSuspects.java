@@ -21,7 +21,7 @@ final class ReportedSuspects {
     private final Map<URI, Suspicion> targets = new ConcurrentHashMap<>();
     private final Map<URI, Suspicion> endpoints = new ConcurrentHashMap<>();
 
-    /** Its end is logged at the same level as its beginning. */
+    /** When a suspect was reported, and at which log level. Its recovery is logged at the same level. */
     record Suspicion(long since, Level level) {}
 
     ReportedSuspects(Supplier<List<URI>> allTargets, ClientRuntime runtime) {
@@ -38,12 +38,12 @@ final class ReportedSuspects {
         return Duration.ofNanos(runtime.nanoTime() - suspicion.since());
     }
 
-    /** Returns whether it is new that the target is suspect. */
+    /** Records a suspect target. Returns false if it was already recorded. */
     boolean addTarget(URI target, Suspicion suspicion) {
         return targets.putIfAbsent(target, suspicion) == null;
     }
 
-    /** Returns whether the endpoint has become suspect with its last target. */
+    /** Records the endpoint as suspect if all its targets are. Returns whether it was newly recorded. */
     boolean addEndpoint(URI endpoint, Suspicion suspicion) {
         return !hasTrustedTarget(endpoint) && endpoints.putIfAbsent(endpoint, suspicion) == null;
     }

@@ -13,12 +13,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
 /**
- * Reports resources that the application can no longer reach and has not closed, with the place where they were opened.
+ * A leak detector: reports resources that became unreachable without being closed, along with where they were opened.
  * Has no thread of its own. Thread-safe.
  *
- * <p>A garbage collection must change nothing that the application or another process can see. So only a resource that
- * has no effect without its handle is closed, such as a watcher. A method of such a handle that waits ends with
- * {@link Reference#reachabilityFence}. Otherwise the JVM may take the handle for unreachable during its last call.
+ * <p>Garbage collection must have no effect that the application or another process can see. A leaked resource is
+ * therefore only closed if it does nothing without its handle, as is true of a watcher. Blocking methods of these
+ * handles must end with {@link Reference#reachabilityFence}, or the JVM may consider the handle unreachable while its
+ * last call is still running.
  */
 public final class UnclosedResources {
     private static final Duration INTERVAL = Duration.ofSeconds(2);
@@ -42,7 +43,7 @@ public final class UnclosedResources {
         void closed();
     }
 
-    /** Ends the tracking of one handle. Not a record, because it extends a reference. */
+    /** A phantom reference to a tracked handle, with the details needed to report a leak. */
     private final class Tracked extends PhantomReference<Object> implements Tracking {
         private final String what;
         private final BooleanSupplier isOpen;
@@ -77,17 +78,17 @@ public final class UnclosedResources {
     }
 
     /**
-     * Begins to track a resource that another thread has opened.
+     * Starts tracking a resource that was opened on another thread.
      *
-     * @param isOpen false if the client has closed the resource, because the application has never got it. Must not
-     *     refer to the handle
-     * @param openedHere its stack trace shows where
+     * @param isOpen returns false if the client closed the resource itself because the application never received it.
+     *     Must not refer to the handle
+     * @param openedHere carries the stack trace of the call that opened the resource
      */
     public Tracking track(Object handle, String what, BooleanSupplier isOpen, Runnable close, Throwable openedHere) {
         return add(new Tracked(handle, what, isOpen, Optional.of(close), openedHere));
     }
 
-    /** Begins to track a resource that stays open if the application forgets it. */
+    /** Starts tracking a resource that is only reported, not closed, if it leaks. */
     public Tracking report(Object handle, String what, BooleanSupplier isOpen, Throwable openedHere) {
         return add(new Tracked(handle, what, isOpen, Optional.empty(), openedHere));
     }

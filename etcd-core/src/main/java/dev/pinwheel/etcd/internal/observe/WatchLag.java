@@ -20,7 +20,7 @@ public final class WatchLag {
         }
     }
 
-    /** Measures from a value of the runtime's clock. */
+    /** Records that the watch has been behind since {@code time}, a reading of {@link ClientRuntime#nanoTime}. */
     public void behindSince(long time) {
         since = time;
     }

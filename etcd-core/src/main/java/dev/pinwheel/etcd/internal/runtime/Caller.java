@@ -8,15 +8,16 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A thread that waits for a future. Meanwhile it runs the exchanges of the work (T2.8) and what follows them. This
- * avoids the switch between threads, which is most of the latency of a call.
+ * A thread that is blocked on a future. While it waits, it runs the operation's exchanges (T2.8) and their
+ * continuations itself. This avoids thread handoffs, which account for most of a call's latency.
  *
- * <p>Deadlines and cancellations never pass through its queue: the thread may be inside the exchange that they have to
- * end (F12). An interrupt ends the current step and not the future, which still brings the outcome.
+ * <p>Deadlines and cancellations never go through this thread's queue, because the thread may be blocked in the very
+ * exchange that they have to abort (F12). An interrupt aborts the current step instead of cancelling the future, so the
+ * future still reports the outcome.
  */
 public final class Caller implements Interruptible {
 
-    /** Follows "was cancelled, because ". */
+    /** The cancellation reason for an interrupt. Messages put it after "because". */
     public static final String INTERRUPTED = "its thread was interrupted";
 
     private final ClientRuntime runtime;
@@ -30,13 +31,16 @@ public final class Caller implements Interruptible {
     private @Nullable Runnable endStep;
     private boolean wasInterrupted;
 
-    /** The current thread. {@code fallback} gets the tasks that come after the wait (E13). */
+    /** Wraps the current thread. Tasks submitted after the wait has ended run on {@code fallback} (E13). */
     public Caller(Executor fallback, ClientRuntime runtime) {
         this.runtime = runtime;
         this.fallback = fallback;
     }
 
-    /** Returns the result of the work, or throws its exception. After an interrupt, the thread's flag is set (E1). */
+    /**
+     * Returns the result of {@code work}, or throws its exception. Restores the interrupt flag if the thread was
+     * interrupted (E1).
+     */
     public <T> T await(CompletableFuture<T> work) {
         Futures.whenDone(work, (value, thrown) -> {
             failure = thrown;
@@ -64,7 +68,10 @@ public final class Caller implements Interruptible {
         return work.join();
     }
 
-    /** A task has thrown. The work must not go on without its caller, and needs its other tasks in order to end. */
+    /**
+     * Cancels {@code work} after a task has thrown, because it must not continue without its caller. The queued tasks
+     * move to {@code fallback}, since {@code work} needs them in order to finish.
+     */
     private void abandon(CompletableFuture<?> work) {
         isOver = true;
         work.cancel(true);
@@ -78,7 +85,7 @@ public final class Caller implements Interruptible {
         wasInterrupted |= Thread.interrupted();
         if (wasInterrupted && end != null) {
             endStep = null;
-            end.run(); // Before an exchange in the queue, which then ends without being sent.
+            end.run(); // Abort before polling, so that a queued exchange is never sent.
         }
         Runnable task = tasks.poll();
         if (task != null) {
@@ -105,8 +112,9 @@ public final class Caller implements Interruptible {
     }
 
     /**
-     * Runs an exchange after the current task, so that exchanges do not nest. Returns false if another thread asks:
-     * this one may still be inside an exchange that was given up.
+     * Queues an exchange to run after the current task, so that exchanges do not nest. Returns false if the wait is
+     * over or interrupted. Also returns false if called from another thread, because the waiting thread may still be
+     * blocked in an abandoned exchange.
      */
     public boolean accepts(Runnable exchange) {
         return isCurrent() && !isOver && !isInterrupted() && tasks.add(exchange);
@@ -117,12 +125,12 @@ public final class Caller implements Interruptible {
         endStep = () -> end.accept(INTERRUPTED);
     }
 
-    /** Whether this is the thread that runs now. */
+    /** Returns whether the current thread is the waiting thread. */
     public boolean isCurrent() {
         return Thread.currentThread().equals(thread);
     }
 
-    /** Whether this is the thread that runs now, and was interrupted. */
+    /** Returns whether the current thread is the waiting thread and has been interrupted. */
     public boolean isInterrupted() {
         return isCurrent() && (wasInterrupted || thread.isInterrupted());
     }

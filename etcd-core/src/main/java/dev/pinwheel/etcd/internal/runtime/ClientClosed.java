@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.internal.runtime;
 
-/** The failure of work whose client is closed. Users get a plain {@link IllegalStateException}. */
+/** Creates and recognises the exception for using a closed client, a plain {@link IllegalStateException}. */
 public final class ClientClosed {
     private static final String MESSAGE = "the client is closed";
 

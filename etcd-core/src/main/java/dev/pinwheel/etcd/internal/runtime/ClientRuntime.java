@@ -9,12 +9,12 @@ import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Everything by which two runs of a client can differ, apart from its transport. A test can replace it, and so run the
- * client in virtual time. Thread-safe.
+ * All of a client's sources of nondeterminism, apart from its transport: time, threads, randomness and DNS. Tests
+ * replace it to run the client in virtual time. Thread-safe.
  */
 public interface ClientRuntime {
 
-    /** The time for a wait without a limit. */
+    /** The timeout that means "wait indefinitely". */
     long FOR_EVER = Long.MAX_VALUE;
 
     /** Returns a reading of a monotonic clock. */
@@ -26,30 +26,30 @@ public interface ClientRuntime {
     /** Returns the generator for jitter and for the order of endpoints. */
     RandomGenerator random();
 
-    /** Returns a number that no other client draws. */
+    /** Returns a random ID that is unique among clients for all practical purposes. */
     long randomId();
 
     /**
-     * Returns a factory of daemon threads, whose names are the prefix and a number. They serve all callers, so they do
-     * not inherit the {@link InheritableThreadLocal}s of the one that happens to start them.
+     * Returns a factory for daemon threads named {@code prefix-N}. The threads are shared by all callers, so they do
+     * not inherit {@link InheritableThreadLocal}s from whichever thread happens to start them.
      */
     ThreadFactory threads(String prefix);
 
-    /** Returns a factory like {@link #threads}, for threads that work only for their creator, and inherit from it. */
+    /** Like {@link #threads}, but for threads that work for a single caller and inherit its thread-locals. */
     default ThreadFactory threadsOfCaller(String prefix) {
         return threads(prefix);
     }
 
     /**
-     * Blocks this thread until it is unparked or interrupted, or the time is over, as
-     * {@link java.util.concurrent.locks.LockSupport} does. It can also return without a reason.
+     * Blocks the current thread until it is unparked or interrupted, or the timeout expires. Like
+     * {@link java.util.concurrent.locks.LockSupport}, it may return spuriously.
      */
     void park(long nanos);
 
     /**
-     * Parks like {@link #park}, for a thread of the application that may depend on another task of its own pool.
+     * Like {@link #park}, but for an application thread, which may be waiting for another task in its own pool.
      *
-     * @param isOver whether the thread has a reason to go on. It is unparked after that has become true
+     * @param isOver whether the thread can stop waiting. Whoever makes this true unparks the thread afterwards
      */
     default void parkApplication(BooleanSupplier isOver, long nanos) {
         park(nanos);
@@ -61,7 +61,7 @@ public interface ClientRuntime {
     /** Returns the addresses of a name, those of the preferred IP version first. May block. */
     InetAddress[] addressesOf(String host) throws UnknownHostException;
 
-    /** Waits until a future has ended in any way. Returns false if the time is over before. */
+    /** Waits for a future to complete, normally or exceptionally. Returns false on timeout. */
     default boolean await(CompletableFuture<?> future, long nanos) throws InterruptedException {
         WaitingThreads waitingThreads = new WaitingThreads(this);
         CompletableFuture<Void> over = new CompletableFuture<>();
@@ -69,11 +69,11 @@ public interface ClientRuntime {
         try {
             return waitingThreads.await(future::isDone, nanos);
         } finally {
-            over.complete(null); // Otherwise a future that lasts would keep a stage for each wait.
+            over.complete(null); // Otherwise each wait would leak a stage on a long-lived future.
         }
     }
 
-    /** Waits until a future has ended in any way. An interrupt does not end the wait, so the work must have a limit. */
+    /** Waits uninterruptibly for a future to complete, so the work behind it must have its own timeout. */
     default void awaitEnd(CompletableFuture<?> future) {
         boolean wasInterrupted = false;
         while (!future.isDone()) {

@@ -3,21 +3,22 @@ package dev.pinwheel.etcd.internal.runtime;
 import java.time.Duration;
 
 /**
- * The time by which a call must have ended, with all its attempts.
+ * The time by which a call must finish, including all its attempts.
  *
- * @param allowed the time that the call was given, for messages
- * @param endsAt when it ends, as a reading of the runtime's clock
- * @param isChosen whether the user has set it, and so wants the call to use all of it during an election (F3)
+ * @param allowed the total time that the call was given, for messages
+ * @param endsAt when the deadline expires, by {@link ClientRuntime#nanoTime}
+ * @param isChosen whether the user set the deadline explicitly. If so, the call may use all of it to wait for an
+ *     election (F3)
  */
 public record Deadline(ClientRuntime runtime, Duration allowed, long endsAt, boolean isChosen) {
     private static final Duration MIN_SHARE = Duration.ofMillis(50);
 
-    /** Returns a deadline of the user that begins now. */
+    /** Returns a user-specified deadline, measured from now. */
     public static Deadline chosen(ClientRuntime runtime, Duration allowed) {
         return new Deadline(runtime, allowed, runtime.nanoTime() + Timer.nanos(allowed), true);
     }
 
-    /** Returns a deadline of the client itself that begins now. */
+    /** Returns a default or internal deadline, measured from now. */
     public static Deadline in(ClientRuntime runtime, Duration allowed) {
         return new Deadline(runtime, allowed, runtime.nanoTime() + Timer.nanos(allowed), false);
     }
@@ -31,7 +32,7 @@ public record Deadline(ClientRuntime runtime, Duration allowed, long endsAt, boo
         return endsAt - runtime.nanoTime() <= 0;
     }
 
-    /** Returns a deadline that is earlier by a tenth of the remaining time, which is left for what follows. */
+    /** Returns an earlier deadline that reserves a tenth of the remaining time for follow-up work. */
     public Deadline withReserve() {
         return new Deadline(runtime, allowed, endsAt - left().dividedBy(10).toNanos(), false);
     }

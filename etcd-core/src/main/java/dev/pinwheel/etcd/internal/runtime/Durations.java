@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.internal.runtime;
 
 import java.time.Duration;
 
-/** Compares, checks and writes durations. */
+/** Compares, validates and formats durations. */
 public final class Durations {
     private Durations() {}
 
@@ -14,7 +14,7 @@ public final class Durations {
         return one.compareTo(other) < 0 ? other : one;
     }
 
-    /** Returns a time of the user if it is above zero. Otherwise the message ends with the advice. */
+    /** Returns {@code time} if it is positive. Otherwise throws, with {@code advice} as the message's last sentence. */
     public static Duration requirePositive(String name, Duration time, String advice) {
         if (time.isNegative() || time.isZero()) {
             throw new IllegalArgumentException(name + " must be positive: " + time + ". " + advice);

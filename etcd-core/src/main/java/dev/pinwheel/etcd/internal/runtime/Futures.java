@@ -10,7 +10,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Runs actions that no caller or further stage follows, and passes on what they throw. */
+/** Helpers for futures and fire-and-forget actions that make sure no exception is silently lost. */
 public final class Futures {
 
     /** The message of {@link #log}. The simulation detects internal failures by it. */
@@ -19,9 +19,9 @@ public final class Futures {
     private Futures() {}
 
     /**
-     * Runs an action after the end. It gets a failure as it was thrown, without a {@link CompletionException}.
+     * Runs an action when the future completes. A failure is passed without its {@link CompletionException} wrapper.
      *
-     * @param onFailure gets what the action throws, and has to end the work that waits for the action
+     * @param onFailure receives anything that the action throws, and must fail the work that depends on the action
      */
     @SuppressWarnings("FutureReturnValueIgnored") // The new stage has no result, and cannot fail.
     public static <T> void whenDone(
@@ -32,7 +32,7 @@ public final class Futures {
         });
     }
 
-    /** Returns the failure of a stage as it was thrown. */
+    /** Strips the {@link CompletionException} wrapper from a failure, if it has one. */
     public static Throwable unwrapped(Throwable failure) {
         return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
@@ -42,7 +42,10 @@ public final class Futures {
         return CompletableFuture.completedFuture(work).thenCompose(Supplier::get);
     }
 
-    /** Runs an action that no work waits for, or that only hands the result over. What it throws is logged. */
+    /**
+     * Runs an action when the future completes, and logs anything that it throws. Use this only if no work depends on
+     * the action, or if the action just forwards the result.
+     */
     public static <T> void whenDone(CompletableFuture<T> future, BiConsumer<T, @Nullable Throwable> action) {
         whenDone(future, action, Futures::log);
     }
@@ -56,12 +59,12 @@ public final class Futures {
         });
     }
 
-    /** Completes a future as another one ends. */
+    /** Completes {@code to} with the result or failure of {@code from}. */
     public static <T> void forward(CompletableFuture<T> from, CompletableFuture<T> to) {
         whenDone(from, (value, failure) -> complete(to, value, failure));
     }
 
-    /** Starts work for all items at once. Returns the results in the same order, when all have ended. */
+    /** Starts work for all items concurrently. When all have finished, returns the results in item order. */
     public static <A, T> CompletableFuture<List<T>> forAll(List<A> items, Function<A, CompletableFuture<T>> work) {
         List<CompletableFuture<T>> futures = items.stream().map(work).toList();
         return CompletableFuture.allOf(futures.toArray(CompletableFuture<?>[]::new))
@@ -77,12 +80,15 @@ public final class Futures {
         }
     }
 
-    /** Returns the failure of a future as an exception that any method can throw. */
+    /** Returns the failure as a {@link RuntimeException}, wrapping it if necessary. */
     public static RuntimeException unchecked(Throwable failure) {
         return failure instanceof RuntimeException known ? known : new IllegalStateException(failure);
     }
 
-    /** Runs a task, and gives the handler whatever it throws: errors, and checked exceptions as Kotlin throws them. */
+    /**
+     * Runs a task and passes anything that it throws to {@code onFailure}. That includes errors and undeclared checked
+     * exceptions, which Kotlin code can throw.
+     */
     public static void guard(Runnable task, Consumer<Throwable> onFailure) {
         try {
             task.run();
@@ -96,15 +102,15 @@ public final class Futures {
         }
     }
 
-    /** Logs a failure that has no other receiver. Never throws. */
+    /** Logs a failure that cannot be reported anywhere else. Never throws. */
     public static void log(Throwable thrown) {
         try {
-            // Background work ends like this when its client is closed.
+            // Background work is expected to fail once the client is closed.
             boolean isExpected = ClientClosed.is(thrown);
             System.getLogger("dev.pinwheel.etcd")
                     .log(isExpected ? Level.DEBUG : Level.WARNING, TASK_FAILED, thrown);
         } catch (Throwable ofLogger) {
-            // The heap or the stack is full. The caller still has to run its other tasks.
+            // Logging ran out of heap or stack. Ignore that, so that the caller can still run its other tasks.
         }
     }
 }

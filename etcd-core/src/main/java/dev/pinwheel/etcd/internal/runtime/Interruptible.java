@@ -3,13 +3,13 @@ package dev.pinwheel.etcd.internal.runtime;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** Runs the callbacks of work that a thread waits for, and ends the current step if that thread is interrupted. */
+/** Runs the callbacks of a blocking operation, and aborts its current step if the waiting thread is interrupted. */
 public interface Interruptible extends Executor {
 
     /**
-     * Sets how to end the step that has just begun. Its future still brings the outcome.
+     * Registers the action that aborts the step that has just started. The step's future still reports the outcome.
      *
-     * @param end gets the reason, which follows "was cancelled, because "
+     * @param end receives the cancellation reason, which messages put after "because"
      */
     void onInterrupt(Consumer<String> end);
 }

@@ -13,16 +13,16 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs tasks one after the other, in order. Each task sees the effects of those before it. Thread-safe.
+ * A serial executor: runs tasks one at a time, in order. Each task sees the effects of earlier tasks. Thread-safe.
  *
- * <p>If a task throws, the handler for failures runs in its place in the order, and the later tasks still run. The
- * handler has to end the work that the task belongs to.
+ * <p>If a task throws, {@code onFailure} runs before the next task, and later tasks still run. {@code onFailure} must
+ * fail the work that the task belongs to.
  */
 public final class Mailbox implements Executor {
     private static final long TIME_SLICE = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final Executor executor;
-    private final LongSupplier clock; // Stands still if the tasks need not share the threads.
+    private final LongSupplier clock; // Constant if this mailbox never has to yield its thread.
     private final Consumer<Throwable> onFailure;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final AtomicInteger waiting = new AtomicInteger();
@@ -33,14 +33,17 @@ public final class Mailbox implements Executor {
         this.onFailure = requireNonNull(onFailure, "onFailure");
     }
 
-    /** Has no thread: the one that adds a task to the empty mailbox runs it, and all that arrive meanwhile. */
+    /**
+     * Creates a mailbox without an executor. The thread that adds a task to the empty mailbox runs that task, and any
+     * others that arrive in the meantime.
+     */
     public Mailbox(Consumer<Throwable> onFailure) {
         this(Runnable::run, () -> 0, onFailure);
     }
 
     /**
-     * Shares the threads of an executor with others: after some milliseconds, the tasks that are still waiting queue up
-     * again.
+     * Creates a mailbox that runs on a shared executor. To avoid starving other users of the executor, it yields its
+     * thread after each {@code TIME_SLICE} and resubmits the remaining tasks.
      */
     public static Mailbox sharing(Executor threads, ClientRuntime runtime, Consumer<Throwable> onFailure) {
         return new Mailbox(threads, runtime::nanoTime, onFailure);

@@ -5,7 +5,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The pauses of repeated work. They end early when the client is closed, so that no caller waits for ever. Thread-safe.
+ * Schedules delays, such as retry backoff. Unlike {@link Timer} tasks, they fire early when the client is closed, so
+ * that no caller waits forever. Thread-safe.
  */
 public final class Pauses {
     private final Timer timer;
@@ -16,7 +17,7 @@ public final class Pauses {
         this.timer = timer;
     }
 
-    /** Not a record, because two pauses are never equal. */
+    /** A pending delay. Not a record, because it needs identity equality. */
     private final class Pause implements Timer.Task {
         private final Runnable next;
         private volatile Timer.Task timeout = Timer.Task.NEVER;
@@ -59,7 +60,7 @@ public final class Pauses {
         return pause;
     }
 
-    /** Completes a future with the value after a pause, unless it has ended before. Returns that future. */
+    /** Completes {@code future} with {@code value} after a delay, unless it is already done. Returns {@code future}. */
     public <T> CompletableFuture<T> completeAfter(Duration time, CompletableFuture<T> future, T value) {
         if (!future.isDone()) {
             after(time, () -> future.complete(value)).cancelWhenDone(future);

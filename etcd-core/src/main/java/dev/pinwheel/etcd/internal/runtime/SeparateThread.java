@@ -18,7 +18,7 @@ public final class SeparateThread {
                 value = work.get();
             } finally {
                 hasReturned.set(true);
-                Thread.interrupted(); // This thread goes on with the stages of the future.
+                Thread.interrupted(); // Clear the flag, because this thread runs the dependent stages next.
             }
             result.complete(value);
         };

@@ -5,7 +5,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Work that runs once for all who need it at the same time, such as a login. Thread-safe. */
+/** Lets concurrent callers share a single run of some work, such as a login. Thread-safe. */
 public final class SingleFlight<T> {
     private final AtomicReference<@Nullable CompletableFuture<T>> running = new AtomicReference<>();
 
@@ -23,7 +23,10 @@ public final class SingleFlight<T> {
         return mine.copy();
     }
 
-    /** Starts or joins a run that begins no earlier than now. */
+    /**
+     * Like {@link #startOrJoin}, but first waits for any run in progress, so that the result is never older than this
+     * call.
+     */
     public CompletableFuture<T> startAfterRunning(Supplier<CompletableFuture<T>> work) {
         CompletableFuture<T> earlier = running.get();
         return earlier == null

@@ -51,7 +51,9 @@ public class SystemRuntime implements ClientRuntime {
         return threads(prefix, true);
     }
 
-    /** The threads look for classes as the current one does: an application's callbacks run on some of them. */
+    /**
+     * The new threads use the current thread's context class loader, because some of them run application callbacks.
+     */
     private static ThreadFactory threads(String prefix, boolean inheritsThreadLocals) {
         ClassLoader loader = Thread.currentThread().getContextClassLoader();
         AtomicInteger count = new AtomicInteger();
@@ -73,8 +75,9 @@ public class SystemRuntime implements ClientRuntime {
     }
 
     /**
-     * Lets a fork-join pool start another thread, because the task that ends the wait may be in its queue. Short waits
-     * do not, or else a parallel stream of calls would fill the pool with threads.
+     * Uses managed blocking in a fork-join pool, so that the pool can add a thread: the task that ends the wait may be
+     * in the pool's own queue. The first {@code SHORT_WAIT} is unmanaged, or a parallel stream of calls would flood the
+     * pool with threads.
      */
     @Override
     public void parkApplication(BooleanSupplier isOver, long nanos) {
@@ -94,7 +97,7 @@ public class SystemRuntime implements ClientRuntime {
         ForkJoinPool.ManagedBlocker blocker = new ForkJoinPool.ManagedBlocker() {
             @Override
             public boolean isReleasable() {
-                return isOver.getAsBoolean(); // The short wait, or the pool, may have used up the unpark.
+                return isOver.getAsBoolean(); // The short wait or the pool may have consumed the unpark permit.
             }
 
             @Override
@@ -109,7 +112,7 @@ public class SystemRuntime implements ClientRuntime {
             ForkJoinPool.managedBlock(blocker);
         } catch (RejectedExecutionException | InterruptedException fullOrStopping) {
             if (!blocker.isReleasable()) {
-                park(nanos); // The pool starts no further thread, which is no reason for the call to fail.
+                park(nanos); // The pool cannot add a thread. Wait anyway instead of failing the call.
             }
         }
     }

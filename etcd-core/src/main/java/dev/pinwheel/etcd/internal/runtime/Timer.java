@@ -13,12 +13,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs tasks after a delay, on one thread. Tasks must not block. Thread-safe.
  *
- * <p>Most tasks are timeouts that are soon cancelled, because the response arrives. So neither a cancellation nor a
- * task that is due after the next one wakes the thread. An executor of the JDK would wake it for each call that finds
- * the queue empty. New tasks are sorted only when the thread wakes, and by then most of them are cancelled.
+ * <p>Most tasks are timeouts that are cancelled as soon as a response arrives. The thread is therefore not woken for a
+ * cancellation, or for a task that is due after its next wake-up. The JDK's scheduled executor would wake it whenever a
+ * task is added to an empty queue. New tasks are only sorted when the thread wakes, and by then most have been
+ * cancelled.
  */
 public final class Timer implements AutoCloseable {
-    /** Half of what a long holds, so that sums with a clock cannot overflow. */
+    /** The longest delay: half the range of a long, which leaves room to add a clock reading. */
     private static final long MAX_NANOS = Long.MAX_VALUE / 2;
 
     /** After this many new tasks the thread wakes anyway, so that cancelled ones do not pile up. */
@@ -64,7 +65,7 @@ public final class Timer implements AutoCloseable {
             if (wanted != null) {
                 sorted.put(this, wanted);
                 isSorted = true;
-                if (action == null) { // cancel() may have missed the flag.
+                if (action == null) { // A concurrent cancel() may not have seen isSorted.
                     sorted.remove(this);
                 }
             }
@@ -147,15 +148,18 @@ public final class Timer implements AutoCloseable {
         }
         long left = wakesAt - runtime.nanoTime();
         if (left > 0 && hasAll) {
-            Thread.interrupted(); // If a task has left the flag set, the thread would not sleep.
+            Thread.interrupted(); // Clear an interrupt left by a task, or park() would not block.
             runtime.park(left);
         } else if (left <= 0 && first != null && sorted.remove(first.getKey()) != null) {
-            first.getKey().action = null; // Its owner may keep the task for long.
+            first.getKey().action = null; // Release the action; the owner may keep the Task for a long time.
             first.getValue().run();
         }
     }
 
-    /** Sorts at most one batch, so that new tasks cannot hold up those that are due. Returns whether that was all. */
+    /**
+     * Moves tasks from {@code added} to {@code sorted}, and returns whether it emptied {@code added}. Stops after one
+     * batch, so that new tasks cannot delay those that are due.
+     */
     private boolean sortAdded() {
         for (int i = 0; i < BATCH; i++) {
             ScheduledTask next = added.peek();
@@ -163,12 +167,12 @@ public final class Timer implements AutoCloseable {
                 return true;
             }
             next.sort();
-            added.poll(); // Only now, because sorting can run out of memory.
+            added.poll(); // Remove it last, so that it is not lost if sorting runs out of memory.
         }
         return false;
     }
 
-    /** Returns a time in nanoseconds, at most half the range of a long, so that sums with a clock cannot overflow. */
+    /** Converts a duration to nanoseconds, capped at half the range of a long to leave room for a clock reading. */
     public static long nanos(Duration time) {
         return time.compareTo(Duration.ofNanos(MAX_NANOS)) < 0 ? time.toNanos() : MAX_NANOS;
     }

@@ -4,7 +4,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BooleanSupplier;
 
-/** The application's threads that wait until some state has changed. Thread-safe. */
+/** Lets application threads wait for a condition, like a condition variable without a lock. Thread-safe. */
 public final class WaitingThreads {
     private final ClientRuntime runtime;
     private final Queue<Thread> threads = new ConcurrentLinkedQueue<>();
@@ -13,7 +13,7 @@ public final class WaitingThreads {
         this.runtime = runtime;
     }
 
-    /** Waits until a condition holds. Returns false if the time is over before. The caller must hold no lock. */
+    /** Waits until a condition holds. Returns false on timeout. The caller must not hold a lock. */
     public boolean await(BooleanSupplier condition, long nanos) throws InterruptedException {
         if (condition.getAsBoolean()) {
             return true;
@@ -37,7 +37,7 @@ public final class WaitingThreads {
         }
     }
 
-    /** Lets all threads check their conditions, after a change. */
+    /** Wakes all waiting threads so that they recheck their conditions. */
     public void wakeAll() {
         threads.forEach(runtime::unpark);
     }

@@ -1,4 +1,4 @@
-/** The clock, the threads, the random numbers and the waiting of a client. No other package has its own. */
+/** Time, threads, randomness and blocking. Other packages get them from here, so that tests can replace them. */
 @NullMarked
 package dev.pinwheel.etcd.internal.runtime;
 

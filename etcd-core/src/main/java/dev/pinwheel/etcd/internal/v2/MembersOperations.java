@@ -14,12 +14,12 @@ import java.util.List;
 import java.util.regex.Pattern;
 import tools.jackson.core.json.JsonFactory;
 
-/** Makes the requests about members, and reads the responses. Each call is a value. Thread-safe. */
+/** Builds the requests of the members API and parses their responses. Does no I/O. Thread-safe. */
 public record MembersOperations(JsonApi api) {
     private static final String PATH = "/v2/members";
     private static final Pattern ID = Pattern.compile("[0-9a-fA-F]{1,16}");
 
-    /** On the members of whichever cluster is asked. */
+    /** Reports etcd's errors as {@link MembersException}. */
     public MembersOperations(JsonFactory json) {
         this(new JsonApi(json, MembersException::new));
     }

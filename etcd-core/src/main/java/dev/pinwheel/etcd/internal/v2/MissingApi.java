@@ -7,7 +7,10 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Explains why a server has no v2 API, to follow "http://… answered GET … with" (C8). */
+/**
+ * Explains why a server has no v2 API (C8). The result is a noun phrase that describes the response in an error
+ * message.
+ */
 final class MissingApi {
     private static final Pattern VERSION =
             Pattern.compile("\"etcdserver\"\\s*:\\s*\"(([0-9]{1,4})\\.([0-9]{1,4})[^\"]*)\"");
@@ -41,7 +44,7 @@ final class MissingApi {
                 : "a 404, because " + name + " has no v2 API, which was removed in etcd 3.6." + " Run etcd 3.5 or older with --enable-v2, or use the v3 client";
     }
 
-    /** Returns where clients reach the member whose port for peers was asked. */
+    /** Returns the client URL of the member whose peer port {@code endpoint} points to. */
     private static Optional<String> clientUrl(URI endpoint, String members) {
         for (String member : members.split("}", -1)) {
             Matcher url = CLIENT_URL.matcher(member);

@@ -8,11 +8,11 @@ import dev.pinwheel.etcd.v2.RawRequest;
 import dev.pinwheel.etcd.v2.RawResponse;
 import org.jspecify.annotations.Nullable;
 
-/** Sends users' own requests, and returns the responses as they are. */
+/** Sends user-built requests and returns their responses unparsed. */
 public final class RawCalls {
     private RawCalls() {}
 
-    /** The request as a call that accepts every response. */
+    /** Wraps the request in a call whose reader accepts any response. */
     public static ApiCall<RawResponse> of(RawRequest request) {
         String[] target = request.target().split("\\?", 2);
         @Nullable

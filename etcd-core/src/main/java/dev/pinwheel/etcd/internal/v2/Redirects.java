@@ -15,7 +15,7 @@ import java.util.Locale;
 /**
  * Decides whether and where to follow a redirect (F9).
  *
- * @param ringHolder the only servers that may receive the credentials (F10)
+ * @param ringHolder holds the client's endpoints, which are the only servers that may receive the credentials (F10)
  */
 public record Redirects(RedirectPolicy policy, RingHolder ringHolder) {
 
@@ -29,7 +29,7 @@ public record Redirects(RedirectPolicy policy, RingHolder ringHolder) {
         return status == 307 || status == 308;
     }
 
-    /** Returns the request that follows a redirect, or an invalid response if none may. */
+    /** Returns the follow-up request for a redirect, or an {@link InvalidResponse} if it must not be followed. */
     Verdict follow(HttpRequest request, int followed, Response response) {
         String what = "a redirect (" + response.status() + ") ";
         if (!keepsMethod(response.status()) && !request.method().equals("GET")) {
@@ -54,7 +54,7 @@ public record Redirects(RedirectPolicy policy, RingHolder ringHolder) {
                 : InvalidResponse.of(response, fault, null);
     }
 
-    /** A query can have a value, which no message may show. */
+    /** Strips the query, because it may contain a stored value, which must not appear in messages. */
     private static String withoutQuery(String location) {
         return ServerText.printable(location.split("\\?", 2)[0]);
     }

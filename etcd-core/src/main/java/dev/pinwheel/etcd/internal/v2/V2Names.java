@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.internal.v2;
 
-/** The names of the v2 API's operations that observers see. Users' metrics have them as tags, so they never change. */
+/** The v2 operation names reported to observers. They must never change, because they are tags in users' metrics. */
 public final class V2Names {
     public static final String AUTH_DISABLE = "auth.disable";
     public static final String AUTH_ENABLE = "auth.enable";

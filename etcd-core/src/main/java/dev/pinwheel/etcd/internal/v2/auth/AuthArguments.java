@@ -4,7 +4,7 @@ import dev.pinwheel.etcd.internal.v2.json.Utf8;
 
 /** Checks the names, passwords and patterns that users give. Refuses those that etcd would misunderstand (E6). */
 final class AuthArguments {
-    /** etcd's hash ignores the bytes after these. */
+    /** etcd's password hash, bcrypt, ignores everything beyond this length. */
     private static final int MAX_PASSWORD_BYTES = 72;
 
     private AuthArguments() {}

@@ -6,11 +6,11 @@ import dev.pinwheel.etcd.internal.v2.json.JsonApi;
 import dev.pinwheel.etcd.v2.auth.AuthException;
 import tools.jackson.core.json.JsonFactory;
 
-/** Makes the requests about authentication, and reads the responses. Each call is a value. Thread-safe. */
+/** Builds the requests that enable, disable and query authentication, and parses their responses. Thread-safe. */
 public record AuthOperations(JsonApi api) {
     private static final String PATH = "/v2/auth/enable";
 
-    /** Throws the refusals of etcd as {@link AuthException}. */
+    /** Reports etcd's errors as {@link AuthException}. */
     public AuthOperations(JsonFactory json) {
         this(new JsonApi(json, AuthException::new));
     }

@@ -9,7 +9,7 @@ import dev.pinwheel.etcd.v2.auth.Permissions;
 import dev.pinwheel.etcd.v2.auth.Role;
 import java.util.List;
 
-/** Makes the requests about roles, and reads the responses. Each call is a value. */
+/** Builds the requests of the roles API and parses their responses. Does no I/O. */
 record RolesOperations(JsonApi api) {
     private static final String PATH = "/v2/auth/roles";
 
@@ -53,7 +53,7 @@ record RolesOperations(JsonApi api) {
                 RolesOperations::role);
     }
 
-    /** Without any pattern etcd would take a change for the creation of a role. */
+    /** Rejects an empty grant or revocation, which etcd would treat as a request to create the role. */
     private static Permissions atLeastOne(Permissions permissions) {
         if (permissions.read().isEmpty() && permissions.write().isEmpty()) {
             throw new IllegalArgumentException("permissions must contain at least one pattern, such as \"/app/*\"");

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import tools.jackson.core.JsonGenerator;
 
-/** Makes the requests about users, and reads the responses. Each call is a value. */
+/** Builds the requests of the users API and parses their responses. Does no I/O. */
 record UsersOperations(JsonApi api) {
     private static final String PATH = "/v2/auth/users";
 
@@ -58,7 +58,10 @@ record UsersOperations(JsonApi api) {
         return requirePresent(name).then(present -> change);
     }
 
-    /** Fails like a refusal by etcd if the user exists, because adding the user again would change the password. */
+    /**
+     * Fails with an etcd-style "already exists" error if the user exists. Otherwise adding the user again would change
+     * the password.
+     */
     private ApiCall<Boolean> requireMissing(String name) {
         return new ApiCall<>(Request.read(pathOf(name)), (request, answer) -> {
             try {
@@ -84,7 +87,7 @@ record UsersOperations(JsonApi api) {
         try {
             api.requireSuccess(request, answer);
         } catch (AuthException refusal) {
-            // If a role is missing, it is one of this user's.
+            // "Role not found" refers to one of the user's roles, so the user exists.
             if (answer.status() != 404 || !refusal.isRoleNotFound()) {
                 throw refusal;
             }
@@ -123,8 +126,8 @@ record UsersOperations(JsonApi api) {
     }
 
     /**
-     * Responses to writes have the names of the roles, and responses to reads have whole roles. Without any, the field
-     * is null or missing.
+     * Parses a user. The "roles" field contains names in a write response and role objects in a read response. It is
+     * null or missing if the user has no roles.
      */
     private static User user(JsonObject user) throws UnreadableResponseException {
         List<String> roles = user.has("roles") ? user.list("roles", UsersOperations::roleName) : List.of();

@@ -1,4 +1,4 @@
-/** Users, roles and the switch of authentication: makes requests, and reads responses. Does no I/O. */
+/** The v2 auth API: users, roles, and enabling or disabling authentication. The engine does the I/O. */
 @NullMarked
 package dev.pinwheel.etcd.internal.v2.auth;
 

@@ -9,9 +9,9 @@ import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.json.JsonFactory;
 
 /**
- * The JSON that etcd sends with an error: on keys with a code, elsewhere with a message only.
+ * The JSON body of an etcd error. Errors from the keys API have a code; all others only have a message.
  *
- * @param code etcd's error code, or 0 when there is none
+ * @param code etcd's error code, or 0 if there is none
  * @param cause the detail, or an empty string
  * @param index the store's index, or 0
  */
@@ -41,7 +41,7 @@ public record ErrorBody(int code, String message, String cause, long index) {
                 case "message" -> message = parser.getString();
                 case "cause" -> cause = parser.getString();
                 case "index" -> index = parser.getLongValue();
-                default -> {} // Later versions may say more.
+                default -> {} // Ignore fields that later versions may add.
             }
         }
         return message.isEmpty() ? Optional.empty() : Optional.of(new ErrorBody(code, message, cause, index));

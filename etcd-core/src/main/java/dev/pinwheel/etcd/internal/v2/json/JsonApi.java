@@ -14,18 +14,18 @@ import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
 
 /**
- * Writes requests and reads responses for all parts of etcd but the keys: they use JSON objects, and refuse with a
- * status and a message.
+ * Encodes requests and decodes responses for all v2 APIs except keys. They all exchange JSON objects, and report errors
+ * as an HTTP status with a message.
  */
 public record JsonApi(JsonFactory json, Refusal refusal) {
 
-    /** Makes an exception of a refusal. */
+    /** Converts an error response into an exception. */
     @FunctionalInterface
     public interface Refusal {
         /**
-         * Makes the exception.
+         * Creates the exception.
          *
-         * @throws UnreadableResponseException if this part of etcd does not refuse like that
+         * @throws UnreadableResponseException if this API never returns that error
          */
         EtcdException of(String call, int status, String reason, URI endpoint) throws UnreadableResponseException;
     }
@@ -40,19 +40,19 @@ public record JsonApi(JsonFactory json, Refusal refusal) {
         return new ApiCall<>(request, this::nothing);
     }
 
-    /** Reads the object of a success, and throws a refusal. */
+    /** Parses the body of a successful response. Throws for an error response. */
     public JsonObject objectIn(Request request, Response answer) throws UnreadableResponseException {
         requireSuccess(request, answer);
         return JsonObject.parse(json, answer.body());
     }
 
-    @SuppressWarnings("NullAway") // There is no other Void.
+    @SuppressWarnings("NullAway") // null is the only value of Void.
     private Void nothing(Request request, Response answer) throws UnreadableResponseException {
         requireSuccess(request, answer);
         return null;
     }
 
-    /** Throws a refusal. */
+    /** Throws unless the response has a 2xx status. */
     public void requireSuccess(Request request, Response answer) throws UnreadableResponseException {
         if (answer.status() >= 400) {
             String reason = ErrorBody.parse(json, answer.body())
@@ -76,7 +76,7 @@ public record JsonApi(JsonFactory json, Refusal refusal) {
         return RequestBody.json(bytes.toByteArray());
     }
 
-    /** Writes a field that is a list of texts. */
+    /** Writes a field whose value is an array of strings. */
     public static void writeTexts(JsonGenerator generator, String name, Iterable<String> texts) {
         generator.writeArrayPropertyStart(name);
         texts.forEach(generator::writeString);

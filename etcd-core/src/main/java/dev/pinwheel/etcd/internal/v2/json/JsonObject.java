@@ -18,19 +18,18 @@ import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.json.JsonFactory;
 
 /**
- * A JSON object whose fields are read by name and type. A field that is missing or has another type is an error (E7).
- * Immutable.
+ * A JSON object whose fields are read by name and type. A missing field or a wrong type is an error (E7). Immutable.
  *
- * <p>For small responses. Those about keys are read as a stream.
+ * <p>Meant for small responses. Responses from the keys API are parsed as a stream instead.
  */
 public final class JsonObject {
-    /** etcd's responses have up to six levels. */
+    /** A generous nesting limit: etcd's responses are at most six levels deep. */
     private static final int MAX_DEPTH = 32;
 
     // A value is a JsonObject, a List, a String, a Long, a Double, a Boolean or Null.
     private final Map<String, Object> fields;
 
-    /** What stands for null, which is not the same as a field that is missing. */
+    /** Represents JSON null, to distinguish it from a missing field. */
     private enum Null {
         NULL
     }
@@ -38,7 +37,7 @@ public final class JsonObject {
     /** Converts an object, or an element of a list, into a result. */
     @FunctionalInterface
     public interface Reader<J, T> {
-        /** Reads it, and refuses what etcd would not send. */
+        /** Converts the value, and throws if it is not something that etcd would send. */
         T read(J json) throws UnreadableResponseException;
     }
 
@@ -99,7 +98,7 @@ public final class JsonObject {
     }
 
     private static Object wholeNumber(JsonParser parser) {
-        // Not a conditional expression, which would make doubles of both.
+        // Don't use ?: here, because it would promote the long to a double.
         if (parser.getNumberType() == NumberType.BIG_INTEGER) {
             return parser.getDoubleValue();
         }
@@ -111,17 +110,17 @@ public final class JsonObject {
         return fields.keySet();
     }
 
-    /** Whether there is such a field, be it null. */
+    /** Returns whether the field is present, even if its value is null. */
     public boolean has(String name) {
         return fields.containsKey(name);
     }
 
-    /** A text. */
+    /** Returns a string field. */
     public String text(String name) throws UnreadableResponseException {
         return textIn(name, fields.get(name));
     }
 
-    /** A whole number. */
+    /** Returns an integer field. */
     public long number(String name) throws UnreadableResponseException {
         if (fields.get(name) instanceof Long number) {
             return number;
@@ -129,7 +128,7 @@ public final class JsonObject {
         throw wrong(name, "an integer");
     }
 
-    /** Any number. */
+    /** Returns any numeric field as a double. */
     public double decimal(String name) throws UnreadableResponseException {
         if (fields.get(name) instanceof Number number) {
             return number.doubleValue();
@@ -137,7 +136,7 @@ public final class JsonObject {
         throw wrong(name, "a number");
     }
 
-    /** True or false. */
+    /** Returns a boolean field. */
     public boolean flag(String name) throws UnreadableResponseException {
         if (fields.get(name) instanceof Boolean flag) {
             return flag;
@@ -145,7 +144,7 @@ public final class JsonObject {
         throw wrong(name, "a boolean");
     }
 
-    /** A time as RFC 3339 writes it. */
+    /** Returns an RFC 3339 timestamp field. */
     public Instant time(String name) throws UnreadableResponseException {
         try {
             return DateTimeFormatter.ISO_OFFSET_DATE_TIME.parse(text(name), Instant::from);
@@ -154,12 +153,12 @@ public final class JsonObject {
         }
     }
 
-    /** An object. */
+    /** Returns an object field. */
     public JsonObject object(String name) throws UnreadableResponseException {
         return objectIn(name, fields.get(name));
     }
 
-    /** A list; null is an empty one, as Go writes it. */
+    /** Returns an array field. Treats null as empty, because that is how Go encodes a nil slice. */
     public <T> List<T> list(String name, Reader<Object, T> each) throws UnreadableResponseException {
         Object value = fields.get(name);
         if (value == Null.NULL) {
@@ -175,17 +174,17 @@ public final class JsonObject {
         return read;
     }
 
-    /** A list of objects. */
+    /** Returns a field that is an array of objects. */
     public <T> List<T> objects(String name, Reader<JsonObject, T> each) throws UnreadableResponseException {
         return list(name, element -> each.read(objectIn(name, element)));
     }
 
-    /** A list of texts. */
+    /** Returns a field that is an array of strings. */
     public List<String> texts(String name) throws UnreadableResponseException {
         return list(name, element -> textIn(name, element));
     }
 
-    /** A value of the field of that name, which must be a text. */
+    /** Casts a value to a string. {@code name} identifies the field in the error message. */
     private static String textIn(String name, @Nullable Object value) throws UnreadableResponseException {
         if (value instanceof String text) {
             return text;
@@ -193,7 +192,7 @@ public final class JsonObject {
         throw wrong(name, "a string");
     }
 
-    /** A value of the field of that name, which must be an object. */
+    /** Casts a value to an object. {@code name} identifies the field in the error message. */
     public static JsonObject objectIn(String name, @Nullable Object value) throws UnreadableResponseException {
         if (value instanceof JsonObject object) {
             return object;

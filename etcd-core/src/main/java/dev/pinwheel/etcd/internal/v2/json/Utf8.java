@@ -3,7 +3,7 @@ package dev.pinwheel.etcd.internal.v2.json;
 import dev.pinwheel.etcd.Bytes;
 import java.nio.charset.StandardCharsets;
 
-/** Encodes text without loss. Refuses what UTF-8 cannot encode, and never replaces it (E6). */
+/** Lossless UTF-8 encoding: rejects unpaired surrogates instead of replacing them (E6). */
 public final class Utf8 {
     private static final byte[] HEX = "0123456789ABCDEF".getBytes(StandardCharsets.US_ASCII);
     private static final int MAX_ESCAPE_LENGTH = "%00".length();
@@ -11,9 +11,10 @@ public final class Utf8 {
     private Utf8() {}
 
     /**
-     * Percent-encodes the text for a path, where '/' stays, or for a query or form.
+     * Percent-encodes {@code text}, except for the characters in {@code kept}: "/" for a path, and none for a query or
+     * form.
      *
-     * @throws IllegalArgumentException if the text has an unpaired surrogate; {@code name} says which text it is
+     * @throws IllegalArgumentException if {@code text} has an unpaired surrogate; the message calls it {@code name}
      */
     public static String percentEncode(String name, String text, String kept) {
         if (needsNoEncoding(text, kept)) {
@@ -35,9 +36,9 @@ public final class Utf8 {
     }
 
     /**
-     * How many bytes the text has.
+     * Returns the length of {@code text} in UTF-8 bytes.
      *
-     * @throws IllegalArgumentException if the text has an unpaired surrogate; {@code name} says which text it is
+     * @throws IllegalArgumentException if {@code text} has an unpaired surrogate; the message calls it {@code name}
      */
     public static int length(String name, String text) {
         return encode(name, text).length;

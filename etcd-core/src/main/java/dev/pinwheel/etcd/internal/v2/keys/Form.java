@@ -26,7 +26,10 @@ final class Form {
         return value.isPresent() ? text(name, Long.toString(value.getAsLong())) : this;
     }
 
-    /** A time in whole seconds, rounded up: a fraction cut off would expire the key at once (E6). */
+    /**
+     * Adds a duration in whole seconds. Rounds up, because truncating a sub-second TTL would expire the key immediately
+     * (E6).
+     */
     Form seconds(String name, Duration time) {
         long seconds = time.getNano() == 0 ? time.getSeconds() : time.getSeconds() + 1;
         return text(name, Long.toString(seconds));

@@ -1,4 +1,4 @@
-/** The keys: makes requests, and reads responses. Does no I/O. */
+/** The v2 keys API: builds requests and parses responses. The engine does the I/O. */
 @NullMarked
 package dev.pinwheel.etcd.internal.v2.keys;
 

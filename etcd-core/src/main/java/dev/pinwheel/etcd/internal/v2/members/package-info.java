@@ -1,4 +1,4 @@
-/** The members of the cluster: makes requests, and reads responses. Does no I/O. */
+/** The blocking and asynchronous v2 members APIs. Both delegate to {@code MembersOperations}. */
 @NullMarked
 package dev.pinwheel.etcd.internal.v2.members;
 

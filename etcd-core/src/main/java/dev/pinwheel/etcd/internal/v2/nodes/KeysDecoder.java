@@ -23,10 +23,7 @@ import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.json.JsonFactory;
 
-/**
- * Reads the responses to a request for a key, and refuses what etcd would not send (E7, E12). Safe for use by many
- * threads.
- */
+/** Parses responses from the keys API, and rejects anything that etcd would not send (E7, E12). Thread-safe. */
 public record KeysDecoder(JsonFactory json, KeySpace space, RequestedKey asked) {
     /** Whether a response must have a node. */
     public enum NodeExpected {
@@ -49,7 +46,7 @@ public record KeysDecoder(JsonFactory json, KeySpace space, RequestedKey asked) 
         }
     }
 
-    /** Reads the response to a call: its result, or the refusal as an exception. */
+    /** Returns the result in a call's response, or throws if the response is an error. */
     public KeysResponse read(Request request, Response response, NodeExpected expected)
             throws UnreadableResponseException {
         if (response.status() == 200 || response.status() == 201) {
@@ -75,7 +72,7 @@ public record KeysDecoder(JsonFactory json, KeySpace space, RequestedKey asked) 
                 request.toString(), refusal.code(), refusal.message(), refusal.cause(), refusal.index(), endpoint);
     }
 
-    /** Reads why etcd has refused. */
+    /** Parses an error response. */
     public ErrorBody refusal(Response answer) throws UnreadableResponseException {
         ErrorBody error = ErrorBody.parse(json, answer.body())
                 .filter(body -> body.code() != 0)
@@ -151,7 +148,8 @@ public record KeysDecoder(JsonFactory json, KeySpace space, RequestedKey asked) 
     }
 
     /**
-     * Whether a text has at most 16 hexadecimal digits. No regular expression, because every response comes this way.
+     * Returns whether {@code text} consists of at most 16 lower-case hex digits. Avoids a regex, because this runs for
+     * every response.
      */
     public static boolean isClusterId(String text) {
         for (int i = 0; i < text.length(); i++) {

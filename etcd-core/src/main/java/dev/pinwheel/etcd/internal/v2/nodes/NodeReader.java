@@ -15,11 +15,11 @@ import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 
 /**
- * Reads a node with its children, without recursion, because a directory tree can be deeper than the thread's stack.
- * Each level of the tree has one reader, which collects the fields of one node after the other. Not thread-safe.
+ * Parses a node and its children iteratively, because a deep directory tree could overflow the stack. There is one
+ * reader per tree level, which is reused for every node at that level. Not thread-safe.
  */
 final class NodeReader {
-    private static final String ROOT = "/"; // It has no key in etcd's responses.
+    private static final String ROOT = "/"; // etcd omits the "key" field for the root.
 
     private final KeySpace space;
     private final RequestedKey asked;
@@ -82,7 +82,7 @@ final class NodeReader {
         return child;
     }
 
-    /** Takes a field; names that this version does not know are skipped, whatever they hold. */
+    /** Reads one field. Unknown fields are skipped, whatever their type. */
     private void field(String name, JsonToken token, JsonParser parser) throws UnreadableResponseException {
         switch (name) {
             case "key" -> key = text(name, token, parser);
@@ -114,7 +114,7 @@ final class NodeReader {
             throw new UnreadableResponseException("JSON whose node " + ServerText.printable(key) + " has no "
                     + (modifiedIndex < 1 ? "modifiedIndex" : "createdIndex"));
         }
-        // A ttl of 0 is left out of the JSON, so its absence beside an expiration means 0.
+        // etcd omits a ttl of 0, so a node with an expiration but no ttl has a TTL of 0.
         Optional<Duration> ttl = expiration == null ? Optional.empty() : Optional.of(Duration.ofSeconds(ttlSeconds));
         Node node = new Node(
                 space.shown(key), value, dir, nodes, createdIndex, modifiedIndex, Optional.ofNullable(expiration), ttl);

@@ -4,23 +4,23 @@ import dev.pinwheel.etcd.internal.protocol.UnreadableResponseException;
 import dev.pinwheel.etcd.spi.ServerText;
 
 /**
- * The key that a request asks for. Checks that a response is about this key, because a broken server or proxy can send
- * the response to another request.
+ * The key in a request. Checks that the response is for this key, because a broken server or proxy may return the
+ * response to a different request.
  *
- * @param key the whole key as etcd writes it, without a slash at its end
- * @param match which keys the node of a response can have
+ * @param key the full key as etcd reports it, without a trailing slash
+ * @param match how the key in the response must relate to {@code key}
  */
 public record RequestedKey(String key, Match match) {
 
-    /** Which keys the node of a response can have. */
+    /** How the key in a response must relate to the requested key. */
     public enum Match {
         /** The key that was asked for. */
         SAME,
-        /** A key below it, as in the response to a creation in order. */
+        /** A descendant of the requested key, as in the response to {@code createInOrder}. */
         BELOW,
         /**
-         * The key of an event. That is the watched key, a key below it, or a deleted directory above it. From its
-         * history, a server also sends events of keys that merely start with the same characters.
+         * The key of a watch event: the watched key, a descendant, or a deleted ancestor. When replaying its history,
+         * etcd also sends events for keys that merely share a string prefix.
          */
         EVENT
     }
@@ -44,7 +44,7 @@ public record RequestedKey(String key, Match match) {
         }
     }
 
-    /** Checks the cause of a refusal. For many errors it is the path at which etcd stopped. */
+    /** Checks an error's "cause" field, which often holds the path at which etcd's lookup stopped. */
     void requireCause(String cause) throws UnreadableResponseException {
         if (cause.startsWith("/") && !cause.equals(key) && !isBelow(cause, key) && !isBelow(key, cause)) {
             throw unexpected(cause);
@@ -56,7 +56,7 @@ public record RequestedKey(String key, Match match) {
                 + ServerText.printable(key) + ", so this may be the response to another request");
     }
 
-    /** Whether a key lies below a directory. */
+    /** Returns whether {@code key} is a descendant of {@code dir}. */
     public static boolean isBelow(String key, String dir) {
         return dir.equals("/") ? key.length() > 1 : key.startsWith(dir) && key.startsWith("/", dir.length());
     }

@@ -1,4 +1,4 @@
-/** Where the v2 API has its keys, and how it writes nodes. Does no I/O. */
+/** Maps v2 keys to request paths, and parses the nodes in responses. Does no I/O. */
 @NullMarked
 package dev.pinwheel.etcd.internal.v2.nodes;
 

@@ -11,14 +11,14 @@ final class GoDuration {
     private static final Pattern WHOLE = Pattern.compile("(-?)((?:[0-9.]{1,24}(?:ns|us|µs|μs|ms|s|m|h))+)");
     private static final Pattern PART = Pattern.compile("([0-9]+(?:\\.[0-9]+)?)(ns|us|µs|μs|ms|s|m|h)");
 
-    /** Go writes no more than this, such as "-2562047h47m16.854775808s". */
+    /** A generous limit: Go's longest duration string is "-2562047h47m16.854775808s". */
     private static final int MAX_LENGTH = 64;
 
     private GoDuration() {}
 
     static Duration parse(String name, String text) throws UnreadableResponseException {
         Matcher whole = WHOLE.matcher(text);
-        // A long text would overflow the stack of the regular expression.
+        // Check the length first, because matching a long string could overflow the stack.
         if (text.length() > MAX_LENGTH || !whole.matches()) {
             throw wrong(name);
         }

@@ -17,18 +17,20 @@ import java.util.Map;
 import java.util.Optional;
 import tools.jackson.core.json.JsonFactory;
 
-/** Makes the requests about statistics, and reads the responses. Each call is a value. Thread-safe. */
+/** Builds the requests of the statistics API and parses their responses. Does no I/O. Thread-safe. */
 public record StatsOperations(JsonApi api) {
     private static final int FORBIDDEN = 403;
 
-    /** On whichever member is asked. */
+    /**
+     * Treats error responses as invalid. The only expected one, "not current leader", is handled in {@code leader()}.
+     */
     public StatsOperations(JsonFactory json) {
         this(new JsonApi(json, (call, status, reason, endpoint) -> {
             throw new UnreadableResponseException("an error that etcd does not return for this request");
         }));
     }
 
-    /** The version of the etcd that answers. */
+    /** Returns the call that reads the version of whichever member responds. */
     public ApiCall<Versions> version() {
         return api.operation(
                 Request.read("/version"),
@@ -39,7 +41,7 @@ public record StatsOperations(JsonApi api) {
         return api.operation(Request.read("/v2/stats/self"), StatsOperations::selfStats);
     }
 
-    /** The leader's statistics; empty if another member is asked. */
+    /** Returns the call that reads the leader's statistics. Its result is empty if the member is not the leader. */
     ApiCall<Optional<LeaderStats>> leader() {
         return new ApiCall<>(
                 Request.read("/v2/stats/leader"),
@@ -80,7 +82,7 @@ public record StatsOperations(JsonApi api) {
                 rate(stats, direction + "BandwidthRate"));
     }
 
-    /** Left out when it is 0. */
+    /** Reads a rate, which etcd omits when it is 0. */
     private static double rate(JsonObject stats, String name) throws UnreadableResponseException {
         return stats.has(name) ? stats.decimal(name) : 0;
     }
@@ -100,7 +102,7 @@ public record StatsOperations(JsonApi api) {
     }
 
     private static LeaderStats.Latency latency(JsonObject latency) throws UnreadableResponseException {
-        // Before the first success it is one more than a long can hold.
+        // Until the first success, etcd reports a minimum of 2^63.
         boolean hasMinimum = latency.decimal("minimum") < Long.MAX_VALUE;
         return new LeaderStats.Latency(
                 milliseconds(latency, "current"),

@@ -1,4 +1,4 @@
-/** The statistics of members: makes requests, and reads responses. Does no I/O. */
+/** The v2 statistics API: builds requests, parses responses and searches for the leader. The engine does the I/O. */
 @NullMarked
 package dev.pinwheel.etcd.internal.v2.stats;
 

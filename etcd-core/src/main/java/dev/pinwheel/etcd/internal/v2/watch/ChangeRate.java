@@ -4,25 +4,25 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
- * How fast the store changes, and so how long a poll may be open.
+ * Estimates how fast the store is changing, which limits how long a poll may stay open.
  *
- * @param index the store's index when the rate was measured last; negative before the first time
- * @param at when that was
- * @param pollTime the time in which {@link #CHANGES} changes happen at that rate
- * @param window the time until the rate has to be measured again. It grows slowly, because a pause does not show that
- *     the store has become quiet.
+ * @param index the store's index at the last measurement; negative before the first
+ * @param at the time of the last measurement
+ * @param pollTime how long {@link #CHANGES} changes take at the measured rate
+ * @param window the time until the next measurement. It grows slowly, because a short lull does not mean that the store
+ *     will stay quiet
  */
 record ChangeRate(long index, Duration at, Duration pollTime, Duration window) {
     /**
-     * How many changes may pass while a poll is open. A member remembers 1,000, and a poll may have to ask for changes
-     * that were new when the poll before the last began.
+     * How far the store's index may advance during one poll. A member keeps only the last 1,000 changes, and a poll may
+     * have to ask for changes from as far back as the start of the poll before last.
      */
     static final long CHANGES = 250;
 
-    /** The least time that a poll has to be silent before that counts. */
+    /** How long a poll must stay silent before its silence counts as evidence that there is no event. */
     static final Duration MIN_POLL_TIME = Duration.ofMillis(250);
 
-    /** The most that a poll may be open: many proxies end connections that are silent for 60 s. */
+    /** The longest that a poll may stay open. Many proxies close connections after 60 s of inactivity. */
     static final Duration MAX_POLL_TIME = Duration.ofSeconds(55);
 
     private static final Duration MAX_WINDOW = Duration.ofSeconds(10);
@@ -31,7 +31,10 @@ record ChangeRate(long index, Duration at, Duration pollTime, Duration window) {
         return new ChangeRate(-1, Duration.ZERO, MAX_POLL_TIME, Duration.ofSeconds(1));
     }
 
-    /** The rate after a member has reported its index. A higher rate counts at once, a lower one after a window. */
+    /**
+     * Updates the estimate with an index reported by a member. The new rate applies immediately if it makes
+     * {@code pollTime} shorter than the window, and otherwise once the window is over.
+     */
     ChangeRate after(long reported, Duration now) {
         if (index < 0) {
             return new ChangeRate(reported, now, pollTime, window);
@@ -49,12 +52,14 @@ record ChangeRate(long index, Duration at, Duration pollTime, Duration window) {
                 : this;
     }
 
-    /** Whether a window is over. */
+    /**
+     * Returns whether {@code passed} covers the window, allowing for the quarter that {@link #withJitter} may subtract.
+     */
     boolean isOver(Duration passed) {
         return passed.compareTo(window.multipliedBy(3).dividedBy(4)) >= 0;
     }
 
-    /** The time or up to a quarter less, so that watches do not all act at the same moment. */
+    /** Shortens {@code time} randomly by up to a quarter, so that watches do not all act at the same moment. */
     static Duration withJitter(Duration time, RandomGenerator random) {
         return longer(MIN_POLL_TIME, time.minusNanos(random.nextLong(time.toNanos() / 4)));
     }

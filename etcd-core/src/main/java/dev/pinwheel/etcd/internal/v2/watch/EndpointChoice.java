@@ -10,10 +10,11 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The endpoint that a watch polls; immutable.
+ * Chooses the endpoint that a watch polls. Immutable.
  *
- * @param last the endpoint that was asked last; empty at first
- * @param failed the endpoints that have failed since one answered: the watch tries all others before it returns to them
+ * @param last the endpoint of the latest poll; initially empty
+ * @param failed the endpoints that have failed since the last response. The watch tries all others before retrying
+ *     these
  */
 record EndpointChoice(Optional<URI> last, Set<URI> failed) {
     /** No endpoint was asked yet. */
@@ -28,21 +29,22 @@ record EndpointChoice(Optional<URI> last, Set<URI> failed) {
         return last.orElseThrow();
     }
 
-    /** The same endpoint after it has answered. */
+    /** Clears the failures after a response, and stays on the same endpoint. */
     EndpointChoice answered() {
         return failed.isEmpty() ? this : new EndpointChoice(last, Set.of());
     }
 
-    /** Whether all endpoints were asked since one answered. */
+    /** Returns whether every endpoint has been tried since the last response. */
     boolean isRoundOver(EndpointRing ring) {
         return ring.all().stream()
                 .allMatch(endpoint -> failed.contains(endpoint) || last.equals(Optional.of(endpoint)));
     }
 
     /**
-     * The choice for the next poll. Trusted endpoints come before suspects. The watch leaves a suspect even if it could
-     * stay, unless all others are suspect, too. A new watch begins where calls begin, and so does one whose endpoint
-     * has left the ring. Bootstrap endpoints come last, and the watch stays with one while it answers (C3).
+     * Chooses the endpoint for the next poll, preferring endpoints that are not suspect. Even for
+     * {@code SAME_ENDPOINT}, the watch moves away from a suspect unless all others are suspect as well. A new watch, or
+     * one whose endpoint was removed from the ring, starts at the pinned endpoint as calls do. Bootstrap endpoints come
+     * last, but the watch stays on one for as long as it responds (C3).
      */
     EndpointChoice next(Target target, EndpointRing ring) {
         if (last.filter(ring.all()::contains).isEmpty()) {
@@ -69,8 +71,9 @@ record EndpointChoice(Optional<URI> last, Set<URI> failed) {
     }
 
     /**
-     * The other endpoints, in the order in which the watch tries them. They begin after the last one, so that watches
-     * spread. If the last one is suspect, they begin with the pin, which has just proved healthy.
+     * Returns the other endpoints in the order to try them. The list starts after {@code same}, to spread watches
+     * across members. If {@code same} is suspect, it starts at the pinned endpoint instead, which has just proved
+     * healthy.
      */
     private static List<URI> others(URI same, EndpointRing ring) {
         int at = ring.endpoints().indexOf(same);

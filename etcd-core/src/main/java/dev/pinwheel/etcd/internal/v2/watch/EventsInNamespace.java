@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Shows events in a namespace. If a directory above the namespace was removed, the event is about the root of the
- * namespace, because all keys below are gone.
+ * Makes the keys in watch events relative to a namespace. Removing an ancestor of the namespace is reported as removing
+ * the namespace's root, because all its keys are gone.
  */
 record EventsInNamespace(KeySpace space) {
 
@@ -38,13 +38,14 @@ record EventsInNamespace(KeySpace space) {
                 difference.after().map(this::show));
     }
 
-    /** Works without recursion, because a tree can be deeper than the thread's stack. */
+    /** Converts a tree iteratively, because a deep one could overflow the stack. */
     private Node show(Node root) {
         List<Node> all = new ArrayList<>(List.of(root));
         for (int i = 0; i < all.size(); i++) {
             all.addAll(all.get(i).nodes());
         }
-        // From the end, each node finds its children already shown, just before those of the next node.
+        // Walk the breadth-first list backwards, so that children are converted before their parent. Each node's
+        // children directly precede the next node's children in the list.
         int end = all.size();
         for (int i = all.size() - 1; i >= 0; i--) {
             Node node = all.get(i);

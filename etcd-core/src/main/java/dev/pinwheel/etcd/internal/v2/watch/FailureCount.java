@@ -3,15 +3,15 @@ package dev.pinwheel.etcd.internal.v2.watch;
 import java.time.Duration;
 
 /**
- * The attempts of a watch that have failed in a row.
+ * Counts a watch's consecutive failed attempts.
  *
- * @param invalid how many of them with an invalid response
- * @param headTimeouts how many polls have waited in vain for their head since one has had it
+ * @param invalid how many of them received an invalid response
+ * @param headTimeouts how many polls have timed out waiting for response headers since headers last arrived
  */
 record FailureCount(int count, int invalid, int headTimeouts) {
     static final FailureCount NONE = new FailureCount(0, 0, 0);
 
-    /** A poll that was open for this long counts as a success before its failure. */
+    /** A poll that stays open this long before it fails resets the backoff. */
     static final Duration MIN_STABLE_TIME = Duration.ofSeconds(1);
 
     private static final int MAX_INVALID = 3;
@@ -24,7 +24,10 @@ record FailureCount(int count, int invalid, int headTimeouts) {
         return new FailureCount(count + 1, invalid + 1, headTimeouts);
     }
 
-    /** A poll that has lasted needs no pause after it. So a poll is always open if a proxy holds back its head. */
+    /**
+     * Counts a timeout waiting for response headers. A long enough wait resets the backoff, so that a poll is always
+     * open even behind a proxy that buffers the headers.
+     */
     FailureCount afterHeadTimeout(Duration waited) {
         return new FailureCount(waited.compareTo(MIN_STABLE_TIME) >= 0 ? 1 : count + 1, invalid, headTimeouts + 1);
     }
@@ -33,7 +36,7 @@ record FailureCount(int count, int invalid, int headTimeouts) {
         return new FailureCount(count, invalid, 0);
     }
 
-    /** Whether so many responses were invalid that the watch gives up. */
+    /** Returns whether the watch should stop retrying after invalid responses. */
     boolean hasTooManyInvalid() {
         return invalid >= MAX_INVALID;
     }

@@ -1,10 +1,10 @@
 package dev.pinwheel.etcd.internal.v2.watch;
 
-/** What a watch does now. */
+/** What a watch is currently doing. */
 sealed interface Phase {
     /** Which endpoint a poll goes to. */
     enum Target {
-        /** The endpoint of the poll before, unless it is suspect. */
+        /** The same endpoint as the previous poll, unless it is suspect. */
         SAME_ENDPOINT,
         /** The next endpoint, if there is another. */
         ANOTHER_ENDPOINT
@@ -14,18 +14,19 @@ sealed interface Phase {
     enum Purpose {
         /** To find the index from which the watch begins. */
         START,
-        /** To find out whether changes were lost that a member no longer has in its history. */
+        /** To find out whether the watch missed any of the changes that a member has dropped from its history. */
         HISTORY_CLEARED,
-        /** To find out whether the whole cluster has another id, or only one endpoint. */
+        /** To find out whether the cluster ID has changed everywhere, or only at one endpoint. */
         OTHER_CLUSTER,
         /** To find out whether the whole cluster has a lower index, or only a slow member. */
         LOW_INDEX
     }
 
     /**
-     * It opens a poll, whose head has not arrived.
+     * The watch is opening a poll, and the response headers have not arrived yet.
      *
-     * @param acceptsLowIndex whether a member with a lower index than the watch has seen is known to be a slow follower
+     * @param acceptsLowIndex whether to accept a member whose index is behind the watch's, because a quorum read has
+     *     shown that the cluster itself has not gone back
      */
     record Opening(Target target, boolean acceptsLowIndex) implements Phase {
 
@@ -34,12 +35,12 @@ sealed interface Phase {
         }
     }
 
-    /** It waits for the event of an open poll. */
+    /** The poll is open, and the watch is waiting for its event. */
     record Waiting(PollHead head) implements Phase {}
 
-    /** It reads the key with a quorum. */
+    /** The watch is doing a quorum read of its key. */
     record Reading(Purpose purpose) implements Phase {}
 
-    /** It has ended. */
+    /** The watch has ended. */
     record Ended(WatchEnd end) implements Phase {}
 }

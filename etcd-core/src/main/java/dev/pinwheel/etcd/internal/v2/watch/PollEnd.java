@@ -12,15 +12,15 @@ import java.util.Optional;
 sealed interface PollEnd {
 
     /**
-     * With a complete event.
+     * A complete event arrived.
      *
-     * @param prevNode the node before it, where there was one
+     * @param prevNode the node before the change, if it existed
      */
     record Event(Action action, Node node, Optional<Node> prevNode) implements PollEnd {
 
         /**
-         * Whether the event comes from a history that a snapshot has damaged (see the package): no change looks like
-         * this.
+         * Returns whether the event's fields are inconsistent, which means that a snapshot has corrupted the member's
+         * history. See "Limits" in the package documentation.
          */
         boolean isDamaged() {
             boolean isOfAnotherKey =
@@ -31,28 +31,28 @@ sealed interface PollEnd {
         }
     }
 
-    /** With a complete response that has no event in it. */
+    /** The response completed without an event. */
     record Empty(Duration at) implements PollEnd {}
 
-    /** The watch ended the poll after it had waited for some time, and nothing had arrived after the head. */
+    /** The watch closed the poll because nothing followed the response headers in time. */
     record TimeUp(Duration at) implements PollEnd {}
 
-    /** The request was sent, and no head arrived within this timeout. */
+    /** The request was sent, but no response headers arrived within {@code timeout}. */
     record HeadTimeout(Duration timeout) implements PollEnd {}
 
     /**
-     * With a refusal by etcd, of a status below 500.
+     * etcd rejected the poll with a status below 500.
      *
-     * @param clusterId the id of its cluster; empty if it sent no valid one
+     * @param clusterId the member's cluster ID; empty if missing or invalid
      */
     record Refused(ErrorBody error, String clusterId, URI endpoint) implements PollEnd {}
 
     /**
-     * Without a complete response: not sent, a server failure, a broken connection, an event that did not arrive
-     * completely, or an endpoint that the watch has left because it is suspect.
+     * There was no complete response: the request was not sent, the server failed, the connection broke, the event was
+     * truncated, or the watch moved away from a suspect endpoint.
      */
     record Interrupted(Duration at) implements PollEnd {}
 
-    /** With an invalid response. */
+    /** The response was invalid. */
     record Invalid(InvalidResponse response) implements PollEnd {}
 }

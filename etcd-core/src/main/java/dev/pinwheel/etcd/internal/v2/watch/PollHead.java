@@ -4,12 +4,13 @@ import java.net.URI;
 import java.time.Duration;
 
 /**
- * The head of a poll's response. It shows that the member has registered the poll.
+ * A poll's response headers. Their arrival shows that the member has registered the poll.
  *
- * @param clusterId the id of its cluster; empty if it sent no valid one
+ * @param clusterId the member's cluster ID; empty if missing or invalid
  * @param index the member's index when it registered the poll and searched its history
- * @param isDirect whether the response comes from the member itself, not from a proxy or by a redirect
- * @param isMultiplexed whether the connection carries other exchanges, too, as with HTTP/2
- * @param at when the head arrived, by a clock that never goes back
+ * @param isDirect whether the response came straight from the member, without a proxy or redirect, and has framing that
+ *     distinguishes an empty body from a broken connection
+ * @param isMultiplexed whether the connection is shared with other exchanges, as with HTTP/2
+ * @param at when the headers arrived, in monotonic time
  */
 record PollHead(URI endpoint, String clusterId, long index, boolean isDirect, boolean isMultiplexed, Duration at) {}

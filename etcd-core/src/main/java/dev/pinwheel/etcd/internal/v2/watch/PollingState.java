@@ -17,23 +17,26 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What a watch knows, and what it does next. The package description explains why no change is lost.
+ * The state machine of a v2 watch. The package documentation explains why no change is lost.
  *
- * <p>Pure and immutable. {@link PollingWatch} does what the {@link #phase()} says, passes the result to {@code after},
- * and goes on with the new state. It drops the results of exchanges that it has ended.
+ * <p>Pure and immutable. {@link PollingWatch} performs the I/O for the current {@link #phase()}, passes the result to
+ * {@code after}, and continues with the new state. It ignores the results of exchanges that it has aborted.
  *
  * @param clusterId the cluster that the indexes belong to; empty until the first response
- * @param next the smallest index that the watch has not decided: {@code w} in the package description
- * @param searched the last index that the last silent poll has covered; 0 if there was none since {@code next} has
- *     changed
- * @param failures the attempts that have failed in a row
+ * @param next the lowest undecided index, which is {@code w} in the package documentation. An index is decided once it
+ *     has been delivered, ruled out, or reported in a gap
+ * @param searched the highest index covered by the last silent poll; reset to 0 when anything other than silence
+ *     advances {@code next}
+ * @param failures the consecutive failed attempts
  */
 record PollingState(
         Scope scope, OnGap onGap, String clusterId, long next, long searched, Phase phase, FailureCount failures) {
-    /** How long a poll may be open after a failure: something may be ending connections that are silent for long. */
+    /** Shortens polls after a failure, in case something on the network is closing idle connections. */
     private static final Duration POLL_TIME_AFTER_FAILURE = Duration.ofSeconds(10);
 
-    /** The number of undecided changes at which a watch hurries, as members remember 1,000. */
+    /**
+     * With this many undecided indexes, the watch uses the shortest poll time, because members only keep 1,000 changes.
+     */
     private static final long URGENT_BACKLOG = 600;
 
     private static final long MAX_INDEX = 999_999_999_999_999_999L;
@@ -47,16 +50,17 @@ record PollingState(
     }
 
     /**
-     * Whether a watch can begin after this index. Servers send 0 with errors that they found before they read the
-     * store. Others than these would break the watch's arithmetic.
+     * Returns whether a watch can start after this index. etcd sends 0 with errors that occur before it reads the
+     * store, and other out-of-range values would break the index arithmetic.
      */
     static boolean isIndex(long index) {
         return index > 0 && index <= MAX_INDEX;
     }
 
     /**
-     * How long the open poll may last, counted from its head. With a password, a failure does not shorten it: the first
-     * watches that return would poll again while the last ones still wait for retry permits, and overload the member.
+     * Returns how long the poll may stay open after its response headers. If the client uses a password, a failure does
+     * not shorten this time. Otherwise the first watches to reconnect would poll again while the rest were still
+     * waiting for retry permits, and overload the member.
      */
     Duration pollTime(boolean hasPassword) {
         if (((Waiting) phase).head().index() - next >= URGENT_BACKLOG) {
@@ -65,20 +69,20 @@ record PollingState(
         return failures.count() > 0 && !hasPassword ? POLL_TIME_AFTER_FAILURE : ChangeRate.MAX_POLL_TIME;
     }
 
-    /** Whether the read of this phase needs everything below the key, too. */
+    /** Returns whether this phase's read must be recursive. */
     boolean readsTree() {
         OnGap needing = ((Reading) phase).purpose() == Purpose.START ? OnGap.RESYNC_WITH_DIFFERENCES : OnGap.RESYNC;
         return scope.isRecursive() && onGap.compareTo(needing) >= 0;
     }
 
-    /** How far the watch has come. */
+    /** Returns the position of the last decided index. */
     WatchPosition position() {
         return new WatchPosition(ApiVersion.V2, clusterId, next - 1);
     }
 
     /**
-     * Whether the store has changed so often since the open poll began that the watch has to begin the next one, before
-     * the members forget the changes that it has not decided.
+     * Returns whether the store has advanced so far during the open poll that the watch must start a new one, before
+     * its undecided changes drop out of the members' history.
      */
     boolean isOvertaken(long index, Duration now) {
         return phase instanceof Waiting waiting
@@ -86,7 +90,7 @@ record PollingState(
                 && now.minus(waiting.head().at()).compareTo(ChangeRate.MIN_POLL_TIME) >= 0;
     }
 
-    /** The head of the poll's response has arrived. */
+    /** Handles the arrival of a poll's response headers. */
     PollingStep after(PollHead head) {
         Opening opening = (Opening) phase;
         if (!isIndex(head.index())) {
@@ -103,7 +107,7 @@ record PollingState(
                 new PollingState(scope, onGap, id, next, searched, new Waiting(head), failures.afterHead()));
     }
 
-    /** The poll has ended. */
+    /** Handles the end of a poll. */
     PollingStep after(PollEnd end) {
         if (end instanceof PollEnd.Event event) {
             return afterEvent(event, ((Waiting) phase).head());
@@ -126,7 +130,7 @@ record PollingState(
                         : afterRefusal((PollEnd.Refused) end));
     }
 
-    /** The quorum read has ended. */
+    /** Handles the result of a quorum read. */
     PollingStep after(ReadEnd end) {
         Reading reading = (Reading) phase;
         if (end instanceof ReadEnd.Found found && isIndex(found.index())) {
@@ -147,7 +151,7 @@ record PollingState(
         if (index < next || !isIndex(index)) {
             return PollingStep.to(failed(Opening.at(Target.ANOTHER_ENDPOINT)));
         }
-        // Nothing visible lies below this: the member has searched its history up to the head's index.
+        // There is no visible change in [next, floor), because the member searched its history up to head.index().
         long floor = index <= head.index() ? index : Math.max(next, head.index() + 1);
         if (index == floor || scope.wasUntouchedSince(floor, event.node(), event.prevNode())) {
             return delivered(event, head);
@@ -166,7 +170,7 @@ record PollingState(
                 : PollingStep.to(then);
     }
 
-    /** The member says that nothing has happened up to the head's index. */
+    /** Handles an empty response, by which the member reports no matching change up to the index in its headers. */
     private PollingState afterEmptyResponse(Duration at) {
         PollHead head = ((Waiting) phase).head();
         if (!head.isDirect()) {
@@ -180,8 +184,9 @@ record PollingState(
     }
 
     /**
-     * Nothing has arrived after the head. The event may be late, but not on two connections in a row: the watch goes on
-     * after the changes that this silent poll and the last one have both covered.
+     * Handles a poll that received nothing after its headers. An event may just be delayed, but we assume that this
+     * does not happen on two connections in a row. The watch therefore only skips the indexes covered by both this
+     * silent poll and the previous one.
      */
     private PollingState afterSilence(Duration at) {
         PollHead head = ((Waiting) phase).head();
@@ -256,7 +261,10 @@ record PollingState(
         return with(now.hasTooManyInvalid() ? new Ended(new WatchEnd.Invalid(response)) : retry, now);
     }
 
-    /** Another member may have an intact history. If several in a row have not, the changes count as forgotten. */
+    /**
+     * Handles a corrupt event by trying another member, whose history may be intact. After several in a row, treats the
+     * history as cleared.
+     */
     private PollingState afterDamage() {
         FailureCount now = failures.oneMoreInvalid();
         return with(now.hasTooManyInvalid() ? new Reading(Purpose.HISTORY_CLEARED) : Opening.at(Target.ANOTHER_ENDPOINT), now);

@@ -10,18 +10,18 @@ import java.util.Optional;
 sealed interface ReadEnd {
 
     /**
-     * With the state of the watched key.
+     * The read returned the watched key's state. {@code node} is empty if the key does not exist.
      *
-     * @param clusterId the id of its cluster; empty if it sent no valid one
+     * @param clusterId the member's cluster ID; empty if missing or invalid
      */
     record Found(URI endpoint, String clusterId, long index, Optional<Node> node) implements ReadEnd {}
 
-    /** With another refusal. */
+    /** etcd rejected the read for a reason other than a missing key. */
     record Refused(ErrorBody error, URI endpoint) implements ReadEnd {}
 
     /** No endpoint answered. */
     record Failed() implements ReadEnd {}
 
-    /** With an invalid response. */
+    /** The response was invalid. */
     record Invalid(InvalidResponse response) implements ReadEnd {}
 }

@@ -7,16 +7,16 @@ import dev.pinwheel.etcd.v2.keys.Node;
 import java.util.Optional;
 
 /**
- * The changes that a watch delivers. Members also send changes that do not belong to it.
+ * Decides which changes a watch delivers. Filtering is needed because members also send unrelated changes.
  *
- * @param key the watched key as etcd writes it
- * @param isRecursive whether the keys below it belong to it, too
+ * @param key the full watched key, as etcd reports it
+ * @param isRecursive whether the watch includes the key's descendants
  */
 record Scope(String key, boolean isRecursive) {
 
     /**
-     * Whether the watch delivers a change: one of the watched key, of a visible key below it, or the removal of a
-     * directory that contains it.
+     * Returns whether to deliver a change. It must affect the watched key, affect a non-hidden descendant in a
+     * recursive watch, or remove an ancestor directory.
      */
     boolean concerns(Action action, Node node, Optional<Node> prevNode) {
         if (node.key().equals(key)) {
@@ -29,9 +29,9 @@ record Scope(String key, boolean isRecursive) {
     }
 
     /**
-     * Whether a member finds a change in its history when it searches for this watch. It includes hidden keys, and
-     * removed directories whose name the watched key merely begins with. Any other change is not a response to the
-     * poll.
+     * Returns whether etcd's history search would match this change. The search is broader than {@link #concerns}: it
+     * includes hidden keys, and removed directories whose name is merely a string prefix of the watched key. Any other
+     * change is not a valid response to the poll.
      */
     boolean isInHistory(Action action, Node node, Optional<Node> prevNode) {
         return node.key().equals(key)
@@ -40,8 +40,8 @@ record Scope(String key, boolean isRecursive) {
     }
 
     /**
-     * Whether the watched key was a file before this change that had not been written since before {@code index}. Then
-     * nothing visible happened in between.
+     * Returns whether this change replaced the watched key, and that key was a file last written before {@code index}.
+     * If so, nothing visible happened between {@code index} and this change.
      */
     boolean wasUntouchedSince(long index, Node node, Optional<Node> prevNode) {
         return node.key().equals(key)

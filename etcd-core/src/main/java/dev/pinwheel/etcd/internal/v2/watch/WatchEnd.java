@@ -6,18 +6,21 @@ import dev.pinwheel.etcd.internal.protocol.InvalidResponse;
 import dev.pinwheel.etcd.internal.v2.json.ErrorBody;
 import java.net.URI;
 
-/** Why a watch has ended. A value, so that the exception is made on the caller's thread. */
+/**
+ * Why a watch ended. This is a value rather than an exception, so that the exception can be created on the caller's
+ * thread.
+ */
 sealed interface WatchEnd {
 
     /**
-     * Changes may be missing, and the user has not asked for a snapshot instead.
+     * Changes may have been missed, and the user did not ask for a resync.
      *
-     * @param from the first index of the range in which they may be
-     * @param position where a new watch begins that goes on after the gap
+     * @param from the first index that may have been missed
+     * @param position where to start a new watch in order to resume after the gap
      */
     record Gap(long from, GapReason reason, WatchPosition position) implements WatchEnd {}
 
-    /** etcd refused. */
+    /** etcd rejected a poll or a read. */
     record Refused(ErrorBody error, URI endpoint) implements WatchEnd {}
 
     /** Several responses in a row were invalid. */
