@@ -10,6 +10,7 @@ import dev.pinwheel.etcd.internal.failover.RingChange;
 import dev.pinwheel.etcd.internal.failover.Targets;
 import dev.pinwheel.etcd.internal.observe.ReportedSuspects.Suspicion;
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
+import dev.pinwheel.etcd.internal.runtime.Durations;
 import dev.pinwheel.etcd.spi.ServerText;
 import dev.pinwheel.etcd.spi.TransportException;
 import java.lang.System.Logger.Level;
@@ -164,7 +165,7 @@ public final class ClientEvents {
 
     /** Reports that an attempt has failed. */
     public void attemptFailed(Object request, URI endpoint, Duration took, String reason) {
-        LOG.log(Level.DEBUG, () -> request + " failed at " + endpoint + " after " + inMillis(took) + ": " + reason);
+        LOG.log(Level.DEBUG, () -> request + " failed at " + endpoint + " after " + Durations.text(took) + ": " + reason);
         Event event = new Event(endpoint, request.toString(), took, reason);
         listeners.forEach(listener -> listener.add(to -> to.attemptFailed(event), MAX_ATTEMPTS));
     }
@@ -242,7 +243,7 @@ public final class ClientEvents {
                 .ifPresent(ended -> LOG.log(
                         ended.level(),
                         () -> Targets.describe(target) + " recovered after "
-                                + inMillis(suspicions.lengthOf(ended))));
+                                + Durations.text(suspicions.lengthOf(ended))));
         endpointRecovered(Targets.endpointOf(target), call, "it responded to " + call);
     }
 
@@ -368,10 +369,6 @@ public final class ClientEvents {
         return failures.stream()
                 .map(failure -> failure.endpoint() + ": " + failure.description())
                 .collect(Collectors.joining("; "));
-    }
-
-    private static String inMillis(Duration time) {
-        return time.toMillis() + " ms";
     }
 
     private record Event(URI endpoint, String call, Duration duration, String reason) implements EndpointEvent {}
