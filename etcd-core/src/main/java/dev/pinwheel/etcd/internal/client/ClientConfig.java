@@ -33,7 +33,9 @@ record ClientConfig(
         if (transport.serverName().isPresent() && !factory.capabilities().contains(Capability.SERVER_NAME)) {
             throw new UnsupportedOptionException(
                     "serverName",
-                    "the transport \"" + factory.name() + "\" does not support Tls.withServerName. Choose another transport," + " or use a hostname from the certificate in the endpoints");
+                    "the transport \"" + factory.name()
+                            + "\" does not support Tls.withServerName. Choose another transport,"
+                            + " or use a hostname from the certificate in the endpoints");
         }
         try {
             return factory.create(

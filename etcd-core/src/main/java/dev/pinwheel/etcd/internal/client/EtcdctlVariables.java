@@ -103,7 +103,8 @@ record EtcdctlVariables(Map<String, String> environment) {
             LOG.log(
                     Level.WARNING,
                     (has(AUTHORITIES) ? AUTHORITIES : CERTIFICATE)
-                            + " overrides withoutHostnameVerification(), so the client" + " will verify the hostnames in the members' certificates");
+                            + " overrides withoutHostnameVerification(), so the client"
+                            + " will verify the hostnames in the members' certificates");
         }
         // Drop the server name if ETCDCTL_ENDPOINTS replaces the endpoints that it was meant for.
         Optional<String> serverName = has(ENDPOINTS) ? Optional.empty() : earlier.flatMap(Tls::serverName);
@@ -135,7 +136,9 @@ record EtcdctlVariables(Map<String, String> environment) {
     private static void warnOfLostCertificate(String replaced) {
         LOG.log(
                 Level.WARNING,
-                AUTHORITIES + " replaces " + replaced + ", so the client will not present a certificate. If it needs one, set " + CERTIFICATE + " and " + KEY + " as well");
+                AUTHORITIES + " replaces " + replaced
+                        + ", so the client will not present a certificate. If it needs one, set " + CERTIFICATE
+                        + " and " + KEY + " as well");
     }
 
     private static Tls trustingPlatform() {
@@ -145,7 +148,9 @@ record EtcdctlVariables(Map<String, String> environment) {
                 // Only warn: any library may have set this context, so failing would break correct applications.
                 LOG.log(
                         Level.WARNING,
-                        CERTIFICATE + " replaces the context set with SSLContext.setDefault," + " so the client will trust the platform's CAs. To trust other CAs, set " + AUTHORITIES + " as well");
+                        CERTIFICATE + " replaces the context set with SSLContext.setDefault,"
+                                + " so the client will trust the platform's CAs. To trust other CAs, set " + AUTHORITIES
+                                + " as well");
             }
             return Tls.of(context, PemContexts.trustingPlatform());
         } catch (GeneralSecurityException broken) {

@@ -16,8 +16,8 @@ final class TransportFactories {
     private static final String ARTIFACTS =
             "dev.pinwheel.etcd:etcd-transport-apache, etcd-transport-okhttp or etcd-transport-jetty";
     private static final String FAT_JAR_ADVICE = ". In a fat jar, merge the files in META-INF/services";
-    private static final String DEPENDENCY_ADVICE =
-            "Add a dependency on " + ARTIFACTS + ", or on etcd-transport-jdk if you only need the v3 API" + FAT_JAR_ADVICE;
+    private static final String DEPENDENCY_ADVICE = "Add a dependency on " + ARTIFACTS
+            + ", or on etcd-transport-jdk if you only need the v3 API" + FAT_JAR_ADVICE;
     private static final String FALLBACK = "jdk";
 
     private TransportFactories() {}
@@ -66,9 +66,10 @@ final class TransportFactories {
                 .filter(factory -> !factory.name().equals(FALLBACK))
                 .toList();
         if (declared.size() > 1) {
-            throw new IllegalStateException(declared.size() + " etcd transports on the class path or module path: " + describe(declared)
-                    + ". Remove all but one of these dependencies, or choose one in the builder: transport(\""
-                    + declared.get(0).name() + "\")");
+            throw new IllegalStateException(
+                    declared.size() + " etcd transports on the class path or module path: " + describe(declared)
+                            + ". Remove all but one of these dependencies, or choose one in the builder: transport(\""
+                            + declared.get(0).name() + "\")");
         }
         return declared.isEmpty() ? factories.get(0) : declared.get(0);
     }
@@ -84,7 +85,9 @@ final class TransportFactories {
                 .findFirst()
                 .orElseThrow(() -> new IllegalStateException("no etcd transport named \"" + name
                         + "\" on the class path or module path. "
-                        + (factories.isEmpty() ? "No transports were found. " + DEPENDENCY_ADVICE : "Found " + describe(factories) + FAT_JAR_ADVICE)));
+                        + (factories.isEmpty()
+                                ? "No transports were found. " + DEPENDENCY_ADVICE
+                                : "Found " + describe(factories) + FAT_JAR_ADVICE)));
     }
 
     /**
@@ -97,7 +100,8 @@ final class TransportFactories {
             throw new IllegalStateException("the transport \"" + factory.name()
                     + "\" does not support the v3 API because it lacks the GRPC capability. Use "
                     + ARTIFACTS
-                    + " instead. Alternatively, add etcd-transport-jdk and" + " choose it with transport(\"jdk\"), or use the v2 API");
+                    + " instead. Alternatively, add etcd-transport-jdk and"
+                    + " choose it with transport(\"jdk\"), or use the v2 API");
         }
     }
 

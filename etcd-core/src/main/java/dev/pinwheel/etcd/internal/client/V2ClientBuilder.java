@@ -44,8 +44,9 @@ final class V2ClientBuilder extends SharedClientBuilder<EtcdV2Client.Builder, Et
         int colon = who.userName().indexOf(':');
         if (colon >= 0) {
             // Mask everything after the colon, because it may be the password.
-            throw new IllegalArgumentException("userName must not contain a colon: \"" + who.userName().substring(0, colon)
-                    + ":***\". Basic authentication does not allow it. Pass the password separately");
+            throw new IllegalArgumentException(
+                    "userName must not contain a colon: \"" + who.userName().substring(0, colon)
+                            + ":***\". Basic authentication does not allow it. Pass the password separately");
         }
         return who;
     }

@@ -24,8 +24,8 @@ final class ClearTextWarning {
         if (!http.isEmpty() && mayWarn.getAndSet(false)) {
             LOG.log(
                     System.Logger.Level.WARNING,
-                    "tls(...) does not apply to " + http
-                            + ", so passwords and data will be sent in clear text." + " Use https:// to enable TLS, or call allowHttpEndpoints() if this is intended");
+                    "tls(...) does not apply to " + http + ", so passwords and data will be sent in clear text."
+                            + " Use https:// to enable TLS, or call allowHttpEndpoints() if this is intended");
         }
     }
 }

@@ -54,7 +54,9 @@ record SyncPlan(List<URI> endpoints, List<Skipped> skipped) {
         URI endpoint = Endpoints.parse(url);
         if (!isSafe.test(endpoint)) {
             throw new IllegalArgumentException(
-                    ServerText.printable(endpoint.toString()) + " is not https, but this client uses https endpoints." + " Start the member with an https URL in --advertise-client-urls," + " map it with memberEndpoints(...), or allow clear text with allowHttpEndpoints()");
+                    ServerText.printable(endpoint.toString()) + " is not https, but this client uses https endpoints."
+                            + " Start the member with an https URL in --advertise-client-urls,"
+                            + " map it with memberEndpoints(...), or allow clear text with allowHttpEndpoints()");
         }
         return endpoint;
     }

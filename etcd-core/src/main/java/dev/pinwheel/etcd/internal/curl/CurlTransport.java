@@ -42,7 +42,8 @@ public final class CurlTransport implements Transport {
             System.getLogger("dev.pinwheel.etcd")
                     .log(
                             level,
-                            "the curlListener failed. Calls are not affected," + " and further failures will be logged at DEBUG",
+                            "the curlListener failed. Calls are not affected,"
+                                    + " and further failures will be logged at DEBUG",
                             thrown);
         }
     }

@@ -98,9 +98,7 @@ public final class ClientCertificates {
         if (now.isBefore(begin)) {
             return Optional.of(name + " is not valid before " + begin + ". Check the server and client clocks");
         }
-        return isRefused
-                ? Optional.of("the server rejected " + name + likelyCause(shown, now))
-                : Optional.empty();
+        return isRefused ? Optional.of("the server rejected " + name + likelyCause(shown, now)) : Optional.empty();
     }
 
     private static String likelyCause(ShownCertificate shown, Instant now) {
@@ -113,7 +111,8 @@ public final class ClientCertificates {
                 return ", whose CA " + subjectOf(authority) + " expired at " + end + ". Renew the CA certificate";
             }
         }
-        return ". Most likely, its CA is not in the server's --trusted-ca-file." + " Check the server's log for the reason";
+        return ". Most likely, its CA is not in the server's --trusted-ca-file."
+                + " Check the server's log for the reason";
     }
 
     private static boolean isForClients(X509Certificate certificate) {

@@ -14,7 +14,9 @@ public final class VersionConflicts {
     /** Returns the error and its likely cause in one line. */
     public static String explain(LinkageError error) {
         return "the transport failed with " + ServerText.printable(error.toString())
-                + ". This usually means a version conflict on the class path." + " Check the versions of the HTTP library and its dependencies," + " for example with mvn dependency:tree";
+                + ". This usually means a version conflict on the class path."
+                + " Check the versions of the HTTP library and its dependencies,"
+                + " for example with mvn dependency:tree";
     }
 
     /** Explains the failure if one of its causes is a {@code LinkageError}. */

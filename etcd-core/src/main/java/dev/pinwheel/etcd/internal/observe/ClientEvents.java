@@ -115,8 +115,7 @@ public final class ClientEvents {
     /** Reports the loss of a lease that the client was keeping alive. */
     public void leaseLost(long id, Duration ttl, String reason) {
         warn(
-                "lost lease " + Long.toHexString(id) + " (TTL " + ttl.toSeconds() + " s) and its keys: "
-                        + reason,
+                "lost lease " + Long.toHexString(id) + " (TTL " + ttl.toSeconds() + " s) and its keys: " + reason,
                 to -> to.leaseLost(id, ttl, reason));
     }
 
@@ -165,7 +164,9 @@ public final class ClientEvents {
 
     /** Reports that an attempt has failed. */
     public void attemptFailed(Object request, URI endpoint, Duration took, String reason) {
-        LOG.log(Level.DEBUG, () -> request + " failed at " + endpoint + " after " + Durations.text(took) + ": " + reason);
+        LOG.log(
+                Level.DEBUG,
+                () -> request + " failed at " + endpoint + " after " + Durations.text(took) + ": " + reason);
         Event event = new Event(endpoint, request.toString(), took, reason);
         listeners.forEach(listener -> listener.add(to -> to.attemptFailed(event), MAX_ATTEMPTS));
     }
@@ -263,7 +264,8 @@ public final class ClientEvents {
     public void foreignMember(URI target, String reason) {
         warn(
                 Targets.describe(target) + " will not receive calls because it " + reason
-                        + ". If you meant to switch clusters, call setEndpoints." + " If the member lost its data, add it back to its cluster as a new member",
+                        + ". If you meant to switch clusters, call setEndpoints."
+                        + " If the member lost its data, add it back to its cluster as a new member",
                 to -> {});
     }
 
@@ -315,15 +317,18 @@ public final class ClientEvents {
     /** Reports that a mirror missed changes because its watch stalled. */
     public void mirrorReloaded(String range) {
         warn(
-                "the mirror of " + range + " missed changes because its watch stopped delivering events. Resuming from a snapshot",
+                "the mirror of " + range
+                        + " missed changes because its watch stopped delivering events. Resuming from a snapshot",
                 to -> to.watchGap(range, GapReason.HISTORY_CLEARED));
     }
 
     /** Reports that watches seem to go through {@code etcd grpc-proxy}. */
     public void watchesThroughProxy(URI target) {
         warn(
-                Targets.describe(target)
-                        + " responds like etcd grpc-proxy, or like an etcd older than 3.4." + " This client supports neither. Behind that proxy, watches can lose changes" + " or stall without an exception, and authentication does not work." + " Connect to members running etcd 3.4 or later, directly or through a load balancer",
+                Targets.describe(target) + " responds like etcd grpc-proxy, or like an etcd older than 3.4."
+                        + " This client supports neither. Behind that proxy, watches can lose changes"
+                        + " or stall without an exception, and authentication does not work."
+                        + " Connect to members running etcd 3.4 or later, directly or through a load balancer",
                 to -> {});
     }
 

@@ -28,7 +28,11 @@ public final class Observers {
     Observation started(CallObserver.Call call) {
         List<Observation> started = new ArrayList<>(all.size());
         for (CallObserver observer : all) {
-            guard(() -> started.add(0, requireNonNull(observer.started(call), "CallObserver.started returned null. Return Observation.NONE instead")));
+            guard(() -> started.add(
+                    0,
+                    requireNonNull(
+                            observer.started(call),
+                            "CallObserver.started returned null. Return Observation.NONE instead")));
         }
         return result -> started.forEach(observation -> guard(() -> observation.ended(result)));
     }
@@ -38,7 +42,10 @@ public final class Observers {
             observer.run();
         } catch (Throwable thrown) {
             Level level = hasWarned.getAndSet(true) ? Level.DEBUG : Level.WARNING;
-            LOG.log(level, "a CallObserver failed. Calls are not affected," + " and further failures will be logged at DEBUG", thrown);
+            LOG.log(
+                    level,
+                    "a CallObserver failed. Calls are not affected," + " and further failures will be logged at DEBUG",
+                    thrown);
         }
     }
 }

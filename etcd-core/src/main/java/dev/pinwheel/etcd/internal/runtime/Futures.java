@@ -107,8 +107,7 @@ public final class Futures {
         try {
             // Background work is expected to fail once the client is closed.
             boolean isExpected = ClientClosed.is(thrown);
-            System.getLogger("dev.pinwheel.etcd")
-                    .log(isExpected ? Level.DEBUG : Level.WARNING, TASK_FAILED, thrown);
+            System.getLogger("dev.pinwheel.etcd").log(isExpected ? Level.DEBUG : Level.WARNING, TASK_FAILED, thrown);
         } catch (Throwable ofLogger) {
             // Logging ran out of heap or stack. Ignore that, so that the caller can still run its other tasks.
         }

@@ -59,12 +59,14 @@ public record MembersOperations(JsonApi api) {
 
     private RequestBody body(String... peerUrls) {
         if (peerUrls.length == 0) {
-            throw new IllegalArgumentException("peerUrls must not be empty. Pass a URL such as \"http://10.0.0.4:2380\"");
+            throw new IllegalArgumentException(
+                    "peerUrls must not be empty. Pass a URL such as \"http://10.0.0.4:2380\"");
         }
         List<String> urls = List.of(peerUrls);
         for (String url : urls) {
             if (url.isBlank() || Utf8.length("peerUrl", url) == 0) {
-                throw new IllegalArgumentException("peerUrls must not contain a blank URL. Pass a URL such as \"http://10.0.0.4:2380\"");
+                throw new IllegalArgumentException(
+                        "peerUrls must not contain a blank URL. Pass a URL such as \"http://10.0.0.4:2380\"");
             }
         }
         return api.body(json -> JsonApi.writeTexts(json, "peerURLs", urls));

@@ -32,16 +32,20 @@ final class MissingApi {
         }
         Matcher found = VERSION.matcher(version);
         if (!found.find()) {
-            String path =
-                    endpoint.getRawPath().isEmpty() ? "" : " and that its path " + endpoint.getRawPath() + " is correct";
-            return "a 404. It may be an etcd without the v2 API, but it did not report its version." + " Check that the endpoint is etcd's client port" + path + ". The server must be etcd 3.5 or older, started with --enable-v2";
+            String path = endpoint.getRawPath().isEmpty()
+                    ? ""
+                    : " and that its path " + endpoint.getRawPath() + " is correct";
+            return "a 404. It may be an etcd without the v2 API, but it did not report its version."
+                    + " Check that the endpoint is etcd's client port" + path
+                    + ". The server must be etcd 3.5 or older, started with --enable-v2";
         }
         String name = "etcd " + ServerText.printable(found.group(1));
         int major = Integer.parseInt(found.group(2));
         int minor = Integer.parseInt(found.group(3));
         return major < 3 || (major == 3 && minor < 6)
                 ? "a 404, because the v2 API is disabled on this " + name + ". Start it with --enable-v2"
-                : "a 404, because " + name + " has no v2 API, which was removed in etcd 3.6." + " Run etcd 3.5 or older with --enable-v2, or use the v3 client";
+                : "a 404, because " + name + " has no v2 API, which was removed in etcd 3.6."
+                        + " Run etcd 3.5 or older with --enable-v2, or use the v3 client";
     }
 
     /** Returns the client URL of the member whose peer port {@code endpoint} points to. */

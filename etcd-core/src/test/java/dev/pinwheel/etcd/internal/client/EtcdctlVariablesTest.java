@@ -41,7 +41,8 @@ class EtcdctlVariablesTest {
         assertRefused(
                 Map.of("ETCDCTL_ENDPOINTS", "http//a:2379"),
                 "ETCDCTL_ENDPOINTS: endpoint \"http//a:2379\" has no \"://\" after the scheme; put it before a:2379");
-        assertRefused(Map.of("ETCDCTL_USER", "ann"), "ETCDCTL_USER: the password is missing. Set ETCDCTL_PASSWORD as well");
+        assertRefused(
+                Map.of("ETCDCTL_USER", "ann"), "ETCDCTL_USER: the password is missing. Set ETCDCTL_PASSWORD as well");
         assertRefused(
                 Map.of("ETCDCTL_CERT", "client.pem"),
                 "only one of ETCDCTL_CERT and ETCDCTL_KEY is set; a client certificate needs both");
@@ -61,7 +62,8 @@ class EtcdctlVariablesTest {
                     .filteredOn(line -> line.contains("ETCDCTL"))
                     .containsExactly(
                             "INFO fromEnvironment() uses ETCDCTL_ENDPOINTS",
-                            "WARNING fromEnvironment() ignores ETCDCTL_PASSWORD, because ETCDCTL_USER is not set. The client will use the credentials set in code, if any");
+                            "WARNING fromEnvironment() ignores ETCDCTL_PASSWORD, because ETCDCTL_USER is not"
+                                    + " set. The client will use the credentials set in code, if any");
         }
     }
 

@@ -78,7 +78,8 @@ class ConnectionFailuresTest {
         TransportException lost = new TransportException(Kind.CONNECTION_LOST, false, "", new EOFException());
 
         assertThat(ConnectionFailures.explain(PLAIN, lost, false, Optional.empty(), Optional.empty()))
-                .endsWith("an etcd member is running behind it. If it expects TLS on this port, use https://etcd-1:2379");
+                .endsWith(
+                        "an etcd member is running behind it. If it expects TLS on this port, use https://etcd-1:2379");
         assertThat(ConnectionFailures.explain(SECURE, lost, false, Optional.empty(), Optional.empty()))
                 .endsWith("pass one with tls(...)");
         assertThat(ConnectionFailures.explain(PLAIN, lost, true, Optional.empty(), Optional.empty()))
@@ -142,7 +143,8 @@ class ConnectionFailuresTest {
         expired.initCause(new CertificateExpiredException("NotAfter: Sat Nov 21 10:00:00 UTC 2026"));
 
         assertThat(explain(SECURE, Kind.TLS, expired))
-                .endsWith("the server's certificate has expired or is not yet valid (NotAfter: Sat Nov 21 10:00:00 UTC 2026). Renew it on the server, or check the server and client clocks");
+                .endsWith("the server's certificate has expired or is not yet valid (NotAfter: Sat Nov 21"
+                        + " 10:00:00 UTC 2026). Renew it on the server, or check the server and client clocks");
     }
 
     @Test

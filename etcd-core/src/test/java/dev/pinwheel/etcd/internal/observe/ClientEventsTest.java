@@ -55,7 +55,8 @@ class ClientEventsTest {
                     events.failedOver("a read", ENDPOINT, Duration.ZERO, refused);
                     events.failedOver("a write", ENDPOINT, Duration.ZERO, refused);
                 }))
-                .containsExactly("routing calls to another address of http://etcd.invalid: at 10.0.0.1: cannot connect");
+                .containsExactly(
+                        "routing calls to another address of http://etcd.invalid: at 10.0.0.1: cannot connect");
     }
 
     @Test
@@ -65,8 +66,7 @@ class ClientEventsTest {
 
         assertThat(ClientEvents.describe(target, failure)).isEqualTo("http://etcd.invalid at 10.0.0.1: cannot connect");
         assertThat(linesOf(events -> events.suspected(target, "a read", Duration.ZERO, failure)))
-                .containsExactly(
-                        "http://etcd.invalid at 10.0.0.1 is suspect and will be tried last: cannot connect");
+                .containsExactly("http://etcd.invalid at 10.0.0.1 is suspect and will be tried last: cannot connect");
     }
 
     @Test

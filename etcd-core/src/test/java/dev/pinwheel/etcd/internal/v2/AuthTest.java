@@ -298,11 +298,9 @@ class AuthTest {
     void nameThatEtcdCannotStore_isRefused(String name) {
         assertIllegal("user name must not", () -> client.auth().users().get(name));
         assertIllegal("user name must not", () -> client.auth().users().add(name, "pw"));
-        assertIllegal(
-                "user name must not", () -> client.async().auth().users().remove(name));
+        assertIllegal("user name must not", () -> client.async().auth().users().remove(name));
         assertIllegal("role name must not", () -> client.auth().roles().add(name));
-        assertIllegal(
-                "role name must not", () -> client.async().auth().roles().get(name));
+        assertIllegal("role name must not", () -> client.async().auth().roles().get(name));
         assertThat(transport.sent()).isEmpty();
     }
 
@@ -319,8 +317,11 @@ class AuthTest {
     @Test // E6
     void badArguments_areRefused_withoutThePassword() {
         assertIllegal("password must not be empty", () -> client.auth().users().add("alice", ""));
-        assertIllegal("73 bytes in UTF-8, but etcd only checks the first 72. Use a shorter password", () -> client.auth().users().changePassword("alice", "s".repeat(73)));
-        assertIllegal("password is too long: 74 bytes", () -> client.auth().users().add("alice", "é".repeat(37)));
+        assertIllegal(
+                "73 bytes in UTF-8, but etcd only checks the first 72. Use a shorter password",
+                () -> client.auth().users().changePassword("alice", "s".repeat(73)));
+        assertIllegal(
+                "password is too long: 74 bytes", () -> client.auth().users().add("alice", "é".repeat(37)));
         assertThatThrownBy(() -> client.auth().users().add("alice", "hidden\ud83d"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("password has an unpaired surrogate")
@@ -330,9 +331,13 @@ class AuthTest {
         assertIllegal("role name must not be empty", () -> client.auth().users().grant("alice", "r1", ""));
         assertIllegal("pattern must not be empty", () -> client.auth().roles().grant("r", PermissionType.READ, ""));
         assertIllegal(
-                "pattern must not be empty", () -> client.auth().roles().add("r", Permissions.of(PermissionType.WRITE, "")));
-        assertIllegal("must contain at least one pattern", () -> client.auth().roles().grant("r", PermissionType.READ_WRITE));
-        assertIllegal("must contain at least one pattern", () -> client.async().auth().roles().revoke("r", Permissions.none()));
+                "pattern must not be empty",
+                () -> client.auth().roles().add("r", Permissions.of(PermissionType.WRITE, "")));
+        assertIllegal(
+                "must contain at least one pattern", () -> client.auth().roles().grant("r", PermissionType.READ_WRITE));
+        assertIllegal(
+                "must contain at least one pattern",
+                () -> client.async().auth().roles().revoke("r", Permissions.none()));
         assertThat(transport.sent()).isEmpty();
     }
 

@@ -69,13 +69,20 @@ class InvalidResponseTest {
                 "{\"action\":\"get\"} | JSON without a node",
                 "{\"action\":\"get\",\"node\":null} | JSON whose \"node\" is VALUE_NULL instead of an object",
                 "{\"action\":\"get\",\"node\":[]} | JSON whose \"node\" is START_ARRAY instead of an object",
-                "{\"action\":\"juggle\",\"node\":{\"key\":\"/foo\",\"modifiedIndex\":7,\"createdIndex\":7}} | JSON with a missing or unknown action",
-                "{\"action\":1,\"node\":{\"key\":\"/foo\",\"modifiedIndex\":7,\"createdIndex\":7}} | JSON with a missing or unknown action",
-                "{\"action\":\"get\",\"node\":{\"key\":1}} | JSON whose \"key\" is VALUE_NUMBER_INT instead of a string",
-                "{\"action\":\"get\",\"node\":{\"value\":{}}} | JSON whose \"value\" is START_OBJECT instead of a string",
-                "{\"action\":\"get\",\"node\":{\"dir\":\"yes\"}} | JSON whose \"dir\" is VALUE_STRING instead of a boolean",
-                "{\"action\":\"get\",\"node\":{\"modifiedIndex\":\"7\"}} | JSON whose \"modifiedIndex\" is VALUE_STRING instead of an integer",
-                "{\"action\":\"get\",\"node\":{\"modifiedIndex\":7.5}} | JSON whose \"modifiedIndex\" is VALUE_NUMBER_FLOAT instead of an integer",
+                "{\"action\":\"juggle\",\"node\":{\"key\":\"/foo\",\"modifiedIndex\":7,\"createdIndex\":7}}"
+                        + " | JSON with a missing or unknown action",
+                "{\"action\":1,\"node\":{\"key\":\"/foo\",\"modifiedIndex\":7,\"createdIndex\":7}}"
+                        + " | JSON with a missing or unknown action",
+                "{\"action\":\"get\",\"node\":{\"key\":1}}"
+                        + " | JSON whose \"key\" is VALUE_NUMBER_INT instead of a string",
+                "{\"action\":\"get\",\"node\":{\"value\":{}}}"
+                        + " | JSON whose \"value\" is START_OBJECT instead of a string",
+                "{\"action\":\"get\",\"node\":{\"dir\":\"yes\"}}"
+                        + " | JSON whose \"dir\" is VALUE_STRING instead of a boolean",
+                "{\"action\":\"get\",\"node\":{\"modifiedIndex\":\"7\"}}"
+                        + " | JSON whose \"modifiedIndex\" is VALUE_STRING instead of an integer",
+                "{\"action\":\"get\",\"node\":{\"modifiedIndex\":7.5}}"
+                        + " | JSON whose \"modifiedIndex\" is VALUE_NUMBER_FLOAT instead of an integer",
                 "{\"action\":\"get\",\"node\":{\"modifiedIndex\":99999999999999999999}} | not valid etcd JSON",
                 "{\"action\":\"get\",\"node\":{\"key\":\"/foo\",\"createdIndex\":7}} | /foo has no modifiedIndex",
                 "{\"action\":\"get\",\"node\":{\"key\":\"/foo\",\"modifiedIndex\":7}} | /foo has no createdIndex",
@@ -84,8 +91,10 @@ class InvalidResponseTest {
                 "{\"action\":\"get\",\"node\":{\"nodes\":[1]}} | \"nodes\" contains an element that is not a node",
                 "{\"action\":\"get\",\"node\":{\"nodes\":[[]]}} | \"nodes\" contains an element that is not a node",
                 "{\"action\":\"get\",\"node\":{\"key\":\"/foo\" | not valid etcd JSON",
-                "{\"action\":\"get\",\"node\":{\"key\":\"/foo\",\"modifiedIndex\":7,\"createdIndex\":7}} x | not valid etcd JSON",
-                "{\"action\":\"get\",\"node\":{\"key\":\"/foo\",\"modifiedIndex\":7,\"createdIndex\":7}}{} | trailing data after the JSON object",
+                "{\"action\":\"get\",\"node\":{\"key\":\"/foo\",\"modifiedIndex\":7,\"createdIndex\":7}} x"
+                        + " | not valid etcd JSON",
+                "{\"action\":\"get\",\"node\":{\"key\":\"/foo\",\"modifiedIndex\":7,\"createdIndex\":7}}{}"
+                        + " | trailing data after the JSON object",
             })
     // E7
     void malformedSuccess_isInvalid_withTheReason(String body, String fault) {

@@ -175,7 +175,8 @@ class MembersTest {
     @Test // E6
     void noPeerUrl_isRefused() {
         assertThatThrownBy(() -> client.members().add()).hasMessageContaining("peerUrls must not be empty. Pass a URL");
-        assertThatThrownBy(() -> client.members().add(" ")).hasMessageContaining("peerUrls must not contain a blank URL");
+        assertThatThrownBy(() -> client.members().add(" "))
+                .hasMessageContaining("peerUrls must not contain a blank URL");
         assertThatThrownBy(() -> client.members().add("http://\ud83d:1")).hasMessageContaining("unpaired surrogate");
         assertThat(transport.sent()).isEmpty();
     }
@@ -191,7 +192,8 @@ class MembersTest {
                 "{\"members\":[1]} | JSON whose \"members\" is missing or not an object",
                 "{\"members\":[{}]} | JSON whose \"id\" is missing or not a string",
                 "{\"members\":[{\"id\":1}]} | JSON whose \"id\" is missing or not a string",
-                "{\"members\":[{\"id\":\"1\",\"name\":\"\",\"peerURLs\":[1]}]} | \"peerURLs\" is missing or not a string",
+                "{\"members\":[{\"id\":\"1\",\"name\":\"\",\"peerURLs\":[1]}]}"
+                        + " | \"peerURLs\" is missing or not a string",
                 "{\"members\":[] | not valid etcd JSON",
                 "{\"members\":[]}{} | trailing data after the JSON object",
             })

@@ -133,7 +133,8 @@ class RedirectTest {
         transport.on("a", redirect(307, "http://b:2379/v2/keys/foo"));
         try (EtcdV2Client client =
                 clientOf(transport, "a").endpoints("https://a:2379").build()) {
-            assertThatThrownBy(() -> client.keys().get("/foo")).hasMessageContaining("would downgrade from https to http");
+            assertThatThrownBy(() -> client.keys().get("/foo"))
+                    .hasMessageContaining("would downgrade from https to http");
         }
     }
 

@@ -3,28 +3,31 @@ package dev.pinwheel.etcd.migrate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import dev.pinwheel.etcd.migrate.command.Printed;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.embedded.fault.Fault;
 import dev.pinwheel.etcd.embedded.request.Requests;
+import dev.pinwheel.etcd.migrate.command.Printed;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.kv.Txn;
-import java.time.Duration;
-import java.util.List;
-import java.util.stream.IntStream;
-import org.junit.jupiter.api.function.Executable;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The command replaces advice about the client's methods with its own options. Every message comes from a real client, so these tests fail if one is reworded. {@link TlsAdviceTest} covers TLS failures. */
+/**
+ * The command replaces advice about the client's methods with its own options. Every message comes from a real client,
+ * so these tests fail if one is reworded. {@link TlsAdviceTest} covers TLS failures.
+ */
 class OptionNamesTest extends WithCluster {
     private static final Duration SHORT = Duration.ofMillis(300);
 
@@ -66,7 +69,8 @@ class OptionNamesTest extends WithCluster {
 
     @Test
     void oversizedTransaction_doesNotMentionExactlyOnce() {
-        List<Put> puts = IntStream.range(0, 129).mapToObj(i -> Put.of("k" + i, "v")).toList();
+        List<Put> puts =
+                IntStream.range(0, 129).mapToObj(i -> Put.of("k" + i, "v")).toList();
 
         assertRewritten(failureOf(() -> kv.commit(Txn.when().then(puts))), "exactlyOnce", "--max-txn-ops");
     }
@@ -91,7 +95,8 @@ class OptionNamesTest extends WithCluster {
 
     @Test
     void responseTimeout_namesTheOption() {
-        try (EtcdV2Client client = builder().responseTimeout(SHORT).startupTimeout(SHORT).build()) {
+        try (EtcdV2Client client =
+                builder().responseTimeout(SHORT).startupTimeout(SHORT).build()) {
             stallWrites();
 
             assertRewritten(failureOfWrite(client), "responseTimeout", "(see --timeout)");
@@ -101,7 +106,10 @@ class OptionNamesTest extends WithCluster {
     @Test
     void startupTimeout_namesTheOption() {
         etcd.faults().always().inject(Fault.stallBeforeHead());
-        try (EtcdV2Client client = builder().responseTimeout(SHORT.dividedBy(2)).startupTimeout(SHORT).build()) {
+        try (EtcdV2Client client = builder()
+                .responseTimeout(SHORT.dividedBy(2))
+                .startupTimeout(SHORT)
+                .build()) {
             assertRewritten(failureOfWrite(client), "startupTimeout", "(see --timeout)");
         }
     }
@@ -120,7 +128,10 @@ class OptionNamesTest extends WithCluster {
     }
 
     private EtcdV2Client.Builder builder() {
-        return EtcdV2Client.builder().endpoints(etcd.endpoints()).responseTimeout(LIMIT).livenessProbeAfter(Duration.ZERO);
+        return EtcdV2Client.builder()
+                .endpoints(etcd.endpoints())
+                .responseTimeout(LIMIT)
+                .livenessProbeAfter(Duration.ZERO);
     }
 
     private void stallWrites() {

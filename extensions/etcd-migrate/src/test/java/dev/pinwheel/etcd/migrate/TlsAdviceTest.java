@@ -6,7 +6,6 @@ import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.embedded.tls.CertificateAuthority;
 import dev.pinwheel.etcd.embedded.tls.CertificateSpec;
 import dev.pinwheel.etcd.embedded.tls.ServerTls;
-import dev.pinwheel.etcd.migrate.command.Printed;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -52,17 +51,20 @@ class TlsAdviceTest {
             store.store(out, "secret".toCharArray());
         }
 
-        try (EmbeddedEtcd etcd = EmbeddedEtcd.builder().members(1).tls(ca.serverTls()).start()) {
-Command command = new Command(etcd.endpoints().get(0), "--check-upgrade", "--cacert=" + file);
+        try (EmbeddedEtcd etcd =
+                EmbeddedEtcd.builder().members(1).tls(ca.serverTls()).start()) {
+            Command command = new Command(etcd.endpoints().get(0), "--check-upgrade", "--cacert=" + file);
 
-        assertThat(command.output()).contains("is a key store", "PEM files").doesNotContain("SSLContext", "Tls.");
-}
+            assertThat(command.output()).contains("is a key store", "PEM files").doesNotContain("SSLContext", "Tls.");
+        }
     }
 
     @Test
     void problemOfAWaitingCopy_namesTheOption() {
-        try (EmbeddedEtcd etcd = EmbeddedEtcd.builder().members(1).tls(ca.serverTls()).start();
-                EtcdV2Client client = EtcdV2Client.builder().endpoints(etcd.endpoints()).build()) {
+        try (EmbeddedEtcd etcd =
+                        EmbeddedEtcd.builder().members(1).tls(ca.serverTls()).start();
+                EtcdV2Client client =
+                        EtcdV2Client.builder().endpoints(etcd.endpoints()).build()) {
             assertThat(OptionNamesTest.printed(OptionNamesTest.failureOf(client::version)))
                     .contains("CA with --cacert")
                     .doesNotContain("tls(");

@@ -16,8 +16,9 @@ final class AuthArguments {
             throw new IllegalArgumentException(what + " name must not be empty" + remedy);
         }
         if (name.contains("/")) {
-            throw new IllegalArgumentException(what
-                    + " name must not contain a slash, which etcd treats as a path separator: \"" + name + "\"" + remedy);
+            throw new IllegalArgumentException(
+                    what + " name must not contain a slash, which etcd treats as a path separator: \"" + name + "\""
+                            + remedy);
         }
         if (name.equals(".") || name.equals("..")) {
             throw new IllegalArgumentException(
@@ -33,15 +34,17 @@ final class AuthArguments {
             throw new IllegalArgumentException("password must not be empty");
         }
         if (length > MAX_PASSWORD_BYTES) {
-            throw new IllegalArgumentException("password is too long: " + length + " bytes in UTF-8, but etcd only checks the first "
-                    + MAX_PASSWORD_BYTES + ". Use a shorter password");
+            throw new IllegalArgumentException(
+                    "password is too long: " + length + " bytes in UTF-8, but etcd only checks the first "
+                            + MAX_PASSWORD_BYTES + ". Use a shorter password");
         }
     }
 
     /** Refuses an empty pattern. etcd would crash on the requests of users who have it (seen on 3.4.23). */
     static void requirePattern(String pattern) {
         if (Utf8.length("pattern", pattern) == 0) {
-            throw new IllegalArgumentException("permission pattern must not be empty, because that would crash etcd." + " Use a pattern such as \"/app/*\", or \"*\" for all keys");
+            throw new IllegalArgumentException("permission pattern must not be empty, because that would crash etcd."
+                    + " Use a pattern such as \"/app/*\", or \"*\" for all keys");
         }
     }
 }

@@ -58,8 +58,7 @@ public final class Utf8 {
         try {
             return Bytes.utf8(text).toByteArray();
         } catch (IllegalArgumentException unpaired) {
-            throw new IllegalArgumentException(
-                    name + " has an unpaired surrogate, which cannot be encoded as UTF-8");
+            throw new IllegalArgumentException(name + " has an unpaired surrogate, which cannot be encoded as UTF-8");
         }
     }
 

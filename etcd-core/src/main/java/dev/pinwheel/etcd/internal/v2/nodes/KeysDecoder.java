@@ -58,8 +58,9 @@ public record KeysDecoder(JsonFactory json, KeySpace space, RequestedKey asked) 
 
     private static ClusterException inDoubt(Request request, KeysException refused) {
         ClusterException inDoubt = new ClusterException(
-                request
-                        + " may have been applied: one attempt got no response, and the retry was rejected." + " The write may still be applied later, even after you read the key." + " Add a condition such as prevIndex to these writes",
+                request + " may have been applied: one attempt got no response, and the retry was rejected."
+                        + " The write may still be applied later, even after you read the key."
+                        + " Add a condition such as prevIndex to these writes",
                 List.of(),
                 Outcome.UNKNOWN);
         inDoubt.addSuppressed(refused);

@@ -58,7 +58,8 @@ final class NodeReader {
             } else if (token == JsonToken.PROPERTY_NAME) {
                 readField(parser, node);
             } else if (token != JsonToken.END_ARRAY) {
-                throw new UnreadableResponseException("JSON whose \"nodes\" contains an element that is not a node: " + token);
+                throw new UnreadableResponseException(
+                        "JSON whose \"nodes\" contains an element that is not a node: " + token);
             }
         }
     }
@@ -160,7 +161,8 @@ final class NodeReader {
     private static void require(boolean isRight, String name, String expected, JsonToken found)
             throws UnreadableResponseException {
         if (!isRight) {
-            throw new UnreadableResponseException("JSON whose \"" + name + "\" is " + found + " instead of " + expected);
+            throw new UnreadableResponseException(
+                    "JSON whose \"" + name + "\" is " + found + " instead of " + expected);
         }
     }
 }

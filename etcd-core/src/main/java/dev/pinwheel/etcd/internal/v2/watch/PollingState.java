@@ -267,7 +267,9 @@ record PollingState(
      */
     private PollingState afterDamage() {
         FailureCount now = failures.oneMoreInvalid();
-        return with(now.hasTooManyInvalid() ? new Reading(Purpose.HISTORY_CLEARED) : Opening.at(Target.ANOTHER_ENDPOINT), now);
+        return with(
+                now.hasTooManyInvalid() ? new Reading(Purpose.HISTORY_CLEARED) : Opening.at(Target.ANOTHER_ENDPOINT),
+                now);
     }
 
     private boolean isForeign(String id) {

@@ -99,7 +99,8 @@ class DiscoveryTest {
         try (NameServer names = NameServer.start(ORDERS)) {
             assertThatThrownBy(() -> endpoints(under(names)))
                     .isInstanceOf(DiscoveryException.class)
-                    .hasMessage("no SRV record found for _etcd-client-ssl._tcp.example.test or _etcd-client._tcp.example.test. Publish one, or call endpoints(...)");
+                    .hasMessage("no SRV record found for _etcd-client-ssl._tcp.example.test or"
+                            + " _etcd-client._tcp.example.test. Publish one, or call endpoints(...)");
         }
     }
 

@@ -80,7 +80,8 @@ class ServerTrustTest {
         if (isTrusted) {
             read(etcd, V3Clients.TRANSPORT, tls);
         } else {
-            assertThatThrownBy(() -> read(etcd, V3Clients.TRANSPORT, tls)).hasMessageContaining("not issued by a trusted CA");
+            assertThatThrownBy(() -> read(etcd, V3Clients.TRANSPORT, tls))
+                    .hasMessageContaining("not issued by a trusted CA");
         }
     }
 

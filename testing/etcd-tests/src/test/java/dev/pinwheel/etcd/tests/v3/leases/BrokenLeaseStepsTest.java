@@ -151,7 +151,8 @@ class BrokenLeaseStepsTest {
 
     @Test
     void revocations_goOnAfterABrokenOne() {
-        try (LeaseMishapsTest.Warnings warnings = LeaseMishapsTest.Warnings.collect("an internal client task threw an exception")) {
+        try (LeaseMishapsTest.Warnings warnings =
+                LeaseMishapsTest.Warnings.collect("an internal client task threw an exception")) {
             Lease first = client.leases().grant(TTL);
             etcd.faults()
                     .always()
