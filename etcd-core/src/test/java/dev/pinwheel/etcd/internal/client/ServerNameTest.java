@@ -65,6 +65,6 @@ class ServerNameTest {
         assertThat(ConnectionFailures.explain(uri, failure, false, Optional.empty(), Optional.empty()))
                 .contains("for the host 127.0.0.1", "Tls.withServerName");
         assertThat(ConnectionFailures.explain(uri, failure, false, Optional.empty(), Optional.of("etcd")))
-                .contains("for the server name etcd;");
+                .contains("for the server name etcd. Reissue");
     }
 }

@@ -121,13 +121,13 @@ class StatsTest {
 
         assertThatThrownBy(() -> client.stats().leader())
                 .isInstanceOf(ClusterException.class)
-                .hasMessageStartingWith("no endpoint responded as the leader")
+                .hasMessageStartingWith("GET /v2/stats/leader failed: no endpoint responded as the leader")
                 .hasMessageContaining("1. http://a:2379  403: not current leader")
                 .hasMessageContaining("2. http://b:2379  cannot connect")
                 .hasMessageContaining("3. http://c:2379  403: not current leader");
         assertThatThrownBy(() -> join(client.async().stats().leader()))
                 .hasCauseInstanceOf(ClusterException.class)
-                .hasMessageContaining("no endpoint responded as the leader");
+                .hasMessageContaining("GET /v2/stats/leader failed: no endpoint responded as the leader");
     }
 
     @Test // F12

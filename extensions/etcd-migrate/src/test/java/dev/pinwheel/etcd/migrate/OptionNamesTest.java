@@ -3,6 +3,8 @@ package dev.pinwheel.etcd.migrate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.pinwheel.etcd.ClientListener;
+import dev.pinwheel.etcd.EndpointEvent;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.embedded.fault.Fault;
@@ -19,6 +21,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -116,14 +120,23 @@ class OptionNamesTest extends WithCluster {
 
     @Test
     void attemptThatUsesUpItsShareOfTheDeadline_namesTheOption() {
+        Queue<String> reasons = new ConcurrentLinkedQueue<>();
+        ClientListener listener = new ClientListener() {
+            @Override
+            public void attemptFailed(EndpointEvent event) {
+                reasons.add(event.reason());
+            }
+        };
         try (EmbeddedEtcd pair = EmbeddedEtcd.start(2);
                 EtcdV2Client client = builder().endpoints(pair.endpoints()).build()) {
             client.keys().set("/k", "v");
             pair.faults().always().matching(Requests.path("/v2/keys/k")).inject(Fault.stallBeforeHead());
 
-            String failure = failureOf(() -> client.withDeadline(SHORT).keys().get("/k"));
+            client.addListener(listener);
+            failureOf(() -> client.withDeadline(SHORT.multipliedBy(2)).keys().get("/k"));
 
-            assertRewritten(failure, "see deadline", "(see --timeout)");
+            eventually(() -> assertThat(reasons).isNotEmpty());
+            assertRewritten(reasons.remove(), "see deadline", "(see --timeout)");
         }
     }
 

@@ -151,10 +151,10 @@ class KeysOperationsTest {
     void valueForADirectoryOrRefresh_isRefused() {
         assertThatThrownBy(() -> set("/d", "v", SetOptions.dir()))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("a directory takes none");
+                .hasMessageContaining("must be empty for a directory");
         assertThatThrownBy(() -> set("/d", "v", SetOptions.refresh(Duration.ofSeconds(1))))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("a refresh takes none");
+                .hasMessageContaining("must be empty for a refresh");
     }
 
     private static String form(Request request) {

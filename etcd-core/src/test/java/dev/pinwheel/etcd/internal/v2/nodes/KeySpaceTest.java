@@ -40,7 +40,7 @@ class KeySpaceTest {
         assertThatThrownBy(() -> KeySpace.ALL.below("/a/../b"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("namespace \"/a/../b\"");
-        assertThatThrownBy(() -> KeySpace.ALL.below(" ")).hasMessageContaining("namespace is blank");
+        assertThatThrownBy(() -> KeySpace.ALL.below(" ")).hasMessageContaining("namespace must not be blank");
     }
 
     @Test
