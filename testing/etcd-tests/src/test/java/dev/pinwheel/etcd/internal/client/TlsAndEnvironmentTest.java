@@ -135,7 +135,7 @@ class TlsAndEnvironmentTest {
         try {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> builder("default context", "CERT KEY"))
-                    .withMessageContainingAll("set ETCDCTL_CACERT", "Tls.of(context, trustManager)");
+                    .withMessageContainingAll("Set ETCDCTL_CACERT", "Tls.of(context, trustManager)");
         } finally {
             SSLContext.setDefault(defaultContext);
         }
