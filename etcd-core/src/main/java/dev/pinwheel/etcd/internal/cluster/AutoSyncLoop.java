@@ -24,7 +24,7 @@ public final class AutoSyncLoop implements AutoSync {
         this.interval = Durations.requirePositive("interval", interval, "A typical interval is 1 min");
     }
 
-    /** Syncs, and then waits for the next round. Throws if the client is closed, which ends the loop. */
+    /** Syncs, and then schedules the next round. Throws if the client is closed, which ends the loop. */
     void round() {
         Futures.whenDone(
                 sync.run(),

@@ -79,7 +79,7 @@ final class EndpointUpdates {
     @GuardedBy("this")
     private void replaceBootstrap(List<URI> endpoints) {
         bootstrap = endpoints;
-        ringHolder.dropBootstrap(); // RingHolder.replace keeps the whole ring if the endpoints are the same.
+        ringHolder.dropBootstrap(); // replace() would keep the old fallback if the endpoints are unchanged.
     }
 
     /** Uses the members that a sync has found, unless the sync is outdated. */

@@ -12,8 +12,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * The suspects that were reported, so that each change is reported once, whichever engine finds it. An endpoint is
- * suspect while all its targets are. Thread-safe.
+ * Remembers the reported suspects, so that a change is only reported once even if several engines detect it. An
+ * endpoint is suspect while all its targets are. Thread-safe.
  */
 final class ReportedSuspects {
     private final ClientRuntime runtime;

@@ -58,7 +58,7 @@ public interface ClientRuntime {
     /** Ends the current or the next {@link #park} of a thread. */
     void unpark(Thread thread);
 
-    /** Returns the addresses of a name, those of the preferred IP version first. May block. */
+    /** Resolves a hostname, listing addresses of the preferred IP version first. May block. */
     InetAddress[] addressesOf(String host) throws UnknownHostException;
 
     /** Waits for a future to complete, normally or exceptionally. Returns false on timeout. */

@@ -1,4 +1,7 @@
-/** The v2 API: {@link dev.pinwheel.etcd.internal.v2.V2Protocol} for the engine, and a package for each API package. */
+/**
+ * The v2 API: {@link dev.pinwheel.etcd.internal.v2.V2Protocol} adapts it to the engine, and the subpackages implement
+ * the public interfaces.
+ */
 @NullMarked
 package dev.pinwheel.etcd.internal.v2;
 
