@@ -18,7 +18,10 @@ import java.util.function.Supplier;
 final class SuppliedCredentials implements CredentialsSource {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    /** A supplier that hangs and ignores interrupts must not use up the threads of the process. */
+    /**
+     * Caps concurrent supplier calls, so that a supplier that hangs and ignores interrupts cannot exhaust the process's
+     * threads.
+     */
     private static final int MAX_THREADS = 8;
 
     private final Supplier<Secret> supplier;
@@ -36,7 +39,7 @@ final class SuppliedCredentials implements CredentialsSource {
             return CompletableFuture.failedFuture(ClientClosed.exception());
         }
         CompletableFuture<Secret> result = SeparateThread.run(threads, this::supply);
-        String late = "the supplier has not returned within " + Durations.text(TIMEOUT);
+        String late = "the supplier did not return within " + Durations.text(TIMEOUT);
         pauses.after(TIMEOUT, () -> result.completeExceptionally(new TimeoutException(late)))
                 .cancelWhenDone(result);
         return result;
@@ -44,7 +47,7 @@ final class SuppliedCredentials implements CredentialsSource {
 
     private Secret supply() {
         if (!permits.tryAcquire()) {
-            throw new IllegalStateException(MAX_THREADS + " earlier calls of the supplier have not returned");
+            throw new IllegalStateException(MAX_THREADS + " earlier calls to the supplier are still running");
         }
         try {
             return supplier.get();

@@ -13,19 +13,16 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the transports on the class path or module path, and chooses one. */
 final class TransportFactories {
-    private static final String WAYS =
-            "dev.pinwheel.etcd:etcd-transport-apache, etcd-transport-okhttp and etcd-transport-jetty";
-    private static final String MERGE = "; in a fat jar, merge the files in META-INF/services";
-    private static final String DECLARE =
-            "declare one of " + WAYS + " as a dependency, or etcd-transport-jdk for the v3 API alone" + MERGE;
+    private static final String ARTIFACTS =
+            "dev.pinwheel.etcd:etcd-transport-apache, etcd-transport-okhttp or etcd-transport-jetty";
+    private static final String FAT_JAR_ADVICE = ". In a fat jar, merge the files in META-INF/services";
+    private static final String DEPENDENCY_ADVICE = "Add a dependency on " + ARTIFACTS
+            + ", or on etcd-transport-jdk if you only need the v3 API" + FAT_JAR_ADVICE;
     private static final String FALLBACK = "jdk";
 
     private TransportFactories() {}
 
-    /**
-     * Returns the transports that the thread's class loader finds, or else those that the class loader of this class
-     * finds.
-     */
+    /** Finds transports with the context class loader, falling back to this class's own loader if there are none. */
     static List<TransportFactory> onPath() {
         List<TransportFactory> found = new ArrayList<>();
         addUsable(Thread.currentThread().getContextClassLoader(), found);
@@ -35,7 +32,9 @@ final class TransportFactories {
         return List.copyOf(found);
     }
 
-    /** Leaves out the transports that are made for another copy of Pinwheel, such as that of a plug-in's host. */
+    /**
+     * Adds a loader's transports, skipping any that belong to another copy of Pinwheel, for example in a plugin's host.
+     */
     private static void addUsable(@Nullable ClassLoader loader, List<TransportFactory> found) {
         Iterator<TransportFactory> all =
                 ServiceLoader.load(TransportFactory.class, loader).iterator();
@@ -54,22 +53,23 @@ final class TransportFactories {
     }
 
     /**
-     * Returns the only transport. That of the JDK counts only if there is no other: a library may bring it along, and
-     * must not change the choice of the application.
+     * Returns the only transport. The JDK transport is ignored if there is another one, because a library may pull it
+     * in transitively, and that must not affect the application's choice.
      *
-     * @throws IllegalStateException if there is none, or more than one; the message names the jars and the ways out
+     * @throws IllegalStateException if there is none or more than one; the message lists the jars and how to fix it
      */
     static TransportFactory only(List<TransportFactory> factories) {
         if (factories.isEmpty()) {
-            throw new IllegalStateException("no etcd transport on the path; " + DECLARE);
+            throw new IllegalStateException("no etcd transport on the class path or module path. " + DEPENDENCY_ADVICE);
         }
         List<TransportFactory> declared = factories.stream()
                 .filter(factory -> !factory.name().equals(FALLBACK))
                 .toList();
         if (declared.size() > 1) {
-            throw new IllegalStateException(declared.size() + " etcd transports on the path: " + describe(declared)
-                    + "; remove all but one of these dependencies, or choose in the builder: transport(\""
-                    + declared.get(0).name() + "\")");
+            throw new IllegalStateException(
+                    declared.size() + " etcd transports on the class path or module path: " + describe(declared)
+                            + ". Remove all but one of these dependencies, or choose one in the builder: transport(\""
+                            + declared.get(0).name() + "\")");
         }
         return declared.isEmpty() ? factories.get(0) : declared.get(0);
     }
@@ -84,8 +84,10 @@ final class TransportFactories {
                 .filter(factory -> factory.name().equals(name))
                 .findFirst()
                 .orElseThrow(() -> new IllegalStateException("no etcd transport named \"" + name
-                        + "\" on the path; there "
-                        + (factories.isEmpty() ? "is none: " + DECLARE : "is " + describe(factories) + MERGE)));
+                        + "\" on the class path or module path. "
+                        + (factories.isEmpty()
+                                ? "No transports were found. " + DEPENDENCY_ADVICE
+                                : "Found " + describe(factories) + FAT_JAR_ADVICE)));
     }
 
     /**
@@ -96,9 +98,10 @@ final class TransportFactories {
     static void requireGrpc(TransportFactory factory) {
         if (!factory.capabilities().contains(Capability.GRPC)) {
             throw new IllegalStateException("the transport \"" + factory.name()
-                    + "\" cannot carry the v3 API, because it does not declare the capability GRPC; declare one of "
-                    + WAYS
-                    + " instead, or add etcd-transport-jdk and choose it with transport(\"jdk\"), or use the v2 API");
+                    + "\" does not support the v3 API because it lacks the GRPC capability. Use "
+                    + ARTIFACTS
+                    + " instead. Alternatively, add etcd-transport-jdk and"
+                    + " choose it with transport(\"jdk\"), or use the v2 API");
         }
     }
 

@@ -43,9 +43,10 @@ final class V2ClientBuilder extends SharedClientBuilder<EtcdV2Client.Builder, Et
     private static Credentials withoutColon(Credentials who) {
         int colon = who.userName().indexOf(':');
         if (colon >= 0) {
-            // Perhaps the password follows the colon.
-            throw new IllegalArgumentException("userName is \"" + who.userName().substring(0, colon)
-                    + ":***\"; give the name alone, because basic authentication cannot carry a colon in it");
+            // Mask everything after the colon, because it may be the password.
+            throw new IllegalArgumentException(
+                    "userName must not contain a colon: \"" + who.userName().substring(0, colon)
+                            + ":***\". Basic authentication does not allow it. Pass the password separately");
         }
         return who;
     }

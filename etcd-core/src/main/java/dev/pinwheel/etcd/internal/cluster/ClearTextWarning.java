@@ -4,7 +4,10 @@ import java.net.URI;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Warns once if a client with TLS settings is given http endpoints, for which jetcd would use TLS. Thread-safe. */
+/**
+ * Warns once if a client with TLS settings is given http endpoints. We use plaintext for them, which may surprise users
+ * of jetcd, where they would use TLS. Thread-safe.
+ */
 final class ClearTextWarning {
     private static final System.Logger LOG = System.getLogger("dev.pinwheel.etcd");
 
@@ -21,9 +24,8 @@ final class ClearTextWarning {
         if (!http.isEmpty() && mayWarn.getAndSet(false)) {
             LOG.log(
                     System.Logger.Level.WARNING,
-                    "tls(…) does not apply to " + http
-                            + ", so passwords and data go there in clear text; write https://"
-                            + " to use TLS, or call allowHttpEndpoints() if you want clear text");
+                    "tls(...) does not apply to " + http + ", so passwords and data will be sent in clear text."
+                            + " Use https:// to enable TLS, or call allowHttpEndpoints() if this is intended");
         }
     }
 }

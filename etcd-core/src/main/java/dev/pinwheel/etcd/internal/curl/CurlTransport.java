@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import tools.jackson.core.json.JsonFactory;
 
-/** A transport that passes each request to a listener, as a command, before it sends it. Thread-safe. */
+/** Passes each request to a listener as a curl command, and then sends it. Thread-safe. */
 public final class CurlTransport implements Transport {
     private final Transport transport;
     private final Consumer<String> listener;
@@ -23,26 +23,27 @@ public final class CurlTransport implements Transport {
 
     @Override
     public void execute(HttpRequest request, ResponseListener response) {
-        tell(request);
+        reportCommand(request);
         transport.execute(request, response);
     }
 
     @Override
     public void executeOnCaller(HttpRequest request, ResponseListener response) {
-        tell(request);
+        reportCommand(request);
         transport.executeOnCaller(request, response);
     }
 
-    private void tell(HttpRequest request) {
+    private void reportCommand(HttpRequest request) {
         try {
             listener.accept(command.of(request));
         } catch (Throwable thrown) {
-            // Debugging must not change what happens.
+            // A failing debug listener must not affect the request.
             Level level = hasWarned.getAndSet(true) ? Level.DEBUG : Level.WARNING;
             System.getLogger("dev.pinwheel.etcd")
                     .log(
                             level,
-                            "the curlListener failed; calls go on, and further failures have the level DEBUG",
+                            "the curlListener failed. Calls are not affected,"
+                                    + " and further failures will be logged at DEBUG",
                             thrown);
         }
     }

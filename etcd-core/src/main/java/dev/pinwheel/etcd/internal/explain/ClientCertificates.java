@@ -15,9 +15,9 @@ import java.util.Set;
 import javax.net.ssl.SSLContext;
 
 /**
- * Explains why a server refuses the client's certificate. Many servers send no reason, or close the connection so
- * quickly that it is lost. But the client knows whether the server has asked for a certificate, and which one it has
- * shown, if it comes from a file.
+ * Explains why a server rejected the client's certificate. Many servers send no reason, or close the connection before
+ * the reason arrives. If the TLS settings come from files, however, the client knows whether the server requested a
+ * certificate and which one was presented.
  */
 public final class ClientCertificates {
     private static final int HTTPS_PORT = 443;
@@ -31,10 +31,10 @@ public final class ClientCertificates {
     private final Optional<Optional<ShownCertificate>> shown;
 
     /**
-     * Finds out what a server has asked.
+     * Looks up whether the server requested a client certificate, and which one was presented.
      *
-     * @param server the URI of the request
-     * @param tls the context of https connections, unless it is that of the platform
+     * @param server the request URI
+     * @param tls the context for https connections; empty for the platform default
      */
     public ClientCertificates(URI server, Optional<String> serverName, Optional<SSLContext> tls) {
         host = serverName.orElse(HttpUris.host(server));
@@ -59,25 +59,29 @@ public final class ClientCertificates {
      */
     String ifRequired() {
         boolean isUnasked = requests.isPresent() && shown.isEmpty();
-        return isUnasked ? "" : "; if it requires a client certificate, pass one with tls(…)";
+        return isUnasked ? "" : ". If it requires a client certificate, pass one with tls(...)";
     }
 
-    /** Returns whether the client has shown a certificate, or may have, because its TLS context is the user's own. */
+    /**
+     * Returns whether the client may have presented a certificate. Always true for a custom TLS context, which we
+     * cannot inspect.
+     */
     public boolean mayBeShown() {
         return requests.isEmpty() || shown.flatMap(certificate -> certificate).isPresent();
     }
 
     /**
-     * Returns what is wrong with the certificate; empty if the server has not asked for one.
+     * Describes what is wrong with the client certificate. Returns empty if the server did not request one.
      *
-     * @param isRefused whether the server has probably refused the client. If not, only an outdated certificate counts
+     * @param isRefused whether the server probably rejected the client. If false, only a certificate that has expired
+     *     or is not yet valid is reported
      */
     Optional<String> problem(boolean isRefused) {
         if (shown.isEmpty()) {
             return Optional.empty();
         }
         Optional<String> missing = isRefused
-                ? Optional.of("the server requires a client certificate; pass one with tls(…)")
+                ? Optional.of("the server requires a client certificate. Pass one with tls(...)")
                 : Optional.empty();
         return shown.get().map(certificate -> problem(certificate, isRefused)).orElse(missing);
     }
@@ -89,27 +93,26 @@ public final class ClientCertificates {
         Instant end = certificate.getNotAfter().toInstant();
         Instant now = Instant.now();
         if (now.isAfter(end)) {
-            return Optional.of(name + " expired at " + end + "; renew it");
+            return Optional.of(name + " expired at " + end + ". Renew it");
         }
         if (now.isBefore(begin)) {
-            return Optional.of(name + " is not valid before " + begin + "; check the clocks of server and client");
+            return Optional.of(name + " is not valid before " + begin + ". Check the server and client clocks");
         }
-        return isRefused
-                ? Optional.of("the server does not accept " + name + likelyCause(shown, now))
-                : Optional.empty();
+        return isRefused ? Optional.of("the server rejected " + name + likelyCause(shown, now)) : Optional.empty();
     }
 
     private static String likelyCause(ShownCertificate shown, Instant now) {
         if (!isForClients(shown.certificate())) {
-            return ", whose extended key usage lacks clientAuth; issue one with that usage";
+            return ", whose extended key usage lacks clientAuth. Reissue it with that usage";
         }
         for (X509Certificate authority : shown.authorities()) {
             Instant end = authority.getNotAfter().toInstant();
             if (now.isAfter(end)) {
-                return ", whose authority " + subjectOf(authority) + " expired at " + end + "; renew the authority";
+                return ", whose CA " + subjectOf(authority) + " expired at " + end + ". Renew the CA certificate";
             }
         }
-        return "; most often, its authority is not in the server's --trusted-ca-file; the server's log has the reason";
+        return ". Most likely, its CA is not in the server's --trusted-ca-file."
+                + " Check the server's log for the reason";
     }
 
     private static boolean isForClients(X509Certificate certificate) {
@@ -117,7 +120,7 @@ public final class ClientCertificates {
             List<String> usages = certificate.getExtendedKeyUsage();
             return usages == null || usages.stream().anyMatch(FOR_CLIENTS::contains);
         } catch (CertificateParsingException unreadable) {
-            return false; // A server cannot find the usage in it either.
+            return false; // The server cannot parse the usage either.
         }
     }
 

@@ -10,6 +10,7 @@ import dev.pinwheel.etcd.internal.failover.RingChange;
 import dev.pinwheel.etcd.internal.failover.Targets;
 import dev.pinwheel.etcd.internal.observe.ReportedSuspects.Suspicion;
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
+import dev.pinwheel.etcd.internal.runtime.Durations;
 import dev.pinwheel.etcd.spi.ServerText;
 import dev.pinwheel.etcd.spi.TransportException;
 import java.lang.System.Logger.Level;
@@ -34,7 +35,7 @@ import java.util.stream.Collectors;
 public final class ClientEvents {
     private static final System.Logger LOG = System.getLogger("dev.pinwheel.etcd");
 
-    // How many events may wait for a listener. A flood of failed attempts leaves room for the changes of state.
+    // Limits on a listener's backlog. Attempt events are dropped first, to leave room for state changes.
     private static final int MAX_ATTEMPTS = 10_000;
     private static final int MAX_EVENTS = 100_000;
 
@@ -51,10 +52,13 @@ public final class ClientEvents {
     private volatile Optional<Outage> outage = Optional.empty();
     private volatile boolean isClosing;
 
-    /** A reported outage. It began at a reading of the runtime's clock. */
+    /** A reported outage. {@code began} is a reading of {@link ClientRuntime#nanoTime}. */
     record Outage(long began, String reason) {}
 
-    /** Calls the listeners on the executor, and tells them about whole endpoints, not about single targets. */
+    /**
+     * Listeners run on {@code executor}. Their events describe whole endpoints, not targets (an endpoint's individual
+     * addresses).
+     */
     public ClientEvents(
             List<ClientListener> listeners, Executor executor, Supplier<List<URI>> targets, ClientRuntime runtime) {
         this.suspicions = new ReportedSuspects(targets, runtime);
@@ -63,7 +67,7 @@ public final class ClientEvents {
         listeners.forEach(listener -> this.listeners.add(new ListenerCalls(listener, executor, runtime)));
     }
 
-    /** Adds a listener, and tells it about an outage that still lasts when its turn comes (O3.2). */
+    /** Adds a listener. Notifies it of the current outage, unless that ends before the event is delivered (O3.2). */
     public void add(ClientListener listener) {
         ListenerCalls added = new ListenerCalls(listener, executor, runtime);
         listeners.add(added);
@@ -75,7 +79,7 @@ public final class ClientEvents {
         }
     }
 
-    /** Removes a listener, and drops the events that wait for it. */
+    /** Removes a listener and drops its queued events. */
     public void remove(ClientListener listener) {
         List<ListenerCalls> found =
                 listeners.stream().filter(calls -> calls.isFor(listener)).toList();
@@ -83,7 +87,7 @@ public final class ClientEvents {
         listeners.removeAll(found);
     }
 
-    /** Stops the reports of losses: leases and locks end with their client. */
+    /** Suppresses loss and outage reports, because leases and locks are expected to end when the client closes. */
     public void closing() {
         isClosing = true;
     }
@@ -96,7 +100,7 @@ public final class ClientEvents {
             LOG.log(
                     Level.WARNING,
                     "etcd is not available: no endpoint has served a request for " + since.toSeconds()
-                            + " s. Calls cannot succeed now; watches wait. " + reason);
+                            + " s. Until it recovers, calls cannot succeed and watches will wait. " + reason);
             listeners.forEach(listener -> listener.add(to -> listener.unavailable(begun, since), MAX_EVENTS));
         }
     }
@@ -108,11 +112,10 @@ public final class ClientEvents {
         listeners.forEach(listener -> listener.add(to -> listener.available(ended, after), MAX_EVENTS));
     }
 
-    /** Reports that a lease has ended which the client kept alive. */
+    /** Reports the loss of a lease that the client was keeping alive. */
     public void leaseLost(long id, Duration ttl, String reason) {
         warn(
-                "lease " + Long.toHexString(id) + " (" + ttl.toSeconds() + " s) was lost, and its keys with it: "
-                        + reason,
+                "lost lease " + Long.toHexString(id) + " (TTL " + ttl.toSeconds() + " s) and its keys: " + reason,
                 to -> to.leaseLost(id, ttl, reason));
     }
 
@@ -127,7 +130,7 @@ public final class ClientEvents {
     /** Reports that the key of a lost registration exists again. */
     public void registrationRestored(Bytes key, boolean isLogged) {
         LOG.log(isLogged ? Level.INFO : Level.DEBUG, key + " is registered again");
-        tell(to -> to.registrationRestored(new String(key.toByteArray(), StandardCharsets.UTF_8)));
+        notifyListeners(to -> to.registrationRestored(new String(key.toByteArray(), StandardCharsets.UTF_8)));
     }
 
     /** Reports the loss of a lock or a leadership. {@code what} names it in the log. */
@@ -135,7 +138,7 @@ public final class ClientEvents {
         lockLost(name, what, reason, true);
     }
 
-    /** Reports such a loss, perhaps only to the listeners and the debug log. */
+    /** Reports the loss of a lock or a leadership. If {@code isLogged} is false, logs at DEBUG instead of WARNING. */
     public void lockLost(String name, String what, String reason, boolean isLogged) {
         warn(isLogged, what + " was lost, and another process may hold it: " + reason, to -> to.lockLost(name, reason));
     }
@@ -146,22 +149,24 @@ public final class ClientEvents {
      * @param cause a {@link GapReason}, or a constant of its copy in {@code etcd-v2-names}
      */
     @SuppressWarnings("EnumOrdinal") // The copy has the same order, but other names.
-    public void watchGap(String range, Enum<?> cause, boolean goesOn) {
+    public void watchGap(String range, Enum<?> cause, boolean resumes) {
         GapReason reason = GapReason.values()[cause.ordinal()];
         String why = switch (reason) {
-            case HISTORY_CLEARED -> "the cluster no longer has them";
-            case OTHER_CLUSTER -> "the endpoints belong to another cluster now";
-            case WENT_BACK -> "the cluster has another history, as after a restore from a backup";
+            case HISTORY_CLEARED -> "they are no longer in etcd's history";
+            case OTHER_CLUSTER -> "the endpoints now belong to a different cluster";
+            case WENT_BACK -> "the cluster's history changed, possibly after a restore from a backup";
         };
         warn(
-                "the watch of " + range + " may have missed changes, because " + why
-                        + (goesOn ? "; it goes on with a snapshot" : "; it ends with a WatchGapException"),
+                "watch on " + range + " may have missed changes because " + why
+                        + (resumes ? ". Resuming from a snapshot" : ". The watch will fail with a WatchGapException"),
                 to -> to.watchGap(range, reason));
     }
 
     /** Reports that an attempt has failed. */
     public void attemptFailed(Object request, URI endpoint, Duration took, String reason) {
-        LOG.log(Level.DEBUG, () -> request + " failed at " + endpoint + " after " + inWords(took) + ": " + reason);
+        LOG.log(
+                Level.DEBUG,
+                () -> request + " failed at " + endpoint + " after " + Durations.text(took) + ": " + reason);
         Event event = new Event(endpoint, request.toString(), took, reason);
         listeners.forEach(listener -> listener.add(to -> to.attemptFailed(event), MAX_ATTEMPTS));
     }
@@ -170,7 +175,7 @@ public final class ClientEvents {
     public void failedOver(Object request, URI answered, Duration took, List<EndpointFailure> before) {
         unreachable.remove(answered);
         for (EndpointFailure failure : before) {
-            // A member that refuses connections delays no call, so it does not become suspect.
+            // Log connect failures here. A refused connection delays no call, so it is not reported as suspect.
             if (failure instanceof EndpointFailure.NotSent notSent
                     && notSent.error().kind() == TransportException.Kind.CONNECT_FAILED) {
                 logUnreachable(failure, answered);
@@ -184,14 +189,14 @@ public final class ClientEvents {
         String what = describe(List.of(failure));
         if (!failure.endpoint().equals(answered)) {
             if (unreachable.add(failure.endpoint())) {
-                LOG.log(Level.INFO, () -> "calls go to " + answered + " instead of " + what);
+                LOG.log(Level.INFO, () -> "routing calls to " + answered + " instead of " + what);
             }
         } else if (failure.description().startsWith(AT) && unreachableAddresses.add(what)) {
-            LOG.log(Level.INFO, () -> "calls go to another address of " + what);
+            LOG.log(Level.INFO, () -> "routing calls to another address of " + what);
         }
     }
 
-    /** Reports what a call has changed in the ring. */
+    /** Reports how a call changed the endpoint ring: a new first target, new suspects and recoveries. */
     public void ringChanged(RingChange change, Object request, Duration took, List<EndpointFailure> failures) {
         if (change.after().endpointCount() == 1) {
             return; // Calls have nowhere else to go.
@@ -199,7 +204,7 @@ public final class ClientEvents {
         if (change.movesStart() && !failures.isEmpty()) {
             LOG.log(
                     Level.DEBUG,
-                    () -> "calls start at " + Targets.describe(change.after().first()) + " now, because " + request
+                    () -> "calls now try " + Targets.describe(change.after().first()) + " first, because " + request
                             + " failed at " + describe(failures));
         }
         for (URI endpoint : change.suspected()) {
@@ -213,39 +218,40 @@ public final class ClientEvents {
         change.recovered().forEach(endpoint -> recovered(endpoint, request.toString()));
     }
 
-    /** Reports that a target is suspect, unless that is known. */
+    /** Reports that a target is suspect, unless that has already been reported. */
     public void suspected(URI target, String call, Duration waited, String reason) {
-        // Without a quorum, a member can answer reads and ignore writes, and so become suspect again and again.
+        // Log repeats during an outage at DEBUG. Without a quorum, a member can serve reads but ignore writes, so it
+        // keeps recovering and becoming suspect again.
         Level level = outage.isPresent() && !suspectedInOutage.add(target) ? Level.DEBUG : Level.INFO;
         Suspicion suspicion = suspicions.begin(level);
         URI endpoint = Targets.endpointOf(target);
         if (suspicions.addTarget(target, suspicion)) {
             LOG.log(
                     level,
-                    () -> Targets.describe(target) + " is suspect and is tried last from now on: "
+                    () -> Targets.describe(target) + " is suspect and will be tried last: "
                             + withoutAddress(target, reason));
         }
         if (suspicions.addEndpoint(endpoint, suspicion)) {
             Event event = new Event(endpoint, call, waited, reason);
-            tell(to -> to.endpointSuspected(event));
+            notifyListeners(to -> to.endpointSuspected(event));
         }
     }
 
-    /** Reports that a target is no longer suspect, unless that is known. */
+    /** Reports that a target is no longer suspect, unless that has already been reported. */
     public void recovered(URI target, String call) {
         suspicions
                 .removeTarget(target)
                 .ifPresent(ended -> LOG.log(
                         ended.level(),
-                        () -> Targets.describe(target) + " has recovered after "
-                                + inWords(suspicions.lengthOf(ended))));
-        endpointRecovered(Targets.endpointOf(target), call, "it answered " + call);
+                        () -> Targets.describe(target) + " recovered after "
+                                + Durations.text(suspicions.lengthOf(ended))));
+        endpointRecovered(Targets.endpointOf(target), call, "it responded to " + call);
     }
 
     private void endpointRecovered(URI endpoint, String call, String reason) {
         suspicions.removeEndpoint(endpoint).ifPresent(ended -> {
             Event event = new Event(endpoint, call, suspicions.lengthOf(ended), reason);
-            tell(to -> to.endpointRecovered(event));
+            notifyListeners(to -> to.endpointRecovered(event));
         });
     }
 
@@ -257,78 +263,79 @@ public final class ClientEvents {
     /** Reports that a target belongs to another cluster. */
     public void foreignMember(URI target, String reason) {
         warn(
-                Targets.describe(target) + " gets no calls, because it " + reason
-                        + ". If you have moved to that cluster, call setEndpoints. If the member has lost its data, add"
-                        + " it to its cluster again as a new member",
+                Targets.describe(target) + " will not receive calls because it " + reason
+                        + ". If you meant to switch clusters, call setEndpoints."
+                        + " If the member lost its data, add it back to its cluster as a new member",
                 to -> {});
     }
 
-    /** Reports that the client uses another cluster. */
+    /** Reports that the client has switched to a different cluster. */
     public void clusterReplaced(long before, long now, String reason) {
         warn(
-                "this client uses the cluster " + Long.toHexString(now) + " instead of " + Long.toHexString(before)
-                        + " from now on, because " + reason + ". Its leases and locks are lost",
+                "this client now uses cluster " + Long.toHexString(now) + " instead of " + Long.toHexString(before)
+                        + " because " + reason + ". Its leases and locks are lost",
                 to -> {});
     }
 
-    /** Reports that the client has other endpoints. */
+    /** Reports that the client's endpoints have changed. */
     public void endpointsChanged(List<URI> endpoints) {
         unreachable.retainAll(endpoints);
-        LOG.log(Level.INFO, () -> "the endpoints are " + endpoints + " now");
-        tell(to -> to.endpointsChanged(endpoints));
+        LOG.log(Level.INFO, () -> "endpoints changed to " + endpoints);
+        notifyListeners(to -> to.endpointsChanged(endpoints));
     }
 
     /** Reports that a round of automatic syncs has failed. */
     public void syncFailed(RuntimeException failure) {
-        LOG.log(Level.DEBUG, "a sync failed", failure);
-        tell(to -> to.syncFailed(failure));
+        LOG.log(Level.DEBUG, "endpoint sync failed", failure);
+        notifyListeners(to -> to.syncFailed(failure));
     }
 
     /** Reports that a sync has left out a member. */
     public void memberSkipped(MemberAddress member, String reason) {
-        LOG.log(Level.DEBUG, () -> "the sync left out " + ServerText.printable(member.toString()) + ": " + reason);
-        tell(to -> to.memberSkipped(member, reason));
+        LOG.log(Level.DEBUG, () -> "endpoint sync skipped " + ServerText.printable(member.toString()) + ": " + reason);
+        notifyListeners(to -> to.memberSkipped(member, reason));
     }
 
     /** Reports a resource that the application has not closed. */
     void notClosed(String what, boolean isClosedNow, Throwable openedHere) {
-        String effect = isClosedNow ? "the client closes it" : "it stays until the client is closed";
+        String effect = isClosedNow ? "the client is closing it" : "it will stay open until the client is closed";
         LOG.log(
                 Level.WARNING,
-                what + " was not closed, so " + effect + "; the stack trace shows where it was opened",
+                what + " was not closed, so " + effect + ". The stack trace shows where it was opened",
                 openedHere);
-        tell(to -> to.notClosed(what, openedHere));
+        notifyListeners(to -> to.notClosed(what, openedHere));
     }
 
-    /** Reports that a mirror is no longer updated. Its methods throw the reason, but its listeners are not called. */
+    /**
+     * Reports that a mirror has stopped. Its methods now throw {@code reason}, but its own listeners are not notified.
+     */
     public void mirrorEnded(String range, RuntimeException reason) {
-        LOG.log(Level.WARNING, "the mirror of " + range + " has ended, and calls its listeners no more", reason);
-        tell(to -> to.mirrorEnded(range, reason));
+        LOG.log(Level.WARNING, "the mirror of " + range + " has stopped and will no longer call its listeners", reason);
+        notifyListeners(to -> to.mirrorEnded(range, reason));
     }
 
-    /** Reports the gap of a mirror whose watch has fallen silent. */
+    /** Reports that a mirror missed changes because its watch stalled. */
     public void mirrorReloaded(String range) {
         warn(
-                "the mirror of " + range + " has missed changes, because its watch has stopped delivering them; it goes"
-                        + " on with a snapshot",
+                "the mirror of " + range
+                        + " missed changes because its watch stopped delivering events. Resuming from a snapshot",
                 to -> to.watchGap(range, GapReason.HISTORY_CLEARED));
     }
 
     /** Reports that watches seem to go through {@code etcd grpc-proxy}. */
     public void watchesThroughProxy(URI target) {
         warn(
-                Targets.describe(target)
-                        + " responds like etcd grpc-proxy, or like an etcd before 3.4, which this client does not support."
-                        + " Behind that proxy, watches can lose changes or fall silent without an exception, and"
-                        + " authentication does not work. Connect to members with etcd 3.4 or later, directly or"
-                        + " through a load balancer",
+                Targets.describe(target) + " responds like etcd grpc-proxy, or like an etcd older than 3.4."
+                        + " This client supports neither. Behind that proxy, watches can lose changes"
+                        + " or stall without an exception, and authentication does not work."
+                        + " Connect to members running etcd 3.4 or later, directly or through a load balancer",
                 to -> {});
     }
 
     /** Reports an exception of one of the application's callbacks. */
     public void callbackFailed(Throwable failure) {
         LOG.log(Level.WARNING, "a callback threw an exception", failure);
-        tell(to -> to.callbackFailed(failure));
+        notifyListeners(to -> to.callbackFailed(failure));
     }
 
     private void warn(String line, Consumer<ClientListener> event) {
@@ -338,15 +345,15 @@ public final class ClientEvents {
     private void warn(boolean isLogged, String line, Consumer<ClientListener> event) {
         if (!isClosing) {
             LOG.log(isLogged ? Level.WARNING : Level.DEBUG, line);
-            tell(event);
+            notifyListeners(event);
         }
     }
 
-    private void tell(Consumer<ClientListener> event) {
+    private void notifyListeners(Consumer<ClientListener> event) {
         listeners.forEach(listener -> listener.add(event, MAX_EVENTS));
     }
 
-    /** Returns a target and why it has failed, with its address only once. */
+    /** Formats a target and its failure without repeating the address. */
     public static String describe(URI target, String failure) {
         return Targets.describe(target) + ": " + withoutAddress(target, failure);
     }
@@ -367,10 +374,6 @@ public final class ClientEvents {
         return failures.stream()
                 .map(failure -> failure.endpoint() + ": " + failure.description())
                 .collect(Collectors.joining("; "));
-    }
-
-    private static String inWords(Duration time) {
-        return time.toMillis() + " ms";
     }
 
     private record Event(URI endpoint, String call, Duration duration, String reason) implements EndpointEvent {}

@@ -10,18 +10,18 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
-/** Calls a user's listener on an executor, one event after the other. Drops events when too many wait. Thread-safe. */
+/** Delivers events to one listener, serially, on an executor. Drops events if the backlog is too long. Thread-safe. */
 final class ListenerCalls {
     private static final System.Logger LOG = System.getLogger("dev.pinwheel.etcd");
 
     private final ClientListener listener;
     private final Mailbox calls;
     private final AtomicInteger waiting = new AtomicInteger();
-    private volatile boolean drops;
+    private volatile boolean isDropping;
     private volatile boolean hasEnded;
 
-    /** The outage that the listener knows of. Only events use it. */
-    private Optional<ClientEvents.Outage> told = Optional.empty();
+    /** The ongoing outage that was reported to this listener. Only accessed from the mailbox. */
+    private Optional<ClientEvents.Outage> reportedOutage = Optional.empty();
 
     ListenerCalls(ClientListener listener, Executor executor, ClientRuntime runtime) {
         this.listener = listener;
@@ -30,9 +30,9 @@ final class ListenerCalls {
 
     void add(Consumer<ClientListener> event, int maxWaiting) {
         if (waiting.get() >= maxWaiting) {
-            if (!drops) {
-                drops = true;
-                LOG.log(System.Logger.Level.WARNING, "the ClientListener is too slow, so events are dropped");
+            if (!isDropping) {
+                isDropping = true;
+                LOG.log(System.Logger.Level.WARNING, "dropping events because a ClientListener is too slow");
             }
             return;
         }
@@ -48,18 +48,21 @@ final class ListenerCalls {
         hasEnded = true;
     }
 
-    /** Runs as an event. A listener that is added while an outage is reported would otherwise get it twice. */
+    /**
+     * Reports an outage at most once. A listener added just as an outage is being reported would otherwise see it
+     * twice. Must run in the mailbox.
+     */
     void unavailable(ClientEvents.Outage outage, Duration since) {
-        if (!told.equals(Optional.of(outage))) {
-            told = Optional.of(outage);
+        if (!reportedOutage.equals(Optional.of(outage))) {
+            reportedOutage = Optional.of(outage);
             listener.unavailable(since, outage.reason());
         }
     }
 
-    /** Runs as an event. A listener gets the end of an outage only after its begin. */
+    /** Reports the end of an outage, but only if this listener saw its start. Must run in the mailbox. */
     void available(Optional<ClientEvents.Outage> ended, Duration after) {
-        if (told.equals(ended)) {
-            told = Optional.empty();
+        if (reportedOutage.equals(ended)) {
+            reportedOutage = Optional.empty();
             listener.available(after);
         }
     }
@@ -70,10 +73,10 @@ final class ListenerCalls {
                 event.accept(listener);
             }
         } catch (Throwable thrown) {
-            LOG.log(System.Logger.Level.WARNING, "a ClientListener failed", thrown);
+            LOG.log(System.Logger.Level.WARNING, "a ClientListener threw an exception", thrown);
         } finally {
             if (waiting.decrementAndGet() == 0) {
-                drops = false;
+                isDropping = false;
             }
         }
     }

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Calls the observers of a client, and keeps their exceptions away from the calls. Thread-safe. */
+/** Invokes a client's observers, and logs their exceptions so that they cannot fail a call. Thread-safe. */
 public final class Observers {
     private static final System.Logger LOG = System.getLogger("dev.pinwheel.etcd");
 
@@ -24,11 +24,15 @@ public final class Observers {
         return all.isEmpty();
     }
 
-    /** Returns one observation that ends those of all observers. */
+    /** Notifies all observers. Returns a composite that ends their observations in reverse order. */
     Observation started(CallObserver.Call call) {
         List<Observation> started = new ArrayList<>(all.size());
         for (CallObserver observer : all) {
-            guard(() -> started.add(0, requireNonNull(observer.started(call), "return Observation.NONE, not null")));
+            guard(() -> started.add(
+                    0,
+                    requireNonNull(
+                            observer.started(call),
+                            "CallObserver.started returned null. Return Observation.NONE instead")));
         }
         return result -> started.forEach(observation -> guard(() -> observation.ended(result)));
     }
@@ -38,7 +42,10 @@ public final class Observers {
             observer.run();
         } catch (Throwable thrown) {
             Level level = hasWarned.getAndSet(true) ? Level.DEBUG : Level.WARNING;
-            LOG.log(level, "a CallObserver failed; calls go on, and further failures have the level DEBUG", thrown);
+            LOG.log(
+                    level,
+                    "a CallObserver failed. Calls are not affected," + " and further failures will be logged at DEBUG",
+                    thrown);
         }
     }
 }

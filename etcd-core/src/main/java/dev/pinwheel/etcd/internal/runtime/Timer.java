@@ -13,13 +13,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs tasks after a delay, on one thread. Tasks must not block. Thread-safe.
  *
- * <p>Most tasks are timeouts that are soon cancelled, because the response arrives. So neither a cancellation nor a
- * task that is due after the next one wakes the thread. An executor of the JDK would wake it for each call that finds
- * the queue empty. New tasks are sorted only when the thread wakes, and by then most of them are cancelled.
+ * <p>Most tasks are timeouts that are cancelled as soon as a response arrives. The thread is therefore not woken for a
+ * cancellation, or for a task that is due after its next wake-up. The JDK's scheduled executor would wake it whenever a
+ * task is added to an empty queue. New tasks are only sorted when the thread wakes, and by then most have been
+ * cancelled.
  */
 public final class Timer implements AutoCloseable {
-    /** Half of what a long holds, so that sums with a clock cannot overflow. */
-    private static final long FOR_EVER = Long.MAX_VALUE / 2;
+    /** The longest delay: half the range of a long, which leaves room to add a clock reading. */
+    private static final long MAX_NANOS = Long.MAX_VALUE / 2;
 
     /** After this many new tasks the thread wakes anyway, so that cancelled ones do not pile up. */
     private static final int BATCH = 2_048;
@@ -40,13 +41,13 @@ public final class Timer implements AutoCloseable {
     }
 
     /** Tasks that are due at the same time run in the order in which they were added. */
-    private final class Due implements Task, Comparable<Due> {
+    private final class ScheduledTask implements Task, Comparable<ScheduledTask> {
         private final long at;
         private final long number = numbers.incrementAndGet();
         private volatile @Nullable Runnable action;
         private volatile boolean isSorted;
 
-        Due(long at, Runnable action) {
+        ScheduledTask(long at, Runnable action) {
             this.at = at;
             this.action = action;
         }
@@ -64,20 +65,20 @@ public final class Timer implements AutoCloseable {
             if (wanted != null) {
                 sorted.put(this, wanted);
                 isSorted = true;
-                if (action == null) { // cancel() may have missed the flag.
+                if (action == null) { // A concurrent cancel() may not have seen isSorted.
                     sorted.remove(this);
                 }
             }
         }
 
         @Override
-        public int compareTo(Due other) {
+        public int compareTo(ScheduledTask other) {
             return at == other.at ? Long.compare(number, other.number) : Long.signum(at - other.at);
         }
     }
 
-    private final Queue<Due> added = new ConcurrentLinkedQueue<>();
-    private final ConcurrentSkipListMap<Due, Runnable> sorted = new ConcurrentSkipListMap<>();
+    private final Queue<ScheduledTask> added = new ConcurrentLinkedQueue<>();
+    private final ConcurrentSkipListMap<ScheduledTask, Runnable> sorted = new ConcurrentSkipListMap<>();
     private final AtomicLong numbers = new AtomicLong();
     private final AtomicBoolean started = new AtomicBoolean();
     private final ClientRuntime runtime;
@@ -92,8 +93,8 @@ public final class Timer implements AutoCloseable {
     /** A timer whose thread has this name. The first task starts the thread. */
     public Timer(ClientRuntime runtime, String name) {
         this.runtime = runtime;
-        this.thread = runtime.threads(name).newThread(this::keepTime);
-        this.wakesAt = runtime.nanoTime() + FOR_EVER;
+        this.thread = runtime.threads(name).newThread(this::runLoop);
+        this.wakesAt = runtime.nanoTime() + MAX_NANOS;
     }
 
     public ClientRuntime runtime() {
@@ -105,7 +106,7 @@ public final class Timer implements AutoCloseable {
      * ended all exchanges.
      */
     public Task after(Duration delay, Runnable task) {
-        Due due = new Due(runtime.nanoTime() + nanos(delay), task);
+        ScheduledTask due = new ScheduledTask(runtime.nanoTime() + nanos(delay), task);
         added.add(due);
         if (closed) {
             added.clear();
@@ -126,7 +127,7 @@ public final class Timer implements AutoCloseable {
         }
     }
 
-    private void keepTime() {
+    private void runLoop() {
         while (!closed) {
             try {
                 runOrSleep();
@@ -139,38 +140,41 @@ public final class Timer implements AutoCloseable {
 
     private void runOrSleep() {
         // after() wakes this thread if it adds a task that is due earlier than wakesAt.
-        wakesAt = runtime.nanoTime() + FOR_EVER;
+        wakesAt = runtime.nanoTime() + MAX_NANOS;
         boolean hasAll = sortAdded();
-        Map.Entry<Due, Runnable> first = sorted.firstEntry();
+        Map.Entry<ScheduledTask, Runnable> first = sorted.firstEntry();
         if (first != null) {
             wakesAt = first.getKey().at;
         }
         long left = wakesAt - runtime.nanoTime();
         if (left > 0 && hasAll) {
-            Thread.interrupted(); // If a task has left the flag set, the thread would not sleep.
+            Thread.interrupted(); // Clear an interrupt left by a task, or park() would not block.
             runtime.park(left);
         } else if (left <= 0 && first != null && sorted.remove(first.getKey()) != null) {
-            first.getKey().action = null; // Its owner may keep the task for long.
+            first.getKey().action = null; // Release the action; the owner may keep the Task for a long time.
             first.getValue().run();
         }
     }
 
-    /** Sorts at most one batch, so that new tasks cannot hold up those that are due. Returns whether that was all. */
+    /**
+     * Moves tasks from {@code added} to {@code sorted}, and returns whether it emptied {@code added}. Stops after one
+     * batch, so that new tasks cannot delay those that are due.
+     */
     private boolean sortAdded() {
         for (int i = 0; i < BATCH; i++) {
-            Due next = added.peek();
+            ScheduledTask next = added.peek();
             if (next == null) {
                 return true;
             }
             next.sort();
-            added.poll(); // Only now, because sorting can run out of memory.
+            added.poll(); // Remove it last, so that it is not lost if sorting runs out of memory.
         }
         return false;
     }
 
-    /** Returns a time in nanoseconds, at most half the range of a long, so that sums with a clock cannot overflow. */
+    /** Converts a duration to nanoseconds, capped at half the range of a long to leave room for a clock reading. */
     public static long nanos(Duration time) {
-        return time.compareTo(Duration.ofNanos(FOR_EVER)) < 0 ? time.toNanos() : FOR_EVER;
+        return time.compareTo(Duration.ofNanos(MAX_NANOS)) < 0 ? time.toNanos() : MAX_NANOS;
     }
 
     @Override

@@ -15,7 +15,7 @@ import java.util.Locale;
 /**
  * Decides whether and where to follow a redirect (F9).
  *
- * @param ringHolder the only servers that may receive the credentials (F10)
+ * @param ringHolder holds the client's endpoints, which are the only servers that may receive the credentials (F10)
  */
 public record Redirects(RedirectPolicy policy, RingHolder ringHolder) {
 
@@ -29,7 +29,7 @@ public record Redirects(RedirectPolicy policy, RingHolder ringHolder) {
         return status == 307 || status == 308;
     }
 
-    /** Returns the request that follows a redirect, or an invalid response if none may. */
+    /** Returns the follow-up request for a redirect, or an {@link InvalidResponse} if it must not be followed. */
     Verdict follow(HttpRequest request, int followed, Response response) {
         String what = "a redirect (" + response.status() + ") ";
         if (!keepsMethod(response.status()) && !request.method().equals("GET")) {
@@ -54,7 +54,7 @@ public record Redirects(RedirectPolicy policy, RingHolder ringHolder) {
                 : InvalidResponse.of(response, fault, null);
     }
 
-    /** A query can have a value, which no message may show. */
+    /** Strips the query, because it may contain a stored value, which must not appear in messages. */
     private static String withoutQuery(String location) {
         return ServerText.printable(location.split("\\?", 2)[0]);
     }
@@ -65,21 +65,21 @@ public record Redirects(RedirectPolicy policy, RingHolder ringHolder) {
         if (HttpUris.host(to).isEmpty() || !(secure || "http".equalsIgnoreCase(to.getScheme()))) {
             return what + ", which is not an http or https URI";
         } else if (!secure && "https".equalsIgnoreCase(from.getScheme())) {
-            return what + ", a step down from https to http";
+            return what + ", which would downgrade from https to http";
         } else if (to.getRawUserInfo() != null) {
             return "a redirect to a URI with user info";
         } else if (followed >= MAX_REDIRECTS) {
             return what + ", the " + (followed + 1) + "th in a row";
         }
         try {
-            return policy.follow(from, to, followed + 1) ? "" : what + ", which the redirect policy refuses";
+            return policy.follow(from, to, followed + 1) ? "" : what + ", which the redirect policy rejected";
         } catch (Throwable thrown) {
             return what + ", for which the redirect policy threw " + thrown;
         }
     }
 
     private Headers headersFor(URI to, Headers headers) {
-        if (ringHolder.current().all().stream().anyMatch(endpoint -> isOneOrigin(endpoint, to))) {
+        if (ringHolder.current().all().stream().anyMatch(endpoint -> isSameOrigin(endpoint, to))) {
             return headers;
         }
         return new Headers(headers.fields().stream()
@@ -87,7 +87,7 @@ public record Redirects(RedirectPolicy policy, RingHolder ringHolder) {
                 .toList());
     }
 
-    private static boolean isOneOrigin(URI one, URI other) {
+    private static boolean isSameOrigin(URI one, URI other) {
         return one.getScheme().equalsIgnoreCase(other.getScheme())
                 && HttpUris.host(one).equalsIgnoreCase(HttpUris.host(other))
                 && port(one) == port(other);

@@ -3,7 +3,7 @@ package dev.pinwheel.etcd.internal.v2.json;
 import dev.pinwheel.etcd.Bytes;
 import java.nio.charset.StandardCharsets;
 
-/** Encodes text without loss. Refuses what UTF-8 cannot encode, and never replaces it (E6). */
+/** Lossless UTF-8 encoding: rejects unpaired surrogates instead of replacing them (E6). */
 public final class Utf8 {
     private static final byte[] HEX = "0123456789ABCDEF".getBytes(StandardCharsets.US_ASCII);
     private static final int MAX_ESCAPE_LENGTH = "%00".length();
@@ -11,12 +11,13 @@ public final class Utf8 {
     private Utf8() {}
 
     /**
-     * Percent-encodes the text for a path, where '/' stays, or for a query or form.
+     * Percent-encodes {@code text}, except for the characters in {@code kept}: "/" for a path, and none for a query or
+     * form.
      *
-     * @throws IllegalArgumentException if the text has an unpaired surrogate; {@code name} says which text it is
+     * @throws IllegalArgumentException if {@code text} has an unpaired surrogate; the message calls it {@code name}
      */
     public static String percentEncode(String name, String text, String kept) {
-        if (staysAsItIs(text, kept)) {
+        if (needsNoEncoding(text, kept)) {
             return text;
         }
         byte[] bytes = encode(name, text);
@@ -35,15 +36,15 @@ public final class Utf8 {
     }
 
     /**
-     * How many bytes the text has.
+     * Returns the length of {@code text} in UTF-8 bytes.
      *
-     * @throws IllegalArgumentException if the text has an unpaired surrogate; {@code name} says which text it is
+     * @throws IllegalArgumentException if {@code text} has an unpaired surrogate; the message calls it {@code name}
      */
     public static int length(String name, String text) {
         return encode(name, text).length;
     }
 
-    private static boolean staysAsItIs(String text, String kept) {
+    private static boolean needsNoEncoding(String text, String kept) {
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
             if (!isUnreserved(c) && kept.indexOf(c) < 0) {
@@ -57,8 +58,7 @@ public final class Utf8 {
         try {
             return Bytes.utf8(text).toByteArray();
         } catch (IllegalArgumentException unpaired) {
-            throw new IllegalArgumentException(
-                    name + " has an unpaired surrogate, which UTF-8 cannot carry; fix the text");
+            throw new IllegalArgumentException(name + " has an unpaired surrogate, which cannot be encoded as UTF-8");
         }
     }
 

@@ -23,10 +23,7 @@ import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.json.JsonFactory;
 
-/**
- * Reads the responses to a request for a key, and refuses what etcd would not send (E7, E12). Safe for use by many
- * threads.
- */
+/** Parses responses from the keys API, and rejects anything that etcd would not send (E7, E12). Thread-safe. */
 public record KeysDecoder(JsonFactory json, KeySpace space, RequestedKey asked) {
     /** Whether a response must have a node. */
     public enum NodeExpected {
@@ -45,11 +42,11 @@ public record KeysDecoder(JsonFactory json, KeySpace space, RequestedKey asked) 
             }
             return object(parser, answer, expected);
         } catch (JacksonException malformed) {
-            throw new UnreadableResponseException("something that is not etcd's JSON", malformed);
+            throw new UnreadableResponseException("a body that is not valid etcd JSON", malformed);
         }
     }
 
-    /** Reads the response to a call: its result, or the refusal as an exception. */
+    /** Returns the result in a call's response, or throws if the response is an error. */
     public KeysResponse read(Request request, Response response, NodeExpected expected)
             throws UnreadableResponseException {
         if (response.status() == 200 || response.status() == 201) {
@@ -61,9 +58,9 @@ public record KeysDecoder(JsonFactory json, KeySpace space, RequestedKey asked) 
 
     private static ClusterException inDoubt(Request request, KeysException refused) {
         ClusterException inDoubt = new ClusterException(
-                request
-                        + " may have been applied: an attempt was not answered, and the next one was refused; it can"
-                        + " still be applied after a read, so give such writes a condition, such as prevIndex",
+                request + " may have been applied: one attempt got no response, and the retry was rejected."
+                        + " The write may still be applied later, even after you read the key."
+                        + " Add a condition such as prevIndex to these writes",
                 List.of(),
                 Outcome.UNKNOWN);
         inDoubt.addSuppressed(refused);
@@ -76,11 +73,11 @@ public record KeysDecoder(JsonFactory json, KeySpace space, RequestedKey asked) 
                 request.toString(), refusal.code(), refusal.message(), refusal.cause(), refusal.index(), endpoint);
     }
 
-    /** Reads why etcd has refused. */
+    /** Parses an error response. */
     public ErrorBody refusal(Response answer) throws UnreadableResponseException {
         ErrorBody error = ErrorBody.parse(json, answer.body())
                 .filter(body -> body.code() != 0)
-                .orElseThrow(() -> new UnreadableResponseException("something that is not etcd's JSON"));
+                .orElseThrow(() -> new UnreadableResponseException("a body that is not valid etcd JSON"));
         asked.requireCause(error.cause());
         return error;
     }
@@ -100,13 +97,13 @@ public record KeysDecoder(JsonFactory json, KeySpace space, RequestedKey asked) 
             }
         }
         if (parser.currentToken() != JsonToken.END_OBJECT || parser.nextToken() != null) {
-            throw new UnreadableResponseException("something after the end of its JSON");
+            throw new UnreadableResponseException("trailing data after the JSON object");
         }
         if (node == null && expected == NodeExpected.ALWAYS) {
             throw new UnreadableResponseException("JSON without a node");
         }
         return new KeysResponse(
-                action.orElseThrow(() -> new UnreadableResponseException("JSON without an action that etcd knows")),
+                action.orElseThrow(() -> new UnreadableResponseException("JSON with a missing or unknown action")),
                 Optional.ofNullable(node),
                 Optional.ofNullable(prevNode),
                 index(answer),
@@ -116,7 +113,7 @@ public record KeysDecoder(JsonFactory json, KeySpace space, RequestedKey asked) 
 
     private Node node(String name, JsonToken value, JsonParser parser) throws UnreadableResponseException {
         if (value != JsonToken.START_OBJECT) {
-            throw new UnreadableResponseException("JSON whose \"" + name + "\" is not an object but " + value);
+            throw new UnreadableResponseException("JSON whose \"" + name + "\" is " + value + " instead of an object");
         }
         return NodeReader.read(parser, space, asked);
     }
@@ -139,7 +136,7 @@ public record KeysDecoder(JsonFactory json, KeySpace space, RequestedKey asked) 
         throw new UnreadableResponseException(
                 header.isEmpty()
                         ? "no X-Etcd-Index header"
-                        : "an X-Etcd-Index that is not an index: " + ServerText.printable(header));
+                        : "an invalid X-Etcd-Index header: " + ServerText.printable(header));
     }
 
     private static String clusterId(Response answer) throws UnreadableResponseException {
@@ -152,7 +149,8 @@ public record KeysDecoder(JsonFactory json, KeySpace space, RequestedKey asked) 
     }
 
     /**
-     * Whether a text has at most 16 hexadecimal digits. No regular expression, because every response comes this way.
+     * Returns whether {@code text} consists of at most 16 lower-case hex digits. Avoids a regex, because this runs for
+     * every response.
      */
     public static boolean isClusterId(String text) {
         for (int i = 0; i < text.length(); i++) {

@@ -15,16 +15,16 @@ import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 
 /**
- * Reads a node with its children, without recursion, because a directory tree can be deeper than the thread's stack.
- * Each level of the tree has one reader, which collects the fields of one node after the other. Not thread-safe.
+ * Parses a node and its children iteratively, because a deep directory tree could overflow the stack. There is one
+ * reader per tree level, which is reused for every node at that level. Not thread-safe.
  */
 final class NodeReader {
-    private static final String ROOT = "/"; // It has no key in etcd's responses.
+    private static final String ROOT = "/"; // etcd omits the "key" field for the root.
 
     private final KeySpace space;
     private final RequestedKey asked;
-    private final @Nullable NodeReader above;
-    private @Nullable NodeReader below;
+    private final @Nullable NodeReader parent;
+    private @Nullable NodeReader childReader;
     private String key = ROOT;
     private String value = "";
     private boolean dir;
@@ -34,10 +34,10 @@ final class NodeReader {
     private @Nullable Instant expiration;
     private long ttlSeconds;
 
-    private NodeReader(KeySpace space, RequestedKey asked, @Nullable NodeReader above) {
+    private NodeReader(KeySpace space, RequestedKey asked, @Nullable NodeReader parent) {
         this.space = space;
         this.asked = asked;
-        this.above = above;
+        this.parent = parent;
     }
 
     /** Reads the node whose opening brace is the parser's current token, up to its closing brace. */
@@ -46,19 +46,20 @@ final class NodeReader {
         while (true) {
             JsonToken token = parser.nextToken();
             if (token == JsonToken.START_OBJECT) {
-                node = node.below();
+                node = node.childReader();
             } else if (token == JsonToken.END_OBJECT) {
                 Node read = node.build();
-                NodeReader above = node.above;
-                if (above == null) {
+                NodeReader parent = node.parent;
+                if (parent == null) {
                     return read;
                 }
-                above.child(read);
-                node = above;
+                parent.child(read);
+                node = parent;
             } else if (token == JsonToken.PROPERTY_NAME) {
                 readField(parser, node);
             } else if (token != JsonToken.END_ARRAY) {
-                throw new UnreadableResponseException("JSON with something that is not a node in \"nodes\": " + token);
+                throw new UnreadableResponseException(
+                        "JSON whose \"nodes\" contains an element that is not a node: " + token);
             }
         }
     }
@@ -68,7 +69,7 @@ final class NodeReader {
         JsonToken value = parser.nextToken();
         if (name.equals("nodes") && value != JsonToken.VALUE_NULL) {
             if (value != JsonToken.START_ARRAY) {
-                throw new UnreadableResponseException("JSON whose \"nodes\" is not a list but " + value);
+                throw new UnreadableResponseException("JSON whose \"nodes\" is " + value + " instead of a list");
             }
         } else {
             node.field(name, value, parser);
@@ -76,13 +77,13 @@ final class NodeReader {
     }
 
     /** The reader for the next child. Only one child is open at a time. */
-    private NodeReader below() {
-        NodeReader child = below == null ? new NodeReader(space, asked, this) : below;
-        below = child;
+    private NodeReader childReader() {
+        NodeReader child = childReader == null ? new NodeReader(space, asked, this) : childReader;
+        childReader = child;
         return child;
     }
 
-    /** Takes a field; names that this version does not know are skipped, whatever they hold. */
+    /** Reads one field. Unknown fields are skipped, whatever their type. */
     private void field(String name, JsonToken token, JsonParser parser) throws UnreadableResponseException {
         switch (name) {
             case "key" -> key = text(name, token, parser);
@@ -105,7 +106,7 @@ final class NodeReader {
 
     /** Returns the node, and prepares for the next one. */
     private Node build() throws UnreadableResponseException {
-        if (above == null) {
+        if (parent == null) {
             asked.requireNode(key);
         } else {
             asked.requireListed(key);
@@ -114,7 +115,7 @@ final class NodeReader {
             throw new UnreadableResponseException("JSON whose node " + ServerText.printable(key) + " has no "
                     + (modifiedIndex < 1 ? "modifiedIndex" : "createdIndex"));
         }
-        // A ttl of 0 is left out of the JSON, so its absence beside an expiration means 0.
+        // etcd omits a ttl of 0, so a node with an expiration but no ttl has a TTL of 0.
         Optional<Duration> ttl = expiration == null ? Optional.empty() : Optional.of(Duration.ofSeconds(ttlSeconds));
         Node node = new Node(
                 space.shown(key), value, dir, nodes, createdIndex, modifiedIndex, Optional.ofNullable(expiration), ttl);
@@ -134,17 +135,17 @@ final class NodeReader {
     }
 
     private static String text(String name, JsonToken token, JsonParser parser) throws UnreadableResponseException {
-        require(token == JsonToken.VALUE_STRING, name, "a text", token);
+        require(token == JsonToken.VALUE_STRING, name, "a string", token);
         return parser.getString();
     }
 
     private static long number(String name, JsonToken token, JsonParser parser) throws UnreadableResponseException {
-        require(token == JsonToken.VALUE_NUMBER_INT, name, "a whole number", token);
+        require(token == JsonToken.VALUE_NUMBER_INT, name, "an integer", token);
         return parser.getLongValue();
     }
 
     private static boolean bool(JsonToken token) throws UnreadableResponseException {
-        require(token == JsonToken.VALUE_TRUE || token == JsonToken.VALUE_FALSE, "dir", "true or false", token);
+        require(token == JsonToken.VALUE_TRUE || token == JsonToken.VALUE_FALSE, "dir", "a boolean", token);
         return token == JsonToken.VALUE_TRUE;
     }
 
@@ -153,14 +154,15 @@ final class NodeReader {
             return DateTimeFormatter.ISO_OFFSET_DATE_TIME.parse(text, Instant::from);
         } catch (DateTimeParseException notATime) {
             throw new UnreadableResponseException(
-                    "JSON whose \"expiration\" is not a time: " + ServerText.printable(text), notATime);
+                    "JSON whose \"expiration\" is not a timestamp: " + ServerText.printable(text), notATime);
         }
     }
 
     private static void require(boolean isRight, String name, String expected, JsonToken found)
             throws UnreadableResponseException {
         if (!isRight) {
-            throw new UnreadableResponseException("JSON whose \"" + name + "\" is not " + expected + " but " + found);
+            throw new UnreadableResponseException(
+                    "JSON whose \"" + name + "\" is " + found + " instead of " + expected);
         }
     }
 }

@@ -55,7 +55,7 @@ class KeysOperationsTest {
     void blankKey_isRefused_withTheFix(String key) {
         assertThatThrownBy(() -> KeySpace.ALL.pathOf(key))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("key is blank: \"" + key + "\"")
+                .hasMessageContaining("key must not be blank: \"" + key + "\"")
                 .hasMessageContaining("\"/foo\"");
     }
 
@@ -65,7 +65,7 @@ class KeysOperationsTest {
         assertThatThrownBy(() -> KeySpace.ALL.pathOf(key))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("\"" + key + "\"")
-                .hasMessageContaining("write the path without it");
+                .hasMessageContaining("must not contain the segment");
     }
 
     @Test // E6
@@ -151,10 +151,10 @@ class KeysOperationsTest {
     void valueForADirectoryOrRefresh_isRefused() {
         assertThatThrownBy(() -> set("/d", "v", SetOptions.dir()))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("a directory takes none");
+                .hasMessageContaining("must be empty for a directory");
         assertThatThrownBy(() -> set("/d", "v", SetOptions.refresh(Duration.ofSeconds(1))))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("a refresh takes none");
+                .hasMessageContaining("must be empty for a refresh");
     }
 
     private static String form(Request request) {
