@@ -21,6 +21,21 @@ record CommandLine(int members, int port, Optional<String> version, Optional<Pat
     static final String USAGE = "usage: bin/embedded-etcd [--members N] [--port P] [--version 3.4|3.5|3.6|3.7]"
             + " [--tls DIR [--client-cert-auth]]";
 
+    /** The output of {@code --help}. {@code bin/embedded-etcd} has a copy, so that it can print it without a build. */
+    static final String HELP = USAGE + "\n" + """
+            Runs an in-memory etcd cluster for tests on 127.0.0.1.
+            Prints "ready URL,URL,..." once all members are up, and runs until Ctrl-C or SIGTERM.
+              --members N         number of members (default: 1)
+              --port P            port of the first member; the others use P+1, P+2, ... (default: any free ports)
+              --version V         etcd version to emulate; 3.4 and 3.5 also serve the v2 API
+                                  (default: 3.6, but with the v2 API)
+              --tls DIR           serve HTTPS, and write ca.pem, client.pem and client-key.pem to DIR for clients;
+                                  fails if any of these files already exists
+              --client-cert-auth  require clients to present a certificate (only with --tls)
+              --help              print this help and exit
+            Exit status: 2 for invalid arguments, 1 if the cluster cannot start (for example, a port is in use).
+            """;
+
     /**
      * Parses the arguments.
      *

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
  * Runs an embedded cluster until the process gets SIGTERM: {@code bin/embedded-etcd [--members N] [--port P] [--version
  * V] [--tls DIR [--client-cert-auth]]}.
  *
- * <p>Prints {@code ready URL,URL,…} on one line when all members are ready. {@code --help} prints the usage.
+ * <p>Prints {@code ready URL,URL,…} on one line when all members are ready. {@code --help} explains the options.
  *
  * <p>With {@code --tls}, a new CA issues the members' certificates for localhost and 127.0.0.1. The command writes
  * {@code ca.pem}, {@code client.pem} and {@code client-key.pem} to the directory for clients to use, and fails if one
@@ -32,7 +32,7 @@ public final class EmbeddedEtcdCommand {
         PrintStream out = new PrintStream(System.out, true, StandardCharsets.UTF_8);
         PrintStream err = new PrintStream(System.err, true, StandardCharsets.UTF_8);
         if (List.of(args).contains("--help")) {
-            out.println(CommandLine.USAGE);
+            CommandLine.HELP.lines().forEach(out::println);
             return;
         }
         try {

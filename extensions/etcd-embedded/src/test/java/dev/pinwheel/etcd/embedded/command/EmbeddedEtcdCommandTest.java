@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.embedded.Waits;
 import dev.pinwheel.etcd.testing.Ports;
+import dev.pinwheel.etcd.testing.Project;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -13,10 +14,13 @@ import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,14 +49,30 @@ final class EmbeddedEtcdCommandTest {
     }
 
     @Test
-    void help_printsTheUsage() throws Exception {
+    void help_explainsEveryOption_andMatchesTheScript() throws Exception {
         Process process = run("--help");
         try (BufferedReader output = process.inputReader(StandardCharsets.UTF_8)) {
-            assertThat(output.readLine()).startsWith("usage: bin/embedded-etcd [--members N]");
+            List<String> help = output.lines().toList();
+
+            assertThat(help.get(0)).startsWith("usage: bin/embedded-etcd [--members N]");
+            assertThat(Pattern.compile("--[a-z-]+").matcher(help.get(0)).results().map(MatchResult::group))
+                    .allSatisfy(option -> assertThat(help)
+                            .as("the description of %s", option)
+                            .anyMatch(line -> line.matches(" +" + option + "( [A-Z]+)? {2,}\\w.+")));
+            assertThat(help).isEqualTo(scriptHelp());
             assertThat(process.waitFor()).isZero();
         } finally {
             process.destroyForcibly();
         }
+    }
+
+    /** Returns the comment at the top of the script, which is what its {@code --help} prints. */
+    private static List<String> scriptHelp() throws IOException {
+        return Files.readAllLines(Project.file("bin/embedded-etcd")).stream()
+                .skip(1)
+                .takeWhile(line -> line.startsWith("# "))
+                .map(line -> line.substring(2))
+                .toList();
     }
 
     @Test
