@@ -117,7 +117,7 @@ public final class EmbeddedEtcd implements AutoCloseable {
                     .filter(known -> known.minor().equals(minor))
                     .findFirst()
                     .orElseThrow(
-                            () -> new IllegalArgumentException("version is " + minor + "; give 3.4, 3.5, 3.6 or 3.7")));
+                            () -> new IllegalArgumentException("version must be 3.4, 3.5, 3.6 or 3.7: \"" + minor + "\"")));
             return this;
         }
 
@@ -141,7 +141,7 @@ public final class EmbeddedEtcd implements AutoCloseable {
         public Builder members(int count) {
             if (count < 1) {
                 throw new IllegalArgumentException(
-                        "members must be at least 1 but is " + count + "; use 1 or 3 for most tests");
+                        "members must be at least 1: " + count + ". Use 1 or 3 for most tests");
             }
             members = count;
             return this;
@@ -156,7 +156,7 @@ public final class EmbeddedEtcd implements AutoCloseable {
         public Builder port(int first) {
             if (first < 0 || first > 65_535) {
                 throw new IllegalArgumentException(
-                        "port is " + first + "; give one from 1 to 65535, or 0 for ports that are free");
+                        "port must be between 0 and 65535: " + first + ". Use 0 to pick free ports");
             }
             firstPort = first;
             return this;
@@ -216,7 +216,7 @@ public final class EmbeddedEtcd implements AutoCloseable {
         public Builder followerLag(Duration lag) {
             if (lag.isNegative()) {
                 throw new IllegalArgumentException(
-                        "followerLag is " + lag + "; give zero to switch it off, or a longer duration");
+                        "followerLag must not be negative: " + lag + ". Use zero to disable it");
             }
             followerLag = capped(lag);
             return this;
@@ -271,7 +271,7 @@ public final class EmbeddedEtcd implements AutoCloseable {
 
         private static Duration positive(String option, Duration timeout) {
             if (timeout.isZero() || timeout.isNegative()) {
-                throw new IllegalArgumentException(option + " is " + timeout + "; give a duration of more than zero");
+                throw new IllegalArgumentException(option + " must be positive: " + timeout);
             }
             return capped(timeout);
         }
@@ -316,7 +316,7 @@ public final class EmbeddedEtcd implements AutoCloseable {
                 .filter(member -> member.uri().equals(endpoint))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException(
-                        "no member has the endpoint " + endpoint + "; use one of " + endpoints()));
+                        "no member has the endpoint " + endpoint + ". Use one of " + endpoints()));
     }
 
     /** Returns the API for injecting faults into this cluster. */
@@ -411,7 +411,7 @@ public final class EmbeddedEtcd implements AutoCloseable {
 
     private long idOf(EmbeddedMember member) {
         if (!members().contains(member)) {
-            throw new IllegalArgumentException(member + " belongs to another cluster; use one of " + members());
+            throw new IllegalArgumentException(member + " belongs to another cluster. Use one of " + members());
         }
         return member.id();
     }

@@ -71,7 +71,7 @@ final class EmbeddedMembers {
                 .filter(member -> !member.hasStarted())
                 .findFirst()
                 .orElseThrow(() -> new IllegalStateException(
-                        "no member waits for its start; let a client add one first, for example as a learner"));
+                        "no member is waiting to start. Add one through a client first, for example as a learner"));
         PortReservation port = PortReservation.several(1, 0).get(0);
         Member started = v3.members().start(waiting.id(), name(all.size()), urls(port, tls));
         v3.replication().join(started.id());

@@ -54,7 +54,7 @@ public final class Faults {
      */
     public Plan next(int count) {
         if (count < 1) {
-            throw new IllegalArgumentException("count is " + count + "; give at least 1, or use always()");
+            throw new IllegalArgumentException("count must be at least 1: " + count + ". Use always() for no limit");
         }
         return new Plan(new FaultTarget(OptionalInt.of(count), Optional.empty(), Requests.any()));
     }
@@ -115,11 +115,11 @@ public final class Faults {
         public Plan on(EmbeddedMember member) {
             if (!members.contains(member)) {
                 throw new IllegalArgumentException(
-                        "member " + member + " belongs to another cluster; use one of " + members);
+                        "member " + member + " belongs to another cluster. Use one of " + members);
             }
             if (member.isClosed()) {
                 throw new IllegalArgumentException(
-                        "member " + member + " has been removed or closed, and receives nothing any more");
+                        "member " + member + " has been removed or closed, so it no longer receives requests");
             }
             return new Plan(new FaultTarget(target.count(), Optional.of(member.name()), target.requests()));
         }
@@ -138,12 +138,11 @@ public final class Faults {
         public Injection inject(Fault fault) {
             if (fault instanceof Fault.OfConnection && target.requests() != Requests.any()) {
                 throw new IllegalArgumentException(
-                        fault + " applies before there is a request; remove matching(" + target.requests() + ")");
+                        fault + " applies to connections, not requests. Remove matching(" + target.requests() + ")");
             }
             if (fault instanceof Fault.Refuse && target.count().isPresent()) {
                 throw new IllegalArgumentException(
-                        "the member does not learn of connections that are refused, and cannot count them; use always()"
-                                + " and cancel(), or resetOnConnect()");
+                        "refuse() cannot be combined with next(), because a member never sees refused connections." + " Use always() and cancel(), or resetOnConnect()");
             }
             return activeFaults.add(target, fault);
         }

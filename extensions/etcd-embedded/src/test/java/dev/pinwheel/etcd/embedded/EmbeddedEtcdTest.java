@@ -28,7 +28,7 @@ final class EmbeddedEtcdTest {
     void start_withoutMembers_fails(int members) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> EmbeddedEtcd.start(members))
-                .withMessage("members must be at least 1 but is " + members + "; use 1 or 3 for most tests");
+                .withMessage("members must be at least 1: " + members + ". Use 1 or 3 for most tests");
     }
 
     @Test
@@ -56,7 +56,7 @@ final class EmbeddedEtcdTest {
         try (EmbeddedEtcd etcd = EmbeddedEtcd.start(1)) {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> etcd.member(URI.create("http://127.0.0.1:1")))
-                    .withMessageContaining("http://127.0.0.1:1; use one of " + etcd.endpoints());
+                    .withMessageContaining("http://127.0.0.1:1. Use one of " + etcd.endpoints());
         }
     }
 
@@ -175,8 +175,8 @@ final class EmbeddedEtcdTest {
 
             assertThatThrownBy(() -> EmbeddedEtcd.builder().port(port).start())
                     .isInstanceOf(UncheckedIOException.class)
-                    .hasMessageContaining("port " + port + " cannot be bound")
-                    .hasMessageContaining("choose another");
+                    .hasMessageContaining("cannot bind port " + port + ": ")
+                    .hasMessageContaining("Choose another port");
         }
     }
 

@@ -84,8 +84,8 @@ final class EmbeddedMemberTest {
         member.pause();
         assertThatIllegalStateException()
                 .isThrownBy(member::resetConnections)
-                .withMessage("cannot reset the connections of member m2: it is paused;"
-                        + " call resume() or restart() first");
+                .withMessage("cannot reset the connections of member m2: it is paused."
+                        + " Call resume() or restart() first");
     }
 
     @Test
@@ -268,7 +268,7 @@ final class EmbeddedMemberTest {
 
         assertThatIllegalStateException()
                 .isThrownBy(member::restart)
-                .withMessage("cannot restart member m2: it is paused; call resume() to let it go on, or kill() first");
+                .withMessage("cannot restart member m2: it is paused. Call resume() instead, or call kill() first");
     }
 
     @Test
@@ -277,10 +277,10 @@ final class EmbeddedMemberTest {
 
         assertThatIllegalStateException()
                 .isThrownBy(member::pause)
-                .withMessage("cannot pause member m2: it is killed; call restart() first");
+                .withMessage("cannot pause member m2: it is killed. Call restart() first");
         assertThatIllegalStateException()
                 .isThrownBy(member::resume)
-                .withMessage("cannot resume member m2: it is killed; call restart() first");
+                .withMessage("cannot resume member m2: it is killed. Call restart() first");
     }
 
     @Test
@@ -289,7 +289,7 @@ final class EmbeddedMemberTest {
 
         assertThatIllegalStateException()
                 .isThrownBy(member::pause)
-                .withMessage("cannot pause member m2: it is ending; call kill() and then restart()");
+                .withMessage("cannot pause member m2: it is ending. Call kill() and then restart()");
 
         member.kill();
         member.restart();
@@ -303,7 +303,7 @@ final class EmbeddedMemberTest {
 
         assertThatIllegalStateException()
                 .isThrownBy(member::restart)
-                .withMessage("cannot restart member m2: it is closed; start another cluster");
+                .withMessage("cannot restart member m2: it is closed. Start a new cluster");
         assertThatIllegalStateException().isThrownBy(member::pause);
         assertThatIllegalStateException().isThrownBy(member::resume);
     }

@@ -337,7 +337,7 @@ final class FaultsTest {
     void next_needsAPositiveCount(int count) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> faults.next(count))
-                .withMessage("count is " + count + "; give at least 1, or use always()");
+                .withMessage("count must be at least 1: " + count + ". Use always() for no limit");
     }
 
     @Test
@@ -363,10 +363,10 @@ final class FaultsTest {
 
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> matching.inject(Fault.resetOnConnect()))
-                .withMessageContaining("remove matching(method PUT)");
+                .withMessageContaining("Remove matching(method PUT)");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> faults.next(1).inject(Fault.refuse()))
-                .withMessageContaining("use always()");
+                .withMessageContaining("Use always()");
     }
 
     @Test

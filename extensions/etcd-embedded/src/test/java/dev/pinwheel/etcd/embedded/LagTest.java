@@ -228,8 +228,8 @@ final class LagTest {
     void snapshot_ofLeader_fails() {
         assertThatIllegalStateException()
                 .isThrownBy(leader::catchUpFromSnapshot)
-                .withMessage("member m1 cannot get a snapshot: it does not run, leads itself, or reaches no leader;"
-                        + " see to that first");
+                .withMessage("member m1 cannot catch up from a snapshot: it is not running, is the leader,"
+                        + " or cannot reach a leader");
     }
 
     @Test

@@ -64,8 +64,8 @@ final class LeaderLossTest {
 
         assertThatIllegalStateException()
                 .isThrownBy(follower::becomeLeader)
-                .withMessage("member m2 cannot lead: it does not run or reaches no majority;"
-                        + " restart(), resume() or heal() first");
+                .withMessage("member m2 cannot become the leader: it is not running or has no quorum."
+                        + " Call restart(), resume() or heal() first");
     }
 
     @Test
@@ -189,9 +189,9 @@ final class LeaderLossTest {
     void timeouts_mustBePositive() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> EmbeddedEtcd.builder().requestTimeout(Duration.ZERO))
-                .withMessage("requestTimeout is PT0S; give a duration of more than zero");
+                .withMessage("requestTimeout must be positive: PT0S");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> EmbeddedEtcd.builder().electionTimeout(Duration.ofMillis(-1)))
-                .withMessage("electionTimeout is PT-0.001S; give a duration of more than zero");
+                .withMessage("electionTimeout must be positive: PT-0.001S");
     }
 }

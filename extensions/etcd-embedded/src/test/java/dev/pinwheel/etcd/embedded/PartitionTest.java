@@ -255,7 +255,7 @@ final class PartitionTest {
         try (EmbeddedEtcd other = EmbeddedEtcd.start(1)) {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> etcd.isolate(other.members().get(0)))
-                    .withMessageContaining("belongs to another cluster; use one of");
+                    .withMessageContaining("belongs to another cluster. Use one of");
         }
     }
 }

@@ -33,7 +33,7 @@ final class VersionTest {
     void unknownVersion_isRefused() {
         assertThatThrownBy(() -> EmbeddedEtcd.builder().version("3.3"))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("version is 3.3; give 3.4, 3.5, 3.6 or 3.7");
+                .hasMessage("version must be 3.4, 3.5, 3.6 or 3.7: \"3.3\"");
     }
 
     private HttpResponse<String> ask(EmbeddedEtcd etcd, String path) throws IOException, InterruptedException {

@@ -20,7 +20,7 @@ public final class CommonName {
                     .map(name -> name.getValue().toString())
                     .reduce((earlier, later) -> later);
         } catch (InvalidNameException impossible) {
-            throw new IllegalStateException("the JDK cannot read its own form of a name", impossible);
+            throw new IllegalStateException("failed to parse the certificate's subject name", impossible);
         }
     }
 }

@@ -38,7 +38,7 @@ public final class Password {
             byte[] bytes = secret.getBytes(StandardCharsets.UTF_8);
             return sha.digest(Arrays.copyOf(bytes, Math.min(bytes.length, SIGNIFICANT_BYTES)));
         } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException("every JDK has SHA-256", impossible);
+            throw new IllegalStateException("SHA-256 is not available", impossible);
         }
     }
 }

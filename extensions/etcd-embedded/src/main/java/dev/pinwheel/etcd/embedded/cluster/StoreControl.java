@@ -72,7 +72,6 @@ public final class StoreControl {
                 .leader()
                 .filter(leader -> !leader.holdsBack())
                 .orElseThrow(() -> new IllegalStateException("cannot " + action
-                        + ": the cluster has no leader that applies writes; wait until leader() is present, or call"
-                        + " catchUp() of the leader"));
+                        + ": the cluster has no leader, or its leader is held back. Wait until leader() is present," + " or call catchUp() on the leader"));
     }
 }

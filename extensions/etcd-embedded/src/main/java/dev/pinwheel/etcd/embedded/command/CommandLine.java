@@ -47,7 +47,7 @@ record CommandLine(int members, int port, Optional<String> version, Optional<Pat
             line = line.with(rest.next(), rest);
         }
         if (line.authenticatesClients() && line.tls().isEmpty()) {
-            throw new IllegalArgumentException("option --client-cert-auth needs --tls\n" + USAGE);
+            throw new IllegalArgumentException("option --client-cert-auth requires --tls\n" + USAGE);
         }
         return line;
     }
@@ -90,7 +90,7 @@ record CommandLine(int members, int port, Optional<String> version, Optional<Pat
             return Integer.parseInt(text);
         } catch (NumberFormatException notANumber) {
             throw new IllegalArgumentException(
-                    "option " + option + " has the value " + text + ", which is not a number\n" + USAGE, notANumber);
+                    "option " + option + " must be a number: \"" + text + "\"\n" + USAGE, notANumber);
         }
     }
 
@@ -100,13 +100,13 @@ record CommandLine(int members, int port, Optional<String> version, Optional<Pat
             return Path.of(text);
         } catch (InvalidPathException notAPath) {
             throw new IllegalArgumentException(
-                    "option " + option + " has the value " + text + ", which is not a path\n" + USAGE, notAPath);
+                    "option " + option + " must be a valid path: \"" + text + "\"\n" + USAGE, notAPath);
         }
     }
 
     private static String value(String option, Iterator<String> rest) {
         if (!rest.hasNext()) {
-            throw new IllegalArgumentException("option " + option + " has no value\n" + USAGE);
+            throw new IllegalArgumentException("option " + option + " requires a value\n" + USAGE);
         }
         return rest.next();
     }

@@ -34,7 +34,7 @@ public final class RequestRecord {
     /** Returns a record that is in no journal. */
     public static RequestRecord unrecorded() {
         return new RequestRecord(0, 0, () -> {
-            throw new IllegalStateException("no member has received this request");
+            throw new IllegalStateException("this request was not recorded");
         });
     }
 

@@ -132,7 +132,7 @@ public final class CertificateAuthority implements OldServerTlsSource {
             return creation.run();
         } catch (GeneralSecurityException | IOException missing) {
             throw new IllegalStateException(
-                    "this JDK cannot make certificates; use one with the modules java.base and jdk.crypto.ec", missing);
+                    "cannot create certificates. Use a JDK that includes the java.base and jdk.crypto.ec modules", missing);
         }
     }
 }

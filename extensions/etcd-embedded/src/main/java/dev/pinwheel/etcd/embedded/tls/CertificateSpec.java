@@ -65,7 +65,7 @@ public final class CertificateSpec {
      */
     public static CertificateSpec client(String commonName) {
         if (commonName.isBlank()) {
-            throw new IllegalArgumentException("commonName is blank; give the client a name");
+            throw new IllegalArgumentException("commonName must not be blank");
         }
         return new CertificateSpec(Purpose.CLIENT, commonName, List.of(), DAY.negated(), YEAR);
     }

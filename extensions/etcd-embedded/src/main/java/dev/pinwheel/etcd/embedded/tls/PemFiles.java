@@ -43,7 +43,7 @@ public record PemFiles(Path authority, Path certificate, Path privateKey) {
         } catch (FileAlreadyExistsException there) {
             delete(written);
             throw new UncheckedIOException(
-                    there.getFile() + " exists and is not overwritten; remove it, or choose another directory", there);
+                    there.getFile() + " already exists. Remove it or choose another directory", there);
         } catch (IOException failure) {
             delete(written);
             throw new UncheckedIOException("cannot write certificates to " + directory + ": " + failure, failure);

@@ -120,7 +120,7 @@ final class EmbeddedEtcdCommandTest {
         }
         assertThatThrownBy(() -> CommandLine.parse(arguments).start())
                 .isInstanceOf(UncheckedIOException.class)
-                .hasMessageContaining("ca.pem exists and is not overwritten");
+                .hasMessageContaining("ca.pem already exists");
     }
 
     @Test
@@ -137,12 +137,12 @@ final class EmbeddedEtcdCommandTest {
             delimiter = '|',
             value = {
                 "--halp | unknown option --halp",
-                "--members | option --members has no value",
-                "--members many | which is not a number",
-                "--members 0 | members must be at least 1 but is 0",
-                "--port 65536 | port is 65536; give one from 1 to 65535",
-                "--tls | option --tls has no value",
-                "--client-cert-auth | option --client-cert-auth needs --tls",
+                "--members | option --members requires a value",
+                "--members many | option --members must be a number: \"many\"",
+                "--members 0 | members must be at least 1: 0",
+                "--port 65536 | port must be between 0 and 65535: 65536",
+                "--tls | option --tls requires a value",
+                "--client-cert-auth | option --client-cert-auth requires --tls",
             })
     void wrongCommandLine_isRefusedWithAReason(String args, String message) {
         assertThatThrownBy(() -> CommandLine.parse(args.split(" ", -1)).start())

@@ -8,6 +8,6 @@ final class NoQuorumException extends Exception {
     private static final long serialVersionUID = 1;
 
     NoQuorumException() {
-        super("no majority of the members, or no leader", null, false, false);
+        super("no quorum or no leader", null, false, false);
     }
 }

@@ -51,7 +51,7 @@ final class RangePieces implements Iterator<Content> {
     @Override
     public Content next() {
         if (!hasNext) {
-            throw new NoSuchElementException("the last piece was sent");
+            throw new NoSuchElementException("no more RangeStream messages");
         }
         List<KeyValue> all = result.keyValues();
         List<KeyValue> piece = all.subList(sent, Math.min(all.size(), sent + entries));

@@ -67,7 +67,7 @@ public final class Membership {
         synchronized (lock) {
             Member started = Optional.ofNullable(members.get(id))
                     .orElseThrow(
-                            () -> new IllegalStateException("a client has removed the member " + Long.toHexString(id)))
+                            () -> new IllegalStateException("cannot start member " + Long.toHexString(id) + ": a client removed it"))
                     .startedAs(name, clientUrls);
             members.put(id, started);
             return started;

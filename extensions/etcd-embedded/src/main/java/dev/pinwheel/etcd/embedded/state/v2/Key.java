@@ -12,7 +12,7 @@ public record Key(String path) {
     public Key {
         if (!path.startsWith("/") || path.contains("//") || (path.endsWith("/") && path.length() > 1)) {
             throw new IllegalArgumentException(
-                    "path is not clean: \"" + path + "\"; write it as /a/b, without empty segments");
+                    "path must be absolute and have no empty segments, like /a/b: \"" + path + "\"");
         }
     }
 

@@ -136,7 +136,7 @@ public final class Store {
             tree.remove(entry);
         } catch (KeysException impossible) {
             throw new IllegalStateException(
-                    "the queue holds a node that the tree does not: " + entry.key(), impossible);
+                    "expired node is missing from the tree: " + entry.key(), impossible);
         }
     }
 }

@@ -112,7 +112,7 @@ public final class ServerExchange {
 
     private void requireFirst() {
         if (!responded.compareAndSet(false, true)) {
-            throw new IllegalStateException("there is a response already: " + request);
+            throw new IllegalStateException("already responded to " + request);
         }
     }
 }
