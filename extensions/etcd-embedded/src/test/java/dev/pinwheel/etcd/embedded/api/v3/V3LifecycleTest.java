@@ -131,6 +131,25 @@ final class V3LifecycleTest {
         assertThat(etcd.leader()).contains(learner);
     }
 
+    @Test
+    void leaderShutsDown_learnerIsNextInLine_handsOverToAVoter() throws IOException {
+        try (EmbeddedEtcd grown = EmbeddedEtcd.start(1)) {
+            EmbeddedMember leader = grown.members().get(0);
+            V3Client client = new V3Client(leader.uri());
+            client.call(
+                    "etcdserverpb.Cluster/MemberAdd",
+                    request -> request.item(1, "http://127.0.0.1:1").flag(2, true));
+            grown.startAdded();
+            client.call("etcdserverpb.Cluster/MemberAdd", request -> request.item(1, "http://127.0.0.1:2"));
+            EmbeddedMember voter = grown.startAdded();
+            leader.becomeLeader();
+
+            leader.shutDown();
+
+            assertThat(grown.leader()).contains(voter);
+        }
+    }
+
     private V3Client.Answer promote(long id) throws IOException {
         return first.call("etcdserverpb.Cluster/MemberPromote", request -> request.number(1, id));
     }
