@@ -1,9 +1,9 @@
 /**
- * An etcd cluster in memory, over real gRPC and HTTP, for tests.
+ * An in-memory etcd cluster for tests, served over real gRPC and HTTP.
  *
  * <p>Needs only the JDK. Start with {@link dev.pinwheel.etcd.embedded.EmbeddedEtcd#start(int)}.
  */
-@SuppressWarnings("module") // The certification suite, which uses the server, is compiled later.
+@SuppressWarnings("module") // The qualified exports name the TCK module, which is compiled after this one.
 module dev.pinwheel.etcd.embedded {
     requires java.naming;
     requires static org.junit.jupiter.api; // Only for tests that use the extension.

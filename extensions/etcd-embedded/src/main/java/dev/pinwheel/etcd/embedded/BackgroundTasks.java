@@ -8,9 +8,9 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor.DiscardPolicy;
 import java.util.concurrent.TimeUnit;
 
-/** Runs the tasks that no request triggers: expirations, elections, and the end of removed members. */
+/** Runs the cluster's background work: expiring keys and leases, holding elections, and stopping removed members. */
 final class BackgroundTasks implements Scheduler, AutoCloseable {
-    // As often as etcd's leader removes expired nodes.
+    // Matches how often etcd's leader removes expired nodes.
     private static final Duration PERIOD = Duration.ofMillis(500);
     private static final long JOIN_TIMEOUT_MILLIS = 10_000;
 
@@ -34,18 +34,18 @@ final class BackgroundTasks implements Scheduler, AutoCloseable {
         executor.scheduleWithFixedDelay(task, PERIOD.toMillis(), PERIOD.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /** Runs a task once, after the member has sent the response to the current request. */
+    /** Runs a task once after a short delay, which gives the member time to respond to the current request first. */
     void soon(Runnable task) {
         schedule(PERIOD, task);
     }
 
-    /** Waits until the thread has ended. */
+    /** Cancels the pending tasks and waits up to 10 seconds for the thread to exit. */
     @Override
     public void close() {
         executor.shutdown();
         try {
             for (Thread thread : threads) {
-                // awaitTermination() can return before the thread has ended.
+                // Join the thread, because awaitTermination() can return before it has exited.
                 thread.join(JOIN_TIMEOUT_MILLIS);
             }
         } catch (InterruptedException interrupted) {

@@ -276,7 +276,7 @@ public final class EmbeddedEtcd implements AutoCloseable {
             return capped(timeout);
         }
 
-        /** Caps a duration at 100 years, so that it can be doubled and added to a clock in nanoseconds. */
+        /** Caps a duration at 100 years, so that doubling it or adding it to a nanosecond clock cannot overflow. */
         private static Duration capped(Duration time) {
             Duration max = Duration.ofDays(36_500);
             return time.compareTo(max) < 0 ? time : max;

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** The members of a cluster that have a server, in the order of their names. Thread-safe. */
+/** The members that have been given a server, in the order m1, m2 and so on. Thread-safe. */
 final class EmbeddedMembers {
     private static final long FIRST_ID = 0x1d_0f_ae_3b_e0_00_01L;
 
@@ -40,13 +40,13 @@ final class EmbeddedMembers {
         this.tasks = tasks;
     }
 
-    /** Describes a member of a new cluster. */
+    /** Returns the membership entry for a founder: one of the cluster's initial members. */
     static Member founder(int index, PortReservation port, Optional<ServerTls> tls) {
         List<String> urls = urls(port, tls);
         return new Member(FIRST_ID + index, name(index), urls, urls);
     }
 
-    /** Returns a list that always contains all members. */
+    /** Returns a live, unmodifiable view of the members. */
     List<EmbeddedMember> all() {
         return Collections.unmodifiableList(all);
     }
@@ -65,7 +65,7 @@ final class EmbeddedMembers {
         return added;
     }
 
-    /** Starts a member that a client has added, and gives it the data of the others. */
+    /** Starts a member that a client has added, and replicates the cluster's data to it. */
     EmbeddedMember startAdded() {
         Member waiting = v3.members().all().stream()
                 .filter(member -> !member.hasStarted())

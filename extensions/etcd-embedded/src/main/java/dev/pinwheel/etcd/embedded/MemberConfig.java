@@ -16,7 +16,10 @@ import java.util.Optional;
 /** The configuration of one member's HTTP server. Without TLS, the server uses cleartext. */
 record MemberConfig(
         String name, Optional<ServerTls> tls, RequestJournal journal, ActiveFaults faults, V2Api v2, V3Api v3) {
-    /** More than the limit for forms, so that the keys API can respond with etcd's error. */
+    /**
+     * The request body limit. It exceeds the form size limit, so that an oversized form reaches the keys API and gets
+     * etcd's error.
+     */
     private static final int MAX_BODY = 64 * (1 << 20);
 
     /** Starts the member's server. */

@@ -18,13 +18,13 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BooleanSupplier;
 
 /**
- * The faults of {@link Faults#random}. Thread-safe.
+ * Implements {@link Faults#random}. Thread-safe.
  *
- * <p>The monitor keeps a member from being killed after {@link #cancel}. The members' threads must not take it, because
- * killing a member waits for its thread.
+ * <p>Synchronizing on this object ensures that no member is killed after {@link #cancel}. A member's server thread must
+ * never take this lock: killing a member joins that thread while holding the lock, which would deadlock.
  */
 final class RandomFaults implements Injection {
-    /** Rare enough that a repeated call usually succeeds. */
+    /** On average, one in this many requests is lost, which is rare enough that a retry usually succeeds. */
     private static final int REQUESTS_PER_LOSS = 20;
 
     private static final int MAX_MILLIS_BETWEEN_RESTARTS = 2_000;
@@ -47,7 +47,8 @@ final class RandomFaults implements Injection {
         this.members = members;
         this.scheduler = scheduler;
         this.hasLeader = hasLeader;
-        SplittableRandom seeds = new SplittableRandom(seed); // Random begins alike for seeds such as 1, 2 and 3.
+        // Scramble the seed, because Random's first values are similar for nearby seeds such as 1, 2 and 3.
+        SplittableRandom seeds = new SplittableRandom(seed);
         this.forRequests = new Random(seeds.nextLong());
         this.forRestarts = new Random(seeds.nextLong());
     }

@@ -11,7 +11,7 @@ import javax.naming.ldap.Rdn;
 public final class CommonName {
     private CommonName() {}
 
-    /** Returns the last common name, like etcd; empty if there is none. */
+    /** Returns the subject's common name, if any. Like etcd, uses the last one if there are several. */
     public static Optional<String> of(X509Certificate certificate) {
         try {
             List<Rdn> names = new LdapName(certificate.getSubjectX500Principal().getName()).getRdns();

@@ -6,12 +6,12 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.UUID;
 
-/** A salted digest of a password. It is fast, because it protects only test data. */
+/** A salted password hash. A fast hash is good enough, because it only protects test data. */
 public final class Password {
-    // bcrypt, which etcd uses, ignores the following bytes.
+    // etcd uses bcrypt, which ignores everything after the first 72 bytes.
     private static final int SIGNIFICANT_BYTES = 72;
 
-    /** That of a user who cannot log in: no text is this password. */
+    /** Matches no input, so a user with this password cannot log in. */
     public static final Password NONE = new Password("", new byte[0]);
 
     private final String salt;

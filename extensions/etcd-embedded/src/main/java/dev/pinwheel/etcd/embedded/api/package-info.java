@@ -1,4 +1,4 @@
-/** The credentials that the v2 API and the v3 API share. */
+/** Credential handling shared by the v2 and v3 APIs. */
 @NullMarked
 package dev.pinwheel.etcd.embedded.api;
 

@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.embedded.cluster;
 
-/** Has a listener for news. */
+/** A source of watch events that can notify its listener when there is something to read. */
 interface Announcer {
 
     /** Calls the listener. The caller must not hold the cluster's lock. */

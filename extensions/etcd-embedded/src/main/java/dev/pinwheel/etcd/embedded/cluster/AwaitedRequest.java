@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 record AwaitedRequest<R>(StoreRequest<R> request, CompletableFuture<Applied<R>> response) {
 
     /**
-     * Applies the request. When the lock is free, passes the result to {@code onApplied} and then completes the
-     * response.
+     * Applies the request. After the cluster's lock is released, passes the result to {@code onApplied} and then
+     * completes the response.
      */
     void applyTo(
             V3State state, long raftIndex, long raftTerm, Consumer<Applied<?>> onApplied, Notifications notifications) {

@@ -22,12 +22,15 @@ sealed interface Command {
      */
     record Execute(Operation operation, Instant now, Consumer<OperationResult> onApplied) implements Command {}
 
-    /** Removes the nodes that have expired by the clock of the leader. Takes no index of the raft log. */
+    /** Removes the v2 nodes that have expired according to the leader's clock. Does not consume a Raft index. */
     record Expire(Instant now) implements Command {}
 
-    /** Changes without an operation of the store: started members, and changes of users, roles and members. */
+    /**
+     * Consumes {@code count} indexes for changes that are not key operations: member starts, and changes to users,
+     * roles and members.
+     */
     record InternalChanges(int count) implements Command {}
 
-    /** The first entry of a new leader. Takes an index of the raft log, but none of the store. */
+    /** A new leader's first entry. Consumes a Raft index, but no store index. */
     record NewLeader() implements Command {}
 }

@@ -7,7 +7,7 @@ import java.util.Queue;
 import java.util.concurrent.ArrayBlockingQueue;
 
 /**
- * The events of one watch. Like etcd, ends the watch without notice when the queue is full.
+ * Buffers the events of one v2 watch. As in etcd, the watch is silently dropped if the queue overflows.
  *
  * <p>Thread-safe, but only one thread at a time may take events.
  */
@@ -24,8 +24,8 @@ public final class EventQueue implements Announcer {
     }
 
     /**
-     * Sets the listener for new events. Calls it at once if there are events, and without a lock. It may get calls
-     * without an event.
+     * Sets the listener for new events, and calls it immediately if any are queued. The listener is called without
+     * holding a lock, and must tolerate spurious calls.
      */
     public void onEvents(Runnable newListener) {
         listener = newListener;

@@ -3,7 +3,7 @@ package dev.pinwheel.etcd.embedded.cluster;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The requests of a member that wait for a leader. Guarded by the cluster's lock. */
+/** A member's requests that are waiting for a leader. Guarded by the cluster's lock. */
 final class LeaderQueue {
     private final LeaderView view;
     private final List<Waiting> waiting = new ArrayList<>();

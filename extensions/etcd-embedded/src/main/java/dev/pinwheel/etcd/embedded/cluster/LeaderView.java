@@ -37,7 +37,7 @@ final class LeaderView {
         return reportedLeader;
     }
 
-    /** Returns whether the term is new. The old leader then leads no more. */
+    /** Adopts {@code newTerm} and forgets the old leader if the term is newer. Returns whether it was. */
     boolean observeTerm(long newTerm) {
         boolean isNew = newTerm > term;
         if (isNew) {
@@ -58,7 +58,10 @@ final class LeaderView {
         report(newLeader);
     }
 
-    /** Records that the leader is unreachable. After the election timeout, the member knows no leader. */
+    /**
+     * Records that the leader is unreachable. Once that has lasted for the election timeout, the member forgets the
+     * leader.
+     */
     void missLeader(long now, long electionTimeout) {
         if (missedSince.isEmpty()) {
             missedSince = OptionalLong.of(now);
@@ -69,14 +72,14 @@ final class LeaderView {
         }
     }
 
-    /** Returns when the election timeout ends; empty while the leader is reachable. */
+    /** Returns when the election timeout expires, or empty if the leader is reachable or already forgotten. */
     OptionalLong deadline(long electionTimeout) {
         return leader.isPresent() && missedSince.isPresent()
                 ? OptionalLong.of(missedSince.getAsLong() + electionTimeout)
                 : OptionalLong.empty();
     }
 
-    /** Restarts the election timeout, because a paused process does not notice the time. */
+    /** Resets the election timer, because time spent paused does not count towards the timeout. */
     void resume() {
         missedSince = OptionalLong.empty();
     }

@@ -12,7 +12,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/** When the leases expire. All members keep this, but only that of the leader counts. */
+/** Tracks when leases expire. Every member has these timers, but only the leader's are used. */
 final class LeaseTimers {
     private final Map<Long, Timer> byLease = new HashMap<>();
     private final NavigableSet<Timer> byEnd = new TreeSet<>(Comparator.comparing(Timer::end)
@@ -20,7 +20,7 @@ final class LeaseTimers {
 
     private record Timer(Instant end, Lease lease) {}
 
-    /** Restarts the time to live of a lease. */
+    /** Starts or restarts a lease's timer with its full TTL. */
     void start(Lease lease, Instant now) {
         stop(lease.id());
         Timer timer = new Timer(now.plusSeconds(lease.ttl()), lease);
@@ -32,14 +32,14 @@ final class LeaseTimers {
         Optional.ofNullable(byLease.remove(lease)).ifPresent(byEnd::remove);
     }
 
-    /** Restarts the time to live of all leases, as a new leader does. */
+    /** Resets every lease to its full TTL, as a new leader does. */
     void restart(List<Lease> leases, Instant now) {
         byLease.clear();
         byEnd.clear();
         leases.forEach(lease -> start(lease, now));
     }
 
-    /** Renews a lease, and returns it; empty if it does not exist or has expired. */
+    /** Renews and returns a lease. Returns empty if it does not exist or {@link #takeExpired} has removed it. */
     Optional<Lease> renew(long lease, Instant now) {
         Optional<Lease> renewed = Optional.ofNullable(byLease.get(lease)).map(Timer::lease);
         renewed.ifPresent(existing -> start(existing, now));

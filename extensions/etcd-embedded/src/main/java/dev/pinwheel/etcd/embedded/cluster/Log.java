@@ -4,9 +4,9 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** The commands that the members have agreed on, in their order. The first position is 1. */
+/** The committed commands, in order. Positions start at 1. */
 final class Log {
-    // etcd then makes a snapshot and removes older entries.
+    // After this many entries, etcd takes a snapshot and discards the older ones.
     private static final int MAX_SIZE = 100_000;
 
     private final Map<Long, Command> commands = new HashMap<>();
@@ -33,7 +33,7 @@ final class Log {
     /** Removes the commands that all members have applied. */
     void removeUpTo(long position) {
         for (long old = position; commands.remove(old) != null; old--) {
-            // Continues until there is no older command.
+            // The loop condition does the removing, and stops when no older command is left.
         }
     }
 }

@@ -3,10 +3,10 @@ package dev.pinwheel.etcd.embedded.cluster;
 import java.util.List;
 
 /**
- * Kills, pauses, isolates and delays one member. Thread-safe.
+ * Kills, pauses, isolates and holds back one member. Thread-safe.
  *
- * <p>First, all members apply what they have received. When a call returns, its effects are complete, except for
- * elections.
+ * <p>Before any of these changes, the running members apply the commands that they have received, unless they are held
+ * back. When a method returns, it has taken full effect, except that an election may still be pending.
  */
 public final class MemberControl {
     private final Replication replication;
@@ -66,10 +66,10 @@ public final class MemberControl {
     }
 
     /**
-     * Heals the member, and replaces its state with that of the most advanced member. Its v2 watches miss the events in
-     * between.
+     * Heals the member, and replaces its state with a snapshot of the most up-to-date member. Its v2 watches miss the
+     * events in between.
      *
-     * @return false if the member is not connected to another member that leads; then nothing changes
+     * @return false, without changing anything, if the member is the leader or could not reach one
      */
     public boolean catchUpFromSnapshot() {
         return replication.call(notifications -> {
@@ -93,7 +93,7 @@ public final class MemberControl {
         return replication.call(notifications -> peer.leaderView().isLeader());
     }
 
-    /** Makes another member the leader if this one leads and another one can. */
+    /** If this member is the leader, transfers leadership to another connected voting member, if there is one. */
     public void handOver() {
         replication.run(notifications -> {
             leadership.handOver(peer);

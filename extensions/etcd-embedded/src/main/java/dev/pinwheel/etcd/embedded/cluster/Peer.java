@@ -3,7 +3,7 @@ package dev.pinwheel.etcd.embedded.cluster;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The condition, connections and progress of one member. */
+/** One member's process state (running, paused or killed), network partition and replication progress. */
 final class Peer {
     private final long id;
     private final MemberState state;
@@ -66,7 +66,10 @@ final class Peer {
         return condition == Condition.RUNNING;
     }
 
-    /** Returns whether this member receives messages of another one. A paused process receives them in its socket. */
+    /**
+     * Returns whether messages from {@code other} reach this member. They do reach a paused member, because a real
+     * process would have them in its socket buffer.
+     */
     boolean isConnectedTo(Peer other) {
         return partition == other.partition && condition != Condition.KILLED;
     }
@@ -88,7 +91,7 @@ final class Peer {
         leaderView.resume();
     }
 
-    /** Keeps only the data that a real member has on disk. */
+    /** Kills the member, discarding everything that a real member would not have on disk. */
     void kill() {
         condition = Condition.KILLED;
         holdsBack = false;
@@ -105,7 +108,7 @@ final class Peer {
         startAnnounced = false;
     }
 
-    /** A newer term invalidates the uncommitted proposals of an old leader. */
+    /** Adopts a newer term, which discards any uncommitted proposals that this member accepted as leader. */
     void observeTerm(long term) {
         if (leaderView.observeTerm(term)) {
             proposals.clearUncommitted();
@@ -126,7 +129,10 @@ final class Peer {
         received = position;
     }
 
-    /** Starts the lag after which this member applies the received commands. Returns false if it lags already. */
+    /**
+     * Starts a lag period, after which this member applies the commands received so far. Returns false if one is
+     * already in progress.
+     */
     boolean startLag() {
         boolean starts = lagPosition == 0;
         if (starts) {
@@ -135,7 +141,7 @@ final class Peer {
         return starts;
     }
 
-    /** Ends the lag, and returns the position up to which this member applies commands. */
+    /** Ends the lag period, and returns the last log position that this member should now apply. */
     long endLag() {
         long end = lagPosition;
         lagPosition = 0;
@@ -169,7 +175,7 @@ final class Peer {
         whenReady.clear();
     }
 
-    /** Returns true once after each start, which takes an index. */
+    /** Returns true once after each start, so that the caller can commit the log entry that announces the start. */
     boolean takeStartAnnouncement() {
         boolean isNew = !startAnnounced;
         startAnnounced = true;

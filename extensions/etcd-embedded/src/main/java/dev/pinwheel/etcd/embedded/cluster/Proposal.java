@@ -3,10 +3,10 @@ package dev.pinwheel.etcd.embedded.cluster;
 import java.util.function.LongConsumer;
 
 /**
- * A request of a client that is not in the log yet.
+ * A client request that has not been committed yet.
  *
- * @param onCommit gets the position of the command in the log, unless the proposal is lost
- * @param deadline when the client gets a timeout, by {@link System#nanoTime}
+ * @param onCommit receives the command's log position; never called if the proposal is lost
+ * @param deadline the {@link System#nanoTime} at which the request times out
  */
 record Proposal(Command command, Peer proposer, LongConsumer onCommit, long deadline) {
 

@@ -3,7 +3,10 @@ package dev.pinwheel.etcd.embedded.cluster;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The proposals of a member without a quorum. The cluster can still apply them after the clients got a timeout. */
+/**
+ * The proposals that a member holds while it has no quorum. Those accepted by an isolated leader can still be applied
+ * after their clients have timed out.
+ */
 final class Proposals {
     private final List<Proposal> uncommitted = new ArrayList<>();
     private final List<Proposal> waiting = new ArrayList<>();

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 
-/** One member's access to the replicated state. Thread-safe. */
+/** One member's view of the replicated state. Thread-safe. */
 public final class Replica {
     private final Replication replication;
     private final Leadership leadership;
@@ -26,25 +26,31 @@ public final class Replica {
         this.clock = clock;
     }
 
-    /** A change of users, roles or members, which all members share. */
+    /** A change to users, roles or members. All members share this state. */
     @FunctionalInterface
     public interface SharedChange<T, X extends Exception> {
 
-        /** Applies the change, and reports how many indexes it takes. */
+        /** Applies the change, and passes the number of indexes that it consumes to {@code internalChanges}. */
         T apply(IntConsumer internalChanges) throws X;
     }
 
-    /** Replicates an operation. The result completes when this member has applied it, or never if it is lost. */
+    /**
+     * Replicates an operation. The future completes once this member has applied it. If the proposal is lost, the
+     * future never completes.
+     */
     public CompletableFuture<AppliedResult> propose(Operation operation) {
         return propose(operation, result -> {});
     }
 
-    /** Also calls {@code onApplied} for each member that applies the operation, even if this member never does. */
+    /**
+     * Like {@link #propose(Operation)}, but also calls {@code onApplied} for each member that applies the operation,
+     * even if this member never does.
+     */
     public CompletableFuture<AppliedResult> propose(Operation operation, Consumer<OperationResult> onApplied) {
         return replication.propose(peer, operation, onApplied);
     }
 
-    /** Reads the state of this member, which may be old. */
+    /** Reads this member's local state, which may be stale. */
     public AppliedResult read(Get read) {
         return replication.call(notifications -> {
             leadership.leaderOf(peer).ifPresent(leader -> replication.expireDue(leader, peer, notifications));
@@ -92,12 +98,15 @@ public final class Replica {
         return replication.call(notifications -> peer.leaderView().reportedLeader());
     }
 
-    /** Returns whether this member has found a leader since its start. */
+    /** Returns whether this member has found a leader since it started. */
     public boolean isReady() {
         return replication.call(notifications -> peer.isReady());
     }
 
-    /** Returns whether no other member is killed or isolated. Paused members do not matter. */
+    /**
+     * Returns whether this member can reach all the others, meaning that none is killed or partitioned from it. Paused
+     * members count as reachable.
+     */
     public boolean isFullyConnected() {
         return replication.isFullyConnected(peer);
     }
@@ -107,7 +116,7 @@ public final class Replica {
         return replication.canRemove(peer, member);
     }
 
-    /** Runs a task when this member has found a leader, or at once if it has. */
+    /** Runs a task once this member has found a leader, immediately if it already has. */
     public void whenReady(Runnable task) {
         replication.run(notifications -> {
             if (peer.isReady()) {
@@ -118,7 +127,7 @@ public final class Replica {
         });
     }
 
-    /** Counts a read of the member itself. */
+    /** Increments a store statistic for a read that etcd performs internally. */
     public void count(Counter counter) {
         replication.run(notifications -> peer.state().count(counter));
     }

@@ -10,7 +10,10 @@ import java.util.List;
 
 /** Changes the v3 store of the whole cluster for a test. Thread-safe. */
 public final class StoreControl {
-    /** A compaction keeps its own revision. Writing and deleting this key moves that beyond the test's last write. */
+    /**
+     * A key that is written and deleted to advance the revision before compacting. Compaction keeps the revision that
+     * it compacts to, so the test's last write would otherwise survive.
+     */
     private static final Bytes FILLER = Bytes.utf8("embedded-etcd/lost-history");
 
     private final Replication replication;
@@ -23,7 +26,7 @@ public final class StoreControl {
         this.peers = peers;
     }
 
-    /** Revokes all leases, as the leader does when their time is up. */
+    /** Revokes all leases, as the leader does when they expire. */
     public void expireLeases() {
         replication.run(notifications -> {
             Peer leader = leader("expire leases");
@@ -37,7 +40,7 @@ public final class StoreControl {
     public void loseWatchHistory(Runnable writes) {
         List<Peer> members = replication.call(notifications -> {
             List<Peer> all = peers.members().toList();
-            catchUpAll(notifications); // Earlier writes still reach the watches.
+            catchUpAll(notifications); // Deliver earlier writes before suspending the watches.
             all.forEach(peer -> peer.state().v3().suspendWatches());
             return all;
         });
@@ -57,7 +60,7 @@ public final class StoreControl {
         commit(new Compaction(leader.state().v3().revision()), leader, notifications);
     }
 
-    /** Lets the followers apply the request at once, so that a test sees its effect at each member. */
+    /** Commits a request and skips the follower lag, so that a test sees the effect on every member. */
     private void commit(StoreRequest<?> request, Peer leader, Notifications notifications) {
         replication.commit(new Command.ExecuteV3(request), leader, leader, notifications);
         catchUpAll(notifications);

@@ -9,7 +9,7 @@ import java.time.Duration;
  */
 public record Timeouts(Duration request, Duration election, Duration lag) {
 
-    /** Returns the shortest time to live of a lease, in whole seconds, as etcd computes it. */
+    /** Returns the minimum lease TTL as etcd computes it: 1.5 election timeouts, rounded up to whole seconds. */
     Duration minLeaseTtl() {
         return Duration.ofSeconds(election.multipliedBy(3)
                 .dividedBy(2)

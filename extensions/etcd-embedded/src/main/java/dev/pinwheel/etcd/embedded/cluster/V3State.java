@@ -33,7 +33,7 @@ final class V3State {
         return store.revision();
     }
 
-    /** Applies a request, without telling the watches. */
+    /** Applies a request. Watches are not notified until {@link #publish} is called. */
     <R> R execute(StoreRequest<R> request) throws RequestException {
         R result = request.applyTo(store);
         if (result instanceof Lease granted) {
@@ -49,7 +49,9 @@ final class V3State {
         announce(watches.publish(), notifications);
     }
 
-    /** Replaces the content with that of another member. The watches get the events in between from the history. */
+    /**
+     * Replaces the store's contents with a copy of another member's. Watches read the missed events from the history.
+     */
     void recoverFrom(V3State snapshot, Notifications notifications) {
         store.recoverFrom(snapshot.store);
         restartLeases();
@@ -65,7 +67,7 @@ final class V3State {
         announce(streams.keySet(), notifications);
     }
 
-    /** Gives all leases their full time to live, as a new leader does. */
+    /** Resets every lease to its full TTL, as a new leader does. */
     void restartLeases() {
         timers.restart(store.leases(), clock.instant());
     }
@@ -74,7 +76,7 @@ final class V3State {
         return timers.takeExpired(clock.instant());
     }
 
-    /** Renews a lease, and returns its time to live in seconds; 0 if it does not exist. */
+    /** Renews a lease and returns its TTL in seconds, or 0 if it does not exist. */
     long renew(long lease) {
         return timers.renew(lease, clock.instant()).map(Lease::ttl).orElse(0L);
     }

@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.embedded.cluster;
 
 import dev.pinwheel.etcd.embedded.state.v2.KeysError;
 
-/** The result of a request to watch. */
+/** The result of a v2 watch request. */
 public sealed interface WatchResult {
 
     /** A started watch. The caller must close {@code events}. */

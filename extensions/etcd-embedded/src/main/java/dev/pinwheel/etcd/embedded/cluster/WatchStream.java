@@ -7,10 +7,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The watches of one client stream, and the messages for the client in their order.
+ * The watches on one client stream, and their outgoing messages in order.
  *
- * <p>Thread-safe, but only one thread at a time may take messages. Take a message only when the client can receive it:
- * the member reads the events of slow clients from the store's history, so that they need no memory.
+ * <p>Thread-safe, but only one thread at a time may take messages. Take a message only when the client can receive it.
+ * A slow client's events are then read from the store's history on demand instead of being buffered.
  */
 public final class WatchStream implements AutoCloseable, Announcer {
     private final Replication replication;
@@ -26,8 +26,8 @@ public final class WatchStream implements AutoCloseable, Announcer {
     }
 
     /**
-     * Sets the listener for new messages. Calls it at once if there are messages, and without a lock. It may get calls
-     * without a message, and from several threads at once.
+     * Sets the listener for new messages, and calls it immediately if any are pending. The listener is called without
+     * holding a lock, and must tolerate spurious and concurrent calls.
      */
     public void onMessages(Runnable newListener) {
         listener = newListener;
@@ -39,7 +39,7 @@ public final class WatchStream implements AutoCloseable, Announcer {
     /** Returns the next message; empty if there is none now. */
     public Optional<WatchMessage> take() {
         Optional<WatchMessage> message = poll();
-        // Frees the lock in between, because reading the history can take long.
+        // Release the lock between batches, because reading the history can take a long time.
         while (message.isEmpty() && replication.<Boolean, RuntimeException>call(notifications -> queue.readHistory())) {
             message = poll();
         }
@@ -51,7 +51,7 @@ public final class WatchStream implements AutoCloseable, Announcer {
         change(changed -> changed.create(request));
     }
 
-    /** Tells the client that its request for a watch is refused, for example without permission. */
+    /** Rejects a request to create a watch, for example because the client lacks permission. */
     public void refuse(String reason) {
         change(changed -> changed.refuse(reason));
     }
@@ -61,12 +61,12 @@ public final class WatchStream implements AutoCloseable, Announcer {
         change(changed -> changed.cancel(watchId));
     }
 
-    /** Reports the progress of all watches at once, as the client has asked. */
+    /** Responds to a client's progress request with one notification that covers all watches. */
     public void reportProgress() {
         change(WatchQueue::reportProgress);
     }
 
-    /** Reports the progress of each quiet watch that wants it. Call this at regular intervals. */
+    /** Sends a progress notification to each idle watch that requested them. Call this periodically. */
     public void notifyProgress() {
         change(WatchQueue::notifyProgress);
     }

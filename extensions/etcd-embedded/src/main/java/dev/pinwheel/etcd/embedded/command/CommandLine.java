@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The arguments of the command. The members, the port and the version are not checked.
+ * The parsed command line. The member count, port and version are not validated until {@link #start}.
  *
- * @param version of etcd; empty for the default
+ * @param version the etcd version; empty for the default
  * @param tls the directory for the certificates; empty for cleartext
  * @param authenticatesClients whether clients need a certificate
  */

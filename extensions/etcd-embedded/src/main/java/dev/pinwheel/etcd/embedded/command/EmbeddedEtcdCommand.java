@@ -46,7 +46,7 @@ public final class EmbeddedEtcdCommand {
             err.println(failed.getMessage());
             System.exit(1);
         }
-        new CountDownLatch(1).await(); // The members' threads are daemons.
+        new CountDownLatch(1).await(); // Block forever to keep the JVM alive, because the members' threads are daemons.
     }
 
     private static String ready(EmbeddedEtcd cluster) {

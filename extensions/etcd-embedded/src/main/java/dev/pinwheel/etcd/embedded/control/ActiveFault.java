@@ -5,7 +5,7 @@ import dev.pinwheel.etcd.embedded.fault.Injection;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
 
-/** One fault, where it applies and how often it has. Thread-safe. */
+/** An injected fault, with its target and hit count. Thread-safe. */
 final class ActiveFault implements Injection {
     private final FaultTarget target;
     private final Fault fault;

@@ -40,7 +40,7 @@ public final class ActiveFaults {
         return hit(record, fault -> true);
     }
 
-    /** Does the same as {@link #hit(RequestRecord)}, and skips the faults that make no sense for the request. */
+    /** Like {@link #hit(RequestRecord)}, but skips the faults that {@code fits} rejects. */
     public Optional<FaultHit> hit(RequestRecord record, Predicate<Fault> fits) {
         if (faults.isEmpty()) {
             return Optional.empty();
@@ -53,7 +53,7 @@ public final class ActiveFaults {
                 && fits.test(fault.fault()));
     }
 
-    /** Returns whether a fault resets the new connection of a member. */
+    /** Returns whether a new connection to {@code member} must be reset, and counts a hit if so. */
     public boolean resetsConnection(String member) {
         return hit(fault -> fault.fault() instanceof Fault.ResetOnConnect
                         && fault.target().includes(member))

@@ -24,7 +24,10 @@ public final class FaultHit {
         stalled.add(fault, resetsBefore, exchange);
     }
 
-    /** Keeps a gRPC call open until the test cancels the fault. Returns an action for the end of the call. */
+    /**
+     * Keeps a gRPC call open until the test cancels the fault, which runs {@code reset}. Returns a cleanup action to
+     * run if the call ends first.
+     */
     public Runnable stall(Runnable reset) {
         return stalled.add(fault, resetsBefore, reset);
     }

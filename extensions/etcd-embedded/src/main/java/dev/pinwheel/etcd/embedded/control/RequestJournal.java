@@ -31,12 +31,14 @@ public final class RequestJournal implements Journal {
         this.maxBytes = maxBytes;
     }
 
-    /** Records a request, unless it is a probe: a test cannot know when a client sends one. */
+    /**
+     * Records a request. Background probes are not recorded, because a test cannot predict when a client sends them.
+     */
     public RequestRecord received(Headers headers, Supplier<ReceivedRequest> request, int size) {
         return headers.contains("pinwheel-probe") ? RequestRecord.ofProbe(request) : received(request, size);
     }
 
-    /** Records a request that takes about {@code size} bytes of memory, and decodes it when a test asks for it. */
+    /** Records a request that takes about {@code size} bytes of memory. The request is decoded lazily. */
     RequestRecord received(Supplier<ReceivedRequest> request, int size) {
         synchronized (lock) {
             RequestRecord record = new RequestRecord(++received, size, request);

@@ -31,14 +31,14 @@ public final class RequestRecord {
         this.request = request;
     }
 
-    /** Returns a record that is in no journal. */
+    /** Returns a placeholder record that does not belong to a journal. */
     public static RequestRecord unrecorded() {
         return new RequestRecord(0, 0, () -> {
             throw new IllegalStateException("this request was not recorded");
         });
     }
 
-    /** Returns the record of a client's probe, which is in no journal. */
+    /** Returns a record for a client's background probe. It is not added to the journal. */
     static RequestRecord ofProbe(Supplier<ReceivedRequest> request) {
         return new RequestRecord(PROBE, 0, request);
     }
@@ -49,15 +49,15 @@ public final class RequestRecord {
     }
 
     /**
-     * Records a change of keys, which has an index. Keeps the highest index, because a lagging member can report a
-     * request's earlier change again.
+     * Records that the request changed keys at this v2 index or v3 revision. Keeps the highest value, because a lagging
+     * member can report one of the request's earlier changes again.
      */
     public synchronized void applied(long index) {
         effect = Effect.APPLIED;
         appliedIndex = OptionalLong.of(Math.max(index, appliedIndex.orElse(index)));
     }
 
-    /** Records a change of users, roles or members. */
+    /** Records that the request changed users, roles or members. */
     public synchronized void applied() {
         effect = Effect.APPLIED;
     }
@@ -90,7 +90,7 @@ public final class RequestRecord {
         return new Entry(number, request.get(), effect, appliedIndex, status, fault);
     }
 
-    /** Does nothing if a change has been applied. */
+    /** Sets the effect only if it is still pending, so that an applied change is never overwritten. */
     private void end(Effect newEffect) {
         if (effect == Effect.PENDING) {
             effect = newEffect;

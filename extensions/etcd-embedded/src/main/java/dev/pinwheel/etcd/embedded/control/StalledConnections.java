@@ -9,17 +9,17 @@ import java.util.function.Predicate;
 
 /** The connections and gRPC calls that faults keep open without a response. Thread-safe. */
 final class StalledConnections {
-    /** By the action that resets the connection or call. */
+    /** Maps the action that resets each connection or call to the fault that stalled it. */
     private final Map<Runnable, ActiveFault> stalled = new ConcurrentHashMap<>();
 
     private final AtomicLong resets = new AtomicLong();
 
-    /** Returns the number of calls of {@link #resetAll}. */
+    /** Returns how many times {@link #resetAll} has been called. */
     long resets() {
         return resets.get();
     }
 
-    /** Keeps a connection open, unless the test has cancelled the fault since it hit the request. */
+    /** Tracks a stalled connection. Resets it immediately if the fault was cancelled after it matched the request. */
     void add(ActiveFault fault, long resetsBefore, ServerExchange exchange) {
         ServerConnection connection = exchange.connection();
         Runnable reset = connection::reset;
@@ -33,7 +33,10 @@ final class StalledConnections {
         resetIfCancelled(fault, resetsBefore, reset);
     }
 
-    /** Keeps a call open in the same way. Returns an action for its end. */
+    /**
+     * Tracks a stalled gRPC call, or resets it if the fault is already cancelled. Returns a cleanup action to run when
+     * the call ends.
+     */
     Runnable add(ActiveFault fault, long resetsBefore, Runnable reset) {
         stalled.put(reset, fault);
         resetIfCancelled(fault, resetsBefore, reset);
@@ -44,7 +47,7 @@ final class StalledConnections {
         resetIf(fault::equals);
     }
 
-    /** Resets all connections, including those of faults that are used up. */
+    /** Resets all stalled connections and calls, even if the fault that stalled them is used up. */
     void resetAll() {
         resets.incrementAndGet();
         resetIf(fault -> true);

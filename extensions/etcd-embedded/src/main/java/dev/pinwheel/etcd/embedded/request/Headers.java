@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** The headers of a request or response, in their order, including duplicates. */
+/** The headers of a request or response, in order, including duplicates. */
 public record Headers(List<Header> fields) {
 
     /** No headers. */

@@ -1,4 +1,4 @@
-/** Received requests, and patterns for them. Faults and the journal use both. */
+/** Received requests and the patterns that match them, used by both fault injection and the journal. */
 @NullMarked
 package dev.pinwheel.etcd.embedded.request;
 

@@ -3,9 +3,9 @@ package dev.pinwheel.etcd.embedded.state;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A byte string, such as a value in etcd, which need not be UTF-8.
+ * A byte string, such as an etcd value. It does not have to be valid UTF-8.
  *
- * <p>A string with one character per byte has the order of the bytes, and needs no more memory.
+ * <p>The bytes are stored in a Latin-1 {@code String}, which sorts in byte order and uses only one byte per character.
  *
  * @param octets one character from U+0000 to U+00FF per byte
  */
@@ -13,7 +13,7 @@ public record Bytes(String octets) implements Comparable<Bytes> {
 
     public static final Bytes EMPTY = new Bytes("");
 
-    /** Encodes a text in UTF-8. */
+    /** Encodes a string as UTF-8. */
     public static Bytes utf8(String text) {
         return of(text.getBytes(StandardCharsets.UTF_8));
     }
@@ -30,7 +30,7 @@ public record Bytes(String octets) implements Comparable<Bytes> {
         return octets.length();
     }
 
-    /** Returns the first bytes. */
+    /** Returns the first {@code length} bytes. */
     public Bytes prefix(int length) {
         return length == length() ? this : new Bytes(octets.substring(0, length));
     }

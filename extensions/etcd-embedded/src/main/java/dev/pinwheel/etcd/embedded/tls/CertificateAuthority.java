@@ -44,7 +44,8 @@ public final class CertificateAuthority implements OldServerTlsSource {
      * Creates an authority with a new key and name. Its certificate is valid from three days ago until a year from now.
      */
     public static CertificateAuthority create() {
-        // With the same name, a client would report an invalid signature instead of an unknown authority.
+        // Use a unique name. If two CAs shared one, a client would report an invalid signature instead of an unknown
+        // CA.
         String name = "throw-away authority " + new BigInteger(NAME_BITS, new SecureRandom()).toString(16);
         return create(() -> {
             Issuer issuer = Issuer.named(name);

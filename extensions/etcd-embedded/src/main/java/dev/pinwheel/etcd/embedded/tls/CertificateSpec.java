@@ -107,12 +107,12 @@ public final class CertificateSpec {
         return hosts;
     }
 
-    /** Seen from the moment of issue. */
+    /** Returns the start of the validity period, relative to the time of issue. */
     Duration validFrom() {
         return validFrom;
     }
 
-    /** Seen from the moment of issue. */
+    /** Returns the end of the validity period, relative to the time of issue. */
     Duration validUntil() {
         return validUntil;
     }

@@ -15,7 +15,7 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 
-/** Creates the TLS objects of the JDK from certificates. */
+/** Creates SSL contexts, key managers and trust managers from certificates. */
 final class Contexts {
     private static final String ALIAS = "it";
     private static final char[] NO_PASSWORD = {'-'};
@@ -37,7 +37,10 @@ final class Contexts {
         return keys.getKeyManagers();
     }
 
-    /** The store never leaves the memory. By default it would hash its password 20,000 times for each context. */
+    /**
+     * Protects the key with a single hash iteration, which is safe because the key store exists only in memory. The
+     * default would hash the password 20,000 times for each context.
+     */
     private static KeyStore.PasswordProtection cheapProtection() {
         PBEParameterSpec oneRound = new PBEParameterSpec(new byte[16], 1, new IvParameterSpec(new byte[16]));
         return new KeyStore.PasswordProtection(NO_PASSWORD, "PBEWithHmacSHA256AndAES_128", oneRound);

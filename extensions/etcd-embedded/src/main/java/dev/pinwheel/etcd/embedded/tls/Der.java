@@ -36,7 +36,7 @@ final class Der {
         return element(0x03, joined(new byte[] {0}, bytes));
     }
 
-    /** Encodes the first {@code count} bits of a byte. Bit 0 is the highest one. */
+    /** Encodes the {@code count} most significant bits of a byte as a BIT STRING. */
     static byte[] flags(int flags, int count) {
         return element(0x03, (byte) (8 - count), (byte) flags);
     }
@@ -65,17 +65,17 @@ final class Der {
         return element(0x06, content.toByteArray());
     }
 
-    /** Encodes an element whose tag number replaces its type. */
+    /** Encodes an IMPLICIT tag, which replaces the element's own tag. */
     static byte[] implicit(int number, byte[] content) {
         return element(CONTEXT | number, content);
     }
 
-    /** Encodes an element inside another one with a tag number. */
+    /** Encodes an EXPLICIT tag, which wraps the element. */
     static byte[] explicit(int number, byte[] element) {
         return element(CONTEXT | CONSTRUCTED | number, element);
     }
 
-    // The highest bits come first. The eighth bit of a byte means that more bytes follow.
+    // Encodes a number in base 128, most significant group first. The high bit is set on every byte but the last.
     private static byte[] inGroupsOfSevenBits(int number) {
         int count = 1;
         while (number >>> (7 * count) != 0) {

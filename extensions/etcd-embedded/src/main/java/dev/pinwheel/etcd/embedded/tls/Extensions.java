@@ -77,7 +77,7 @@ final class Extensions {
     private static byte[] name(String host) {
         if (IP_ADDRESS.matcher(host).matches()) {
             try {
-                // Never asks a name server, because this is an address.
+                // A valid IP literal is parsed without a DNS lookup.
                 return Der.implicit(
                         IP_ADDRESS_NUMBER, InetAddress.getByName(host).getAddress());
             } catch (UnknownHostException wrong) {

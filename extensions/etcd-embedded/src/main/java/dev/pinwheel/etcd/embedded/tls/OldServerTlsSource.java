@@ -2,7 +2,10 @@ package dev.pinwheel.etcd.embedded.tls;
 
 import dev.pinwheel.etcd.embedded.server.ServerTls;
 
-/** Makes the compiler add bridge methods with the result type that class files of the first versions expect. */
+/**
+ * Preserves binary compatibility with early releases, by making the compiler generate bridge methods that return the
+ * deprecated {@code ServerTls} interface.
+ */
 @SuppressWarnings("deprecation")
 interface OldServerTlsSource {
     ServerTls serverTls();

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param context with the server's key and the trusted certificates
  */
-@SuppressWarnings({"deprecation", "SameNameButDifferent"}) // Programs of the first versions use the interface.
+// Code written for early releases uses the deprecated interface.
+@SuppressWarnings({"deprecation", "SameNameButDifferent"})
 public record ServerTls(SSLContext context, ClientAuth clientAuth)
         implements dev.pinwheel.etcd.embedded.server.ServerTls {
     /** Whether clients need a certificate. */
@@ -35,7 +36,7 @@ public record ServerTls(SSLContext context, ClientAuth clientAuth)
         return engine;
     }
 
-    // Only called if the client uses ALPN. With null, the handshake fails with the same alert as in etcd.
+    // Only called if the client uses ALPN. Returning null fails the handshake with the same alert that etcd sends.
     private static @Nullable String selected(List<String> protocols, List<String> offered) {
         return protocols.stream().filter(offered::contains).findFirst().orElse(null);
     }

@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.embedded.version;
 
-/** A release of etcd whose behavior differs from that of others. */
+/** An etcd version that the cluster can emulate. */
 public enum EtcdVersion {
     V3_4("3.4", "3.4.23"),
     V3_5("3.5", "3.5.36"),
@@ -15,7 +15,7 @@ public enum EtcdVersion {
         this.release = release;
     }
 
-    /** Returns the version without the number of the patch, such as {@code 3.6}. */
+    /** Returns the major and minor version, such as {@code 3.6}. */
     public String minor() {
         return minor;
     }

@@ -1,4 +1,4 @@
-/** The versions of etcd that a cluster can behave like. */
+/** The etcd versions that a cluster can emulate. */
 @NullMarked
 package dev.pinwheel.etcd.embedded.version;
 

@@ -41,7 +41,7 @@ final class AuthApi {
         return switch (request.method()) {
             case "GET" -> withClusterId(FullResponse.json(200, "{\"enabled\":" + accounts.isEnabled() + "}\n"));
             case "PUT" -> {
-                // Without a quorum, etcd cannot read the user root.
+                // Without a quorum, etcd cannot read the root user, so it reports that the user is missing.
                 Response noRoot = FullResponse.message(409, "auth: No root user available, please create one");
                 yield administer(
                         request,
@@ -86,7 +86,7 @@ final class AuthApi {
     private Response namedUser(Request request, String name) {
         return switch (request.method()) {
             case "GET" -> administer(request, () -> FullResponse.json(200, userWithRoles(name)));
-            // etcd makes two attempts, which time out one after the other.
+            // Double the timeout, because etcd makes two attempts that each time out.
             case "PUT" ->
                 administer(
                         request,
@@ -196,7 +196,10 @@ final class AuthApi {
         return response.with("X-Etcd-Cluster-Id", cluster.hexId());
     }
 
-    /** Passes on the one segment below {@code parent}. Like etcd, checks the path before the method. */
+    /**
+     * Extracts the user or role name, which must be the only path segment after {@code parent}, and passes it to {@code
+     * endpoint}. Like etcd, validates the path before the method.
+     */
     private static Response withName(
             Request request, String path, String parent, BiFunction<Request, String, Response> endpoint) {
         String below = path.substring(parent.length() + 1);

@@ -39,7 +39,7 @@ final class AuthJson {
                 permissions(json.field("revoke")));
     }
 
-    /** Returns a user with the names of its roles. */
+    /** Returns the JSON for a user, listing its roles by name only. */
     static String ofUser(User user) {
         JsonWriter json =
                 new JsonWriter().open('{').name("user").text(user.name()).name("roles");
@@ -54,7 +54,7 @@ final class AuthJson {
         return write(change, new JsonWriter()) + "\n";
     }
 
-    /** Writes a user with its roles. */
+    /** Writes a user with the full definitions of its roles. */
     static void write(User user, List<Role> roles, JsonWriter json) {
         json.open('{').name("user").text(user.name());
         if (!roles.isEmpty()) {

@@ -6,7 +6,7 @@ import java.util.Base64;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Reads the sender of a request from its headers and client certificate. */
+/** Identifies the caller from the Authorization header or the client certificate. */
 final class Credentials {
     private static final String SCHEME = "basic ";
 

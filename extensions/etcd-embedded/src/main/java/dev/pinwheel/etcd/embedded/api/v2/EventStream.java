@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * The response to a watch. Its head is sent at once; its body is one line of JSON for each event.
+ * The response to a watch. The headers are sent immediately, followed by one line of JSON per event.
  *
  * <p>Only one thread at a time may call {@link #next}. If the client disconnects, {@link #close()} ends the watch.
  */

@@ -28,7 +28,7 @@ final class FaultyExchange {
         this.hit = hit;
     }
 
-    /** Applies the fault. Executes the request only if the fault comes after that. */
+    /** Applies the fault. The request is executed only for a {@link Fault.AfterRequest} fault. */
     void handle(Consumer<Consumer<Response.Ready>> execute) {
         record.hitBy(hit.fault());
         if (hit.fault() instanceof Fault.AfterRequest after) {

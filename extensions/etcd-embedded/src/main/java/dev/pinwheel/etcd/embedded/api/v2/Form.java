@@ -11,7 +11,7 @@ import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The parameters of a request, as byte strings. If a name occurs twice, the first value counts. */
+/** The parameters of a request, as byte strings. If a name occurs twice, the first value wins. */
 final class Form {
     /** The maximum length of an encoded form. */
     static final int MAX_BODY = 10_485_760;
@@ -50,7 +50,7 @@ final class Form {
         return flag(name, "\"" + name + "\"").orElse(false);
     }
 
-    /** Reads a flag that the error message calls {@code shownName}. */
+    /** Reads an optional boolean parameter. If it is invalid, the error refers to it as {@code nameInError}. */
     Optional<Boolean> flag(String name, String nameInError) throws KeysException {
         Optional<Bytes> text = value(name);
         if (text.isEmpty()) {
@@ -71,7 +71,7 @@ final class Form {
         return index == 0 ? OptionalLong.empty() : OptionalLong.of(index);
     }
 
-    /** Reads an unsigned number of seconds; empty if it is missing or blank. */
+    /** Reads an unsigned number of seconds. Returns empty if the parameter is missing or has no value. */
     OptionalLong seconds(String name) throws KeysException {
         Optional<Bytes> text = value(name).filter(bytes -> !bytes.isEmpty());
         return text.isEmpty()
@@ -80,7 +80,7 @@ final class Form {
     }
 
     private static long unsigned(Bytes text, KeysErrorCode code, String name) throws KeysException {
-        // parseUnsignedLong would also accept a plus sign and the digits of other scripts.
+        // Check for ASCII digits first, because parseUnsignedLong also accepts a plus sign and non-ASCII digits.
         if (DIGITS.matcher(text.octets()).matches()) {
             try {
                 return Long.parseUnsignedLong(text.octets());

@@ -26,7 +26,7 @@ record FullResponse(int status, Headers headers, String body) implements Respons
         return text(status, message + "\n").with("X-Content-Type-Options", "nosniff");
     }
 
-    /** Returns an error of any endpoint but the keys. */
+    /** Returns a JSON error in the format used by the endpoints other than {@code /v2/keys}. */
     static FullResponse message(int status, String message) {
         JsonWriter body = new JsonWriter().open('{').name("message").text(message);
         return json(status, body.close('}').toString());

@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
 
-/** Sends a body that is too long for memory. Sends the next part when the client has received the previous one. */
+/** Streams a body that is too large to hold in memory. Writes each chunk only after the previous one has been sent. */
 final class HugeBodyWriter {
     private static final byte[] START = "{\"action\":\"".getBytes(StandardCharsets.US_ASCII);
 
@@ -39,7 +39,7 @@ final class HugeBodyWriter {
     private void send(byte[] bytes) {
         int count = (int) Math.min(left, bytes.length);
         left -= count;
-        // Schedules the next part, because a direct call could recurse without end.
+        // Schedule the next chunk, because a direct call could overflow the stack.
         body.write(Arrays.copyOf(bytes, count), () -> exchange.connection().schedule(Duration.ZERO, this::sendNext));
     }
 

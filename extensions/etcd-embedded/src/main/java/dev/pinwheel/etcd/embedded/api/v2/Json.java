@@ -6,14 +6,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A JSON value that a client has sent. As in Go, the names of fields ignore case, unknown fields are ignored, and null
- * stands for a missing value.
+ * A JSON value sent by a client. As in Go, field names are case-insensitive, unknown fields are ignored, and null is
+ * equivalent to a missing value.
  */
 sealed interface Json {
 
     record Null() implements Json {}
 
-    /** A number or boolean, whose value no request needs. */
+    /** A number or boolean. The value is discarded, because no request uses it. */
     record Scalar() implements Json {}
 
     record Text(String value) implements Json {}
@@ -22,7 +22,7 @@ sealed interface Json {
 
     record Fields(Map<String, Json> byName) implements Json {}
 
-    /** Returns a field of this object, or null if it is missing. */
+    /** Returns a field of this object, or {@link Null} if it is missing. */
     default Json field(String name) throws MalformedInputException {
         if (this instanceof Fields fields) {
             return fields.byName().entrySet().stream()
@@ -34,12 +34,12 @@ sealed interface Json {
         return require(this instanceof Null, this);
     }
 
-    /** Returns this string, or an empty one for null. */
+    /** Returns this value as a string, or {@code ""} if it is JSON null. */
     default String text() throws MalformedInputException {
         return this instanceof Text text ? text.value() : require(this instanceof Null, "");
     }
 
-    /** Returns this array of strings; empty for null. */
+    /** Returns this value as a list of strings, or empty if it is JSON null. */
     default Optional<List<String>> texts() throws MalformedInputException {
         if (!(this instanceof Array array)) {
             return require(this instanceof Null, Optional.empty());

@@ -61,7 +61,7 @@ final class JsonReader {
                 require(accept('"'));
                 String name = string();
                 require(accept(':'));
-                // The last of several fields counts, even if their names differ in case.
+                // Move a repeated field to the end, because the last duplicate wins, even if the names differ in case.
                 fields.remove(name);
                 fields.put(name, value(depth));
             } while (accept(','));
@@ -104,7 +104,7 @@ final class JsonReader {
         return "\"\\/\b\f\n\r\t".charAt(index);
     }
 
-    /** Skips white space and this character, if it is next. */
+    /** Skips whitespace, then consumes {@code wanted} if it comes next. Returns whether it did. */
     private boolean accept(char wanted) {
         skipSpace();
         boolean found = position < json.length() && json.charAt(position) == wanted;

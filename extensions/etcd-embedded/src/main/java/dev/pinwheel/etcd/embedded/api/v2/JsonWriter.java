@@ -6,7 +6,7 @@ import java.nio.CharBuffer;
 import java.nio.charset.CharsetDecoder;
 import java.nio.charset.StandardCharsets;
 
-/** Writes JSON with the same bytes as etcd: without spaces, and with Go's escapes. */
+/** Writes JSON that matches etcd's byte for byte: no whitespace, and Go's escaping. */
 final class JsonWriter {
     private final StringBuilder json = new StringBuilder();
 
@@ -53,7 +53,9 @@ final class JsonWriter {
             boolean isInvalid = utf8.decode(in, valid.clear(), true).isError();
             valid.flip().codePoints().forEach(this::codePoint);
             if (isInvalid) {
-                in.get(); // The JDK would replace the whole sequence, but etcd replaces each byte.
+                // Skip one invalid byte. etcd replaces each byte with U+FFFD, whereas the JDK would replace the whole
+                // sequence.
+                in.get();
                 escape(0xfffd);
             }
         }
@@ -66,7 +68,7 @@ final class JsonWriter {
         return json.toString();
     }
 
-    /** Separates what follows from the value before it, if there is one in the same brackets. */
+    /** Writes a comma if the next element follows another one in the same object or array. */
     private void comma() {
         if (!json.isEmpty() && "{[:".indexOf(json.charAt(json.length() - 1)) < 0) {
             json.append(',');

@@ -55,7 +55,8 @@ final class KeysApi {
     }
 
     private boolean isAllowed(Request request, String path, KeysParameters parameters) {
-        // etcd reads from its store whether authentication is enabled, and counts these reads.
+        // Count a store read, because etcd reads its store to check whether authentication is enabled, and that shows
+        // up in its statistics.
         replica.count(cluster.accounts().hasChanged() ? Counter.GETS_SUCCESS : Counter.GETS_FAIL);
         boolean reads = request.method().equals("GET") || request.isHead();
         return cluster.accounts()

@@ -9,7 +9,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** The parameters of a keys request. All of them are valid, even those that the method ignores. */
+/** The parameters of a keys request. All of them are validated, even those that the HTTP method ignores. */
 record KeysParameters(
         Comparison comparison,
         boolean recursive,
@@ -26,7 +26,7 @@ record KeysParameters(
         Bytes value) {
     private static final long NANOS_PER_SECOND = 1_000_000_000;
 
-    /** Checks the parameters in the order of etcd, because the response reports only the first error. */
+    /** Validates the parameters in the same order as etcd, because the response reports only the first error. */
     static KeysParameters of(Request request) throws KeysException {
         Form form = Form.of(request);
         OptionalLong prevIndex = form.index("prevIndex");

@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.embedded.api.v2;
 
 import java.io.Serial;
 
-/** Reports JSON or a percent encoding that cannot be read. */
+/** Thrown for malformed JSON or percent-encoding. */
 final class MalformedInputException extends Exception {
     @Serial
     private static final long serialVersionUID = 1;

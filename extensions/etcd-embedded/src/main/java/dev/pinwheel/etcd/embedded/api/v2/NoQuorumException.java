@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.embedded.api.v2;
 
 import java.io.Serial;
 
-/** Reports that a change found no quorum. */
+/** Thrown when a change cannot be committed because there is no quorum. */
 final class NoQuorumException extends Exception {
     @Serial
     private static final long serialVersionUID = 1;

@@ -75,7 +75,7 @@ final class OperationsApi {
         return FullResponse.of(200, "application/json; charset=utf-8", VARIABLES);
     }
 
-    /** Only checks the level, because members log nothing. */
+    /** Validates the log level but otherwise ignores it, because members do not log. */
     Response logLevel(Request request, String path) {
         try {
             String level = JsonReader.first(request.body()).field("Level").text();

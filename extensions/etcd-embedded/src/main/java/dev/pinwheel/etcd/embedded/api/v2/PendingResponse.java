@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
  */
 record PendingResponse(CompletableFuture<Response> response, Duration timeout, Response onTimeout) implements Response {
 
-    /** Returns the response itself if it is complete already. */
+    /** Returns the result of {@code response} if it is already complete, or a pending response otherwise. */
     static Response of(CompletableFuture<Response> response, Duration timeout, Response onTimeout) {
         return response.isDone() ? response.join() : new PendingResponse(response, timeout, onTimeout);
     }

@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.embedded.api.v2;
 
 import java.util.HexFormat;
 
-/** The percent encoding of URLs, for strings of one character per byte. */
+/** Percent-encodes and decodes URLs. Strings hold one character per byte. */
 final class PercentEncoding {
     private static final String LITERAL_IN_PATHS = "-_.~$&+,/:;=@";
     private static final int ESCAPE_LENGTH = 3;
@@ -10,12 +10,12 @@ final class PercentEncoding {
 
     private PercentEncoding() {}
 
-    /** Decodes a path, which keeps its plus signs. */
+    /** Decodes a path. Plus signs are left as they are. */
     static String decodePath(String encoded) throws MalformedInputException {
         return decode(encoded, '+');
     }
 
-    /** Decodes a name or value of a query or form, in which a plus sign stands for a space. */
+    /** Decodes a query or form parameter's name or value, treating a plus sign as a space. */
     static String decodeParameter(String encoded) throws MalformedInputException {
         return decode(encoded, ' ');
     }

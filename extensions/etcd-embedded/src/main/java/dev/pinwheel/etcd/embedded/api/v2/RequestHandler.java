@@ -35,7 +35,7 @@ final class RequestHandler implements Handler {
 
     @Override
     public void handle(ServerRequest received, ServerExchange exchange) {
-        exchange.connection().speedUp(); // A fault may have slowed down the previous response.
+        exchange.connection().speedUp(); // Undo any throttling that a fault applied to the previous response.
         Request request = recorder.record(received, exchange.connection());
         Optional<FaultHit> fault = faults.hit(request.record());
         if (fault.isPresent()) {
@@ -67,7 +67,8 @@ final class RequestHandler implements Handler {
         }
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // The response never fails; it times out.
+    // The future never fails: on timeout, it completes with the onTimeout response.
+    @SuppressWarnings("FutureReturnValueIgnored")
     private static void await(Response response, ServerConnection connection, Consumer<Response.Ready> onResponse) {
         if (response instanceof PendingResponse pending) {
             pending.response()

@@ -19,7 +19,7 @@ record RequestRecorder(String member, RequestJournal journal) {
     private static final Pattern SCHEME_AND_HOST = Pattern.compile("(?i)^https?://[^/?]*");
 
     Request record(ServerRequest received, ServerConnection connection) {
-        // A proxy sends the whole URL as the target.
+        // Strip the scheme and host, because a proxy may send an absolute URL as the request target.
         String target = SCHEME_AND_HOST.matcher(received.target()).replaceFirst("");
         Optional<String> contentType = received.headers().first("Content-Type");
         Bytes body = Bytes.of(received.bodyBytes());
@@ -61,7 +61,7 @@ record RequestRecorder(String member, RequestJournal journal) {
                 }
             });
         } catch (KeysException unreadable) {
-            // The member ignores the parameters, too.
+            // Record no parameters, because the member cannot parse them either.
         }
         return parameters;
     }

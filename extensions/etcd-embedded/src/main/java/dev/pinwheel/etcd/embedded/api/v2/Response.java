@@ -8,7 +8,7 @@ sealed interface Response permits Response.Ready, PendingResponse {
     /** Returns this response with one more header. */
     Response with(String name, String value);
 
-    /** A response whose head can be sent now. */
+    /** A response whose status and headers are ready to send. */
     sealed interface Ready extends Response permits FullResponse, EventStream {
         int status();
 

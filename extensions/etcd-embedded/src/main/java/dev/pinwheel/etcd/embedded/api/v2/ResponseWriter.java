@@ -41,7 +41,8 @@ final class ResponseWriter {
         return response.body().getBytes(StandardCharsets.UTF_8);
     }
 
-    // Other threads announce events, often several before the server's thread runs this task.
+    // Schedules a write on the server's thread unless one is already scheduled. Other threads often announce several
+    // events before the write runs.
     private void writeSoon(EventStream stream, ResponseStream body) {
         if (scheduled.compareAndSet(false, true)) {
             exchange.connection().schedule(Duration.ZERO, () -> {
@@ -52,8 +53,8 @@ final class ResponseWriter {
     }
 
     /**
-     * Writes the next event when the client has received the previous one. The others wait in the watch's queue, which
-     * drops the watch if the client is too slow, like etcd.
+     * Writes the next event once the previous one has been sent. Later events wait in the watch's queue which, like
+     * etcd, drops the watch if the client is too slow.
      */
     private void write(EventStream stream, ResponseStream body) {
         if (isWriting) {

@@ -3,7 +3,7 @@ package dev.pinwheel.etcd.embedded.api.v2;
 import java.util.List;
 import java.util.function.BiFunction;
 
-/** Connects a path to the method that serves it. */
+/** Maps a path to its handler. */
 record Route(
         String path, boolean includesBelow, String allowedMethods, BiFunction<Request, String, Response> endpoint) {
     static final String ANY_METHOD = "";
@@ -12,7 +12,7 @@ record Route(
         return new Route(path, false, allowedMethods, endpoint);
     }
 
-    /** Returns a route for a path and everything below it. */
+    /** Returns a route for a path and everything under it. */
     static Route tree(String path, String allowedMethods, BiFunction<Request, String, Response> endpoint) {
         return new Route(path, true, allowedMethods, endpoint);
     }

@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 
 /** Serves {@code /v2/stats}. */
 final class StatisticsApi {
-    // Members exchange no messages.
+    // The follower statistics are all zero, because embedded members exchange no messages.
     private static final String NO_MESSAGES =
             "{\"latency\":{\"current\":0,\"average\":0,\"standardDeviation\":0,\"minimum\":0,\"maximum\":0},"
                     + "\"counts\":{\"fail\":0,\"success\":0}}";

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
-/** Maps each request of a member to its response. Thread-safe. */
+/** Routes one member's HTTP requests to their handlers. Thread-safe. */
 public final class V2Api {
     private final Replica replica;
     private final EtcdVersion version;
@@ -38,7 +38,7 @@ public final class V2Api {
         return new RequestHandler(name, journal, faults, this);
     }
 
-    /** Returns whether the member has found a leader since its start. It answers nothing before that. */
+    /** Returns whether the member has found a leader since it started. Until then, it does not respond. */
     boolean isReady() {
         return replica.isReady();
     }

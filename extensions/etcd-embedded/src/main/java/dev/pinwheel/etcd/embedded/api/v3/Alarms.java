@@ -8,7 +8,7 @@ import java.util.TreeSet;
 
 /** The active alarms of a cluster. Thread-safe. */
 public final class Alarms {
-    /** Stands for any type in a question, and for none in an activation. */
+    /** Matches every alarm type in a query. Activating it does nothing. */
     static final int NONE = 0;
 
     private static final int NO_SPACE = 1;
@@ -20,7 +20,7 @@ public final class Alarms {
     /** An alarm of a member. */
     record Alarm(long member, int type) {
 
-        /** Returns the text that the status of a member contains. */
+        /** Formats the alarm as it appears in a Status response. */
         @Override
         public String toString() {
             String name = type == NO_SPACE ? "NOSPACE" : type == CORRUPT ? "CORRUPT" : Integer.toString(type);
@@ -46,12 +46,12 @@ public final class Alarms {
         return Optional.of(alarm).filter(active::remove);
     }
 
-    /** Returns whether members refuse writes that need space. */
+    /** Returns whether a NOSPACE alarm is active, so members reject writes that need space. */
     boolean isOutOfSpace() {
         return !ofType(NO_SPACE).isEmpty();
     }
 
-    /** Returns whether members refuse all writes. */
+    /** Returns whether a CORRUPT alarm is active, so members reject all writes. */
     boolean isCorrupt() {
         return !ofType(CORRUPT).isEmpty();
     }

@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** A call of a client to one member. All methods run on the server's thread. */
+/** A gRPC call from a client to one member. All methods run on the server's thread. */
 final class Call {
     private static final String BEARER = "Bearer ";
 
@@ -36,7 +36,7 @@ final class Call {
         this.member = member;
     }
 
-    /** Starts to handle a message of the client. */
+    /** Sets the journal record and size of the client message that is about to be handled. */
     void received(RequestRecord newRecord, int size) {
         record = newRecord;
         messageSize = size;
@@ -55,7 +55,7 @@ final class Call {
         return messageSize;
     }
 
-    /** Returns what the sender may do now. Refuses an invalid token. */
+    /** Identifies the caller and returns a checker for its permissions. Throws if the token is invalid. */
     AccessCheck access() {
         Accounts accounts = member.cluster().accounts();
         Headers metadata = grpc.metadata();
@@ -71,12 +71,15 @@ final class Call {
                         .map(certificate -> CommonName.of(certificate).orElse("")));
     }
 
-    /** Returns whether the client wants an error instead of old data. */
+    /**
+     * Returns whether the client set {@code hasleader}, which asks a member without a leader to fail the call rather
+     * than serve stale data.
+     */
     boolean requiresLeader() {
         return grpc.metadata().first("hasleader").filter("true"::equals).isPresent();
     }
 
-    /** Continues on the server's thread when there is a result. Ends the call if there is an error. */
+    /** Runs {@code action} on the server's thread when {@code result} succeeds, or fails the call if it fails. */
     <T> void await(CompletableFuture<T> result, Consumer<T> action) {
         await(result, action, this::fail);
     }
@@ -114,12 +117,12 @@ final class Call {
         }
     }
 
-    /** Sets the task that passes on the messages of the client that had to wait. */
+    /** Sets the task that {@link #becomeIdle} runs to deliver queued client messages. */
     void onIdle(Runnable task) {
         onIdle = task;
     }
 
-    /** Continues with the messages of the client that had to wait for the service. */
+    /** Signals that the service is no longer busy, so that queued client messages are delivered. */
     void becomeIdle() {
         onIdle.run();
     }
@@ -133,7 +136,7 @@ final class Call {
         return grpc.isCongested();
     }
 
-    /** Runs a task when the client has read enough messages. */
+    /** Runs a task once the call is no longer congested. */
     void whenReady(Runnable task) {
         grpc.whenReady(() -> run(task));
     }
@@ -144,7 +147,7 @@ final class Call {
         responses.send(ProtoWriter.encode(message));
     }
 
-    /** Sends the only message of the response, and ends the call. */
+    /** Sends a unary response and ends the call. */
     void respond(Content message) {
         send(message);
         end();
@@ -168,7 +171,7 @@ final class Call {
         ended();
     }
 
-    /** Releases what the call uses. */
+    /** Marks the call as ended and runs the {@link #onEnd} tasks, at most once. */
     void ended() {
         if (!ended) {
             ended = true;

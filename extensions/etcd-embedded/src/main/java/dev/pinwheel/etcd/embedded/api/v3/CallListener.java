@@ -12,10 +12,12 @@ import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.Queue;
 
-/** Passes the messages of a client to a service, in order, as soon as the member is ready and the service is idle. */
+/**
+ * Delivers a client's messages to a service in order, queuing them until the member is ready and the service is idle.
+ */
 final class CallListener implements GrpcListener {
     private static final int MAX_WAITING_BYTES = 16 << 20;
-    /** What a waiting message takes besides its content. */
+    /** The estimated memory overhead of a queued message, in bytes. */
     private static final int OVERHEAD = 128;
 
     private final Call call;
@@ -35,10 +37,10 @@ final class CallListener implements GrpcListener {
         this.recorder = recorder;
     }
 
-    /** A message of the client, or the end of its messages. */
+    /** A queued client message or half-close. */
     private record Input(int size, Runnable action) {}
 
-    /** Opens the call, or waits until the member has found a leader after its start. */
+    /** Opens the call. A member that has just started defers this until it has found a leader. */
     void start() {
         call.onIdle(this::passOn);
         if (member.replica().isReady()) {

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 /** Records the messages that clients send in gRPC calls to one member. The journal contains no passwords. */
 record CallRecorder(String member, RequestJournal journal, Headers metadata) {
     private static final int BYTES_PER_RECORD = 256;
-    /** The names of the parameters, from field 1 of the message on. */
+    /** For each method, the journal's parameter names for protobuf fields 1, 2 and so on. */
     private static final Map<String, List<String>> FIELDS = Map.of(
             "etcdserverpb.KV/Range", List.of("key", "rangeEnd"),
             "etcdserverpb.KV/RangeStream", List.of("key", "rangeEnd"),

@@ -39,7 +39,7 @@ final class ClusterService {
         this.onRemoval = onRemoval;
     }
 
-    /** A change of the members, which can return a new one. */
+    /** A membership change. Returns the added member, if any. */
     private interface Change {
         Optional<Member> apply() throws MembershipException;
     }
@@ -98,12 +98,12 @@ final class ClusterService {
 
     private CompletableFuture<Content> update(Call call, ProtoMessage request) {
         long id = request.number(1);
-        // A real cluster accepts invalid URLs, and then its members fail.
+        // Unlike real etcd, reject invalid URLs. A real cluster accepts them, and then its members fail.
         List<String> urls = valid(request.texts(2));
         return change(call, () -> {
             members.update(id, urls);
             if (!member.isAtLeast(EtcdVersion.V3_5)) {
-                members.hideLearner(id); // A bug of old versions.
+                members.hideLearner(id); // Imitates a bug in etcd 3.4.
             }
             return Optional.empty();
         });
@@ -122,7 +122,7 @@ final class ClusterService {
         });
     }
 
-    /** Returns the list of the members, after a new one. The header has no revision. */
+    /** Builds a response with the added member, if any, followed by the member list. The header has no revision. */
     private Content response(Optional<Member> added) {
         List<Member> all = members.all();
         return response -> {

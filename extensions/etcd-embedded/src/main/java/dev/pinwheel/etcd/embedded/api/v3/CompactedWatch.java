@@ -12,12 +12,15 @@ final class CompactedWatch {
     private static final String WATCH = "etcdserverpb.Watch/Watch";
     private static final Bytes NO_END = Bytes.utf8("\0");
 
-    /** For a request without an id. The server gives low ids to real watches. */
+    /** The watch ID to use if the request has none. It is large to avoid colliding with the IDs of real watches. */
     private static final long WATCH_ID = 1L << 40;
 
     private CompactedWatch() {}
 
-    /** Returns false for a message on a stream of watches that creates none, such as a request for progress. */
+    /**
+     * Returns whether the fault can apply to a message. It skips watch messages that do not create a watch, such as
+     * progress requests.
+     */
     static boolean fits(GrpcCall call, byte[] request) {
         if (!call.method().equals(WATCH)) {
             return true;

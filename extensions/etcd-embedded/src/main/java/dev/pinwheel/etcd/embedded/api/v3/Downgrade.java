@@ -6,7 +6,7 @@ import dev.pinwheel.etcd.embedded.wire.proto.ProtoWriter.Content;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The preparation of a cluster for an older version. It has no effect but its own status. Thread-safe. */
+/** Tracks a cluster downgrade. Enabling one only changes the reported status. Thread-safe. */
 public final class Downgrade {
     private static final int VALIDATE = 0;
     private static final int ENABLE = 1;
@@ -20,7 +20,7 @@ public final class Downgrade {
         this.version = version;
     }
 
-    /** Returns the part of a member's status. */
+    /** Returns the {@code downgradeInfo} field of a Status response. */
     synchronized Content info() {
         String current = target;
         return message -> message.flag(1, !current.isEmpty()).text(2, current);
@@ -46,7 +46,7 @@ public final class Downgrade {
         }
     }
 
-    /** Only the minor version before the current one is valid. */
+    /** Rejects any target other than the previous minor version. */
     private void validate(String newTarget) {
         Matcher parts = VERSION.matcher(newTarget);
         if (!parts.matches()) {

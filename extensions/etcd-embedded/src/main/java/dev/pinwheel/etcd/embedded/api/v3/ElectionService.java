@@ -26,7 +26,7 @@ final class ElectionService {
     /** A candidate, or the leader. */
     private record Candidate(Bytes name, Bytes key, long revision, long lease) {
 
-        /** Deletes the key of this candidate, but not a newer one. */
+        /** Returns a transaction that deletes this candidate's key, unless the key has since been recreated. */
         Transaction resignation() {
             DeleteRange deletion = new DeleteRange(key, Bytes.EMPTY, false);
             return new Transaction(List.of(Recipe.createdAt(key, revision)), List.of(deletion), List.of());
@@ -67,7 +67,7 @@ final class ElectionService {
                     awaitVictory(call, recipe, candidate, result);
                     return;
                 }
-                // With this lease, the client is a candidate already.
+                // The key exists, so the client is already a candidate with this lease.
                 KeyValue old =
                         ((RangeResult) result.results().get(0)).keyValues().get(0);
                 Candidate candidate = new Candidate(name, key, old.createRevision(), lease);

@@ -9,7 +9,10 @@ import java.util.concurrent.CompletionException;
 
 /** Converts exceptions to the statuses that clients see. */
 final class Failures {
-    /** The request may have been applied: cancelled, unknown, deadline exceeded, aborted, internal, unavailable. */
+    /**
+     * The status codes after which a request may have been applied: CANCELLED, UNKNOWN, DEADLINE_EXCEEDED, ABORTED,
+     * INTERNAL and UNAVAILABLE.
+     */
     private static final Set<Integer> UNCERTAIN = Set.of(1, GrpcStatus.UNKNOWN, 4, 10, GrpcStatus.INTERNAL, 14);
 
     private Failures() {}

@@ -6,7 +6,10 @@ import dev.pinwheel.etcd.embedded.wire.proto.ProtoMessage;
 import dev.pinwheel.etcd.embedded.wire.proto.ProtoWriter.Content;
 import java.util.concurrent.CompletableFuture;
 
-/** Serves gRPC's standard health checks. Like etcd, a member is always healthy as a whole, and knows no services. */
+/**
+ * Implements gRPC's standard health service. Like etcd, it always reports the server as SERVING, and any named service
+ * as unknown.
+ */
 final class HealthService {
     private static final int SERVING = 1;
     private static final int SERVICE_UNKNOWN = 3;

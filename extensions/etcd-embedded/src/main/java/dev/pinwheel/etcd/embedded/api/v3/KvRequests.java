@@ -19,7 +19,7 @@ import java.util.List;
 
 /** Decodes the requests of the KV service. */
 final class KvRequests {
-    // Each level needs one of the 128 operations that etcd permits.
+    // The nesting limit for transactions. Each level uses at least one of the 128 operations that etcd allows.
     private static final int MAX_DEPTH = 128;
 
     private KvRequests() {}
@@ -58,7 +58,7 @@ final class KvRequests {
         return transaction(message, 0);
     }
 
-    /** The second field of the request only matters to the disk. */
+    /** Ignores the {@code physical} field, which only matters for a store on disk. */
     static Compaction compaction(ProtoMessage message) {
         return new Compaction(message.number(1));
     }
@@ -91,7 +91,7 @@ final class KvRequests {
     private static Comparison comparison(ProtoMessage message) {
         Comparison.Relation relation = known(Comparison.Relation.values(), message.choice(1));
         Comparison.Target target = known(Comparison.Target.values(), message.choice(2));
-        // etcd ignores an operand for another target.
+        // Like etcd, read only the operand that matches the comparison's target.
         long number = switch (target) {
             case VERSION -> message.number(4);
             case CREATE_REVISION -> message.number(5);
@@ -103,7 +103,7 @@ final class KvRequests {
         return new Comparison(message.bytes(3), message.bytes(64), target, relation, number, value);
     }
 
-    /** Returns the value with a number, or the last one, which stands for unknown numbers. */
+    /** Maps a protobuf enum number to its constant. Unrecognized numbers map to the last constant, {@code UNKNOWN}. */
     private static <E> E known(E[] values, int number) {
         int unknown = values.length - 1;
         return values[number >= 0 && number < unknown ? number : unknown];

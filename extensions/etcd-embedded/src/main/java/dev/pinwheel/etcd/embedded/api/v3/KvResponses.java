@@ -48,7 +48,7 @@ final class KvResponses {
         int field = result instanceof RangeResult
                 ? 1
                 : result instanceof PutResult ? 2 : result instanceof DeleteRangeResult ? 3 : 4;
-        // Like etcd, leaves out the revision of a transaction within another one.
+        // Like etcd, omit the revision from a nested transaction's header.
         Content header = field == 4 ? EMPTY_HEADER : inner -> inner.number(3, result.revision());
         union.message(field, of(header, result));
     }

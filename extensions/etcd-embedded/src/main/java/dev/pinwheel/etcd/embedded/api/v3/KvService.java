@@ -46,7 +46,9 @@ final class KvService {
                 .thenApply(applied -> message -> message.message(1, member.header(applied.position())));
     }
 
-    /** Reads the whole range at once, so a compaction does not end the stream as it does in etcd. */
+    /**
+     * Serves RangeStream. Unlike etcd, it reads the whole range up front, so a compaction cannot interrupt the stream.
+     */
     private void stream(Call call, ProtoMessage request) throws RequestException {
         Range range = KvRequests.range(request);
         RangePieces.check(range);
@@ -57,7 +59,7 @@ final class KvService {
         });
     }
 
-    /** Sends what the client can receive now, and continues later. */
+    /** Sends messages until the call is congested, and resumes when the client catches up. */
     private static void send(Call call, RangePieces pieces) {
         while (pieces.hasNext() && !call.isCongested()) {
             call.send(pieces.next());

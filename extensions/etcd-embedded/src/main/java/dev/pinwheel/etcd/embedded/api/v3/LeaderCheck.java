@@ -3,7 +3,9 @@ package dev.pinwheel.etcd.embedded.api.v3;
 import dev.pinwheel.etcd.embedded.state.v3.RequestError;
 import dev.pinwheel.etcd.embedded.state.v3.RequestException;
 
-/** Ends a stream that requires a leader when its member has known none for three election timeouts, like etcd. */
+/**
+ * Fails a stream that requires a leader once its member has had no leader for three election timeouts, as etcd does.
+ */
 final class LeaderCheck {
     private static final int MAX_TIMEOUTS = 3;
 

@@ -6,7 +6,7 @@ import dev.pinwheel.etcd.embedded.version.EtcdVersion;
 import dev.pinwheel.etcd.embedded.wire.grpc.GrpcStatus;
 import dev.pinwheel.etcd.embedded.wire.proto.ProtoMessage;
 
-/** Knows which requests members without a vote answer. */
+/** Restricts the requests that learners (non-voting members) serve. */
 final class Learners {
     private Learners() {}
 
@@ -18,7 +18,7 @@ final class Learners {
                 .isPresent();
     }
 
-    /** Refuses a request that a learner cannot answer. */
+    /** Rejects the request if the member is a learner and learners do not support it. */
     static void check(V3Member member, String method, byte[] message) {
         if (isLearner(member) && !isSupported(method, message)) {
             throw EtcdError.exception(

@@ -75,14 +75,14 @@ final class LeaseService {
         });
     }
 
-    /** Older versions only check the permissions for the keys of a lease. */
+    /** Requires an authenticated caller since etcd 3.5. Older versions only check permissions on the lease's keys. */
     private void requireIdentity(Call call) {
         if (member.isAtLeast(EtcdVersion.V3_5)) {
             call.access().requireIdentity();
         }
     }
 
-    /** Renews leases one after the other, like etcd. */
+    /** Handles a keep-alive stream, processing one renewal at a time as etcd does. */
     private final class KeepAlive implements Methods.Messages {
         private final Call call;
         private boolean renews;

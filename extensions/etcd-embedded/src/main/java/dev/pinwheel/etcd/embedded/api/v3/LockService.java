@@ -12,7 +12,7 @@ import dev.pinwheel.etcd.embedded.version.EtcdVersion;
 import dev.pinwheel.etcd.embedded.wire.proto.ProtoMessage;
 import java.util.List;
 
-/** Gives out locks. */
+/** Implements etcd's Lock service. */
 final class LockService {
     private final V3Member member;
     private final GuardedStore store;
@@ -35,7 +35,10 @@ final class LockService {
         });
     }
 
-    /** Puts the key into the queue unless it is there, and reads the oldest one. */
+    /**
+     * Returns a transaction that creates the contender's key if it is missing, and reads the oldest key, which owns the
+     * lock.
+     */
     private static Transaction acquisition(Bytes lock, Bytes key, long lease) {
         Range owner = Recipe.oldest(lock);
         return new Transaction(

@@ -15,10 +15,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Reports the status of a member, and maintains it. */
+/** Implements etcd's Maintenance service: status, alarms, hashes, snapshots, leader transfer and downgrades. */
 final class MaintenanceService {
     private static final long QUOTA_BYTES = 2L << 30;
-    /** The size of a real database after the start. */
+    /** The database size of a freshly started real etcd. */
     private static final long DATABASE_BYTES = 20_480;
 
     private static final long USED_BYTES = 16_384;
@@ -165,7 +165,7 @@ final class MaintenanceService {
         });
     }
 
-    /** Up to 3.5, the errors have another code and another prefix. */
+    /** Requires the root role. Up to etcd 3.5, a failed check has the code UNKNOWN and the prefix "auth: ". */
     private void requireRoot(Call call) {
         if (member.isAtLeast(EtcdVersion.V3_6)) {
             call.access().requireRoot();

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** The methods that one member serves, by the name in the request, such as {@code etcdserverpb.KV/Put}. */
+/** The gRPC methods that one member serves, keyed by full name, such as {@code etcdserverpb.KV/Put}. */
 final class Methods {
     private final EtcdVersion version;
     private final Map<String, Method> methods = new HashMap<>();
@@ -24,7 +24,7 @@ final class Methods {
         Messages open(Call call);
     }
 
-    /** Answers a call with one request and one response. */
+    /** Handles a unary call. */
     @FunctionalInterface
     interface Unary {
         CompletableFuture<Content> answer(Call call, ProtoMessage request) throws RequestException;
@@ -34,16 +34,16 @@ final class Methods {
     interface Messages {
         void receive(ProtoMessage message) throws RequestException;
 
-        /** Returns whether messages have to wait. Ends with {@link Call#becomeIdle}. */
+        /** Returns whether incoming messages must be queued. Call {@link Call#becomeIdle} when no longer busy. */
         default boolean isBusy() {
             return false;
         }
 
-        /** Handles the end of the client's messages. */
+        /** Called when the client half-closes the call. */
         void finish();
     }
 
-    /** Adds the methods of a service. */
+    /** Returns a builder for registering a service's methods. */
     Service service(String name) {
         return new Service(name);
     }
@@ -56,7 +56,7 @@ final class Methods {
         return methods.keySet().stream().anyMatch(method -> method.startsWith(name + "/"));
     }
 
-    /** One service. */
+    /** Registers the methods of one service. */
     final class Service {
         private final String name;
 
@@ -68,7 +68,7 @@ final class Methods {
             return single(method, (call, request) -> call.await(unary.answer(call, request), call::respond));
         }
 
-        /** Adds a method with one request, which sends its responses by itself. */
+        /** Registers a method that takes a single request. {@code action} is responsible for sending the responses. */
         Service single(String method, SingleRequest.Action action) {
             return stream(method, call -> new SingleRequest(call, action));
         }

@@ -4,7 +4,7 @@ import dev.pinwheel.etcd.embedded.state.Bytes;
 import dev.pinwheel.etcd.embedded.state.v3.KeyValue;
 import dev.pinwheel.etcd.embedded.state.v3.RequestException;
 
-/** Tells a client who leads an election, until the client ends the call. */
+/** Streams an election's leader changes to a client until the client ends the call. */
 final class Observer {
     private final Call call;
     private final V3Member member;
@@ -39,7 +39,7 @@ final class Observer {
                     },
                     failure -> call.end());
         } catch (RequestException | RuntimeException refused) {
-            call.end(); // Without an error, like etcd.
+            call.end(); // Like etcd, end the stream without an error.
         }
     }
 

@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.NoSuchElementException;
 
 /**
- * Divides a range into the messages of {@code RangeStream}, as etcd does. The first has ten entries, and the number
- * doubles or halves until a message is about as large as the largest request. Only the last one has a header.
+ * Splits a range into {@code RangeStream} messages, as etcd does. The first message has ten entries. The batch size
+ * then doubles or halves until a message is roughly the maximum request size. Only the last message has a header.
  */
 final class RangePieces implements Iterator<Content> {
     private static final int FIRST_ENTRIES = 10;
@@ -32,7 +32,7 @@ final class RangePieces implements Iterator<Content> {
         this.result = result;
     }
 
-    /** Refuses the options that a stream does not have. */
+    /** Rejects the options that RangeStream does not support. */
     static void check(Range range) {
         if (range.sortOrder() == SortOrder.DESCENDING
                 || (range.sortOrder() != SortOrder.NONE && range.sortTarget() != SortTarget.KEY)) {

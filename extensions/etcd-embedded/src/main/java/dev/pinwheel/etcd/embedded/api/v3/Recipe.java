@@ -24,8 +24,8 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
- * The steps of a call for a lock or an election. Those who want it each have a key below its name, and the oldest key
- * wins. As in etcd, all errors have the code 2.
+ * The steps shared by lock and election calls. Each contender creates a key under the lock or election name. These keys
+ * form a queue in which the oldest key wins. As in etcd, all errors have the code UNKNOWN (2).
  */
 final class Recipe {
     private static final long DEFAULT_TTL_SECONDS = 60;
@@ -42,19 +42,19 @@ final class Recipe {
         call.onEnd(() -> closeWatch.run());
     }
 
-    /** Returns the key that a lease has in the queue of a name. */
+    /** Returns a contender's key: the name, a slash, and the lease ID in hex. */
     static Bytes key(Bytes name, long lease) {
         String id = lease < 0 ? "-" + Long.toHexString(-lease) : Long.toHexString(lease);
         return new Bytes(name.octets() + "/" + id);
     }
 
-    /** Returns a condition that a key was created at a revision; 0 if it must not exist. */
+    /** Returns a comparison on a key's create revision. A revision of 0 means that the key must not exist. */
     static Comparison createdAt(Bytes key, long revision) {
         return new Comparison(
                 key, Bytes.EMPTY, Comparison.Target.CREATE_REVISION, Comparison.Relation.EQUAL, revision, Bytes.EMPTY);
     }
 
-    /** Reads the oldest key of a queue. */
+    /** Returns a request for the oldest key under {@code name}. */
     static Range oldest(Bytes name) {
         return first(name, SortOrder.ASCENDING, RevisionBounds.NONE);
     }
@@ -67,7 +67,7 @@ final class Recipe {
         }
     }
 
-    /** Continues with the lease of the client, or with a new one that expires after a minute. */
+    /** Passes the client's lease to {@code next}. If {@code lease} is 0, grants a 60-second lease and passes that. */
     void withLease(long lease, LongConsumer next) {
         if (lease != 0) {
             next.accept(lease);
@@ -77,10 +77,10 @@ final class Recipe {
     }
 
     /**
-     * Gives up the place in a queue if the call ends first. A killed member cannot do that, so the key then stays until
-     * its lease ends.
+     * Arranges for the contender to leave the queue if the call ends while it is still waiting. A killed member cannot
+     * do this, so the key then remains until its lease expires or is revoked.
      *
-     * @return an action for the time when the call has got what it waits for
+     * @return an action that cancels this cleanup; run it when the wait is over
      */
     @SuppressWarnings("FutureReturnValueIgnored") // No client waits for the result.
     Runnable resignAtEnd(TxnOperation<?> resignation) {
@@ -93,7 +93,9 @@ final class Recipe {
         return () -> waits.set(false);
     }
 
-    /** Continues when all keys of a queue that were created before a revision have gone. */
+    /**
+     * Runs {@code next} once every key under {@code name} that is older than {@code createRevision} has been deleted.
+     */
     void awaitOlder(Bytes name, long createRevision, Runnable next) {
         RevisionBounds older = new RevisionBounds(0, 0, 0, createRevision - 1);
         execute(first(name, SortOrder.DESCENDING, older), found -> {
@@ -117,7 +119,7 @@ final class Recipe {
         boolean handle(WatchMessage message, Event event);
     }
 
-    /** Passes events to a handler until it has enough, or the call ends. */
+    /** Passes events to {@code handler} until it returns false or the call ends. */
     void watch(WatchRequest request, EventHandler handler) {
         WatchStream stream = member.store().watch();
         closeWatch.run();
@@ -167,7 +169,7 @@ final class Recipe {
         return new Bytes(name.octets() + "/");
     }
 
-    /** Returns the first key after those with the prefix. */
+    /** Returns the exclusive range end for the prefix: '0' is the character after '/'. */
     private static Bytes prefixEnd(Bytes name) {
         return new Bytes(name.octets() + "0");
     }

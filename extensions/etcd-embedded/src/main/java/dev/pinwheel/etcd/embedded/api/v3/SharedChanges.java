@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Applies changes of users, members and alarms, which take effect on all members at once. */
+/** Applies changes to users, members and alarms. All members share this state, so they see a change simultaneously. */
 final class SharedChanges {
     private static final Range ANY_READ = Range.of(Bytes.utf8("any"));
 
@@ -18,7 +18,7 @@ final class SharedChanges {
         this.member = member;
     }
 
-    /** Applies a change. Without a quorum, the result is a timeout. */
+    /** Applies a change, or times out if there is no quorum. */
     <T> CompletableFuture<T> apply(Call call, Supplier<T> change) {
         return read(call, change).thenApply(result -> {
             call.record().applied();
@@ -37,7 +37,7 @@ final class SharedChanges {
                 .orElseGet(() -> member.store().execute(ANY_READ).thenCompose(current -> read(call, read)));
     }
 
-    /** Reads the shared state, which needs a quorum, too. */
+    /** Reads the shared state, or times out if there is no quorum. */
     <T> CompletableFuture<T> read(Call call, Supplier<T> read) {
         Optional<T> result = member.replica().change(internalChanges -> read.get());
         return result.map(CompletableFuture::completedFuture).orElseGet(() -> {

@@ -4,7 +4,7 @@ import dev.pinwheel.etcd.embedded.state.v3.RequestException;
 import dev.pinwheel.etcd.embedded.wire.grpc.GrpcStatus;
 import dev.pinwheel.etcd.embedded.wire.proto.ProtoMessage;
 
-/** Handles the only message of a client, and ignores more. */
+/** Handles a call that takes a single request, ignoring any additional messages. */
 final class SingleRequest implements Methods.Messages {
     private final Call call;
     private final Action action;

@@ -9,7 +9,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 
-/** Sends a snapshot in pieces, and then its checksum. */
+/** Streams a snapshot in chunks, followed by its checksum. */
 final class SnapshotSender {
     private static final int PIECE = 32 * 1024;
 
@@ -25,7 +25,7 @@ final class SnapshotSender {
         this.file = SnapshotFile.of(snapshot.result(), snapshot.position(), release, KvResponses::keyValue);
     }
 
-    /** Sends what the client can receive now, and continues later. */
+    /** Sends chunks until the call is congested, and resumes when the client catches up. */
     void send() {
         while (sent < file.length && !call.isCongested()) {
             int end = Math.min(sent + PIECE, file.length);

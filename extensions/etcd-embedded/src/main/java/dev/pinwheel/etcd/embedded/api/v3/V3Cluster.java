@@ -11,7 +11,7 @@ import java.time.InstantSource;
 /**
  * The state that the v3 services of all members share.
  *
- * @param progressInterval how often watches that want it report their progress
+ * @param progressInterval how often idle watches receive a progress notification, if they requested them
  */
 public record V3Cluster(
         long id,

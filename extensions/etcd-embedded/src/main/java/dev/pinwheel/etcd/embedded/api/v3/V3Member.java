@@ -30,7 +30,7 @@ record V3Member(V3Cluster cluster, long id, Replica replica, V3Replica store) {
         return header(position.revision(), position.raftTerm());
     }
 
-    /** Returns a header with another revision; 0 for none. */
+    /** Returns a header with the given revision. Pass 0 to omit the revision. */
     Content header(long revision) {
         return header(revision, store.position().raftTerm());
     }

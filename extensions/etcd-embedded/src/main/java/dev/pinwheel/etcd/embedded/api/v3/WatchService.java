@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Tells clients about changes of keys. */
+/** Implements etcd's Watch service. */
 final class WatchService {
     private static final Bytes FIRST_KEY = new Bytes("\0");
     private static final int NO_PUT = 0;
@@ -62,7 +62,7 @@ final class WatchService {
             return call.isCongested();
         }
 
-        /** Leaves the watches open, like etcd. */
+        /** Like etcd, keeps the watches open after the client half-closes. */
         @Override
         public void finish() {}
 

@@ -1,7 +1,7 @@
 /**
- * The v3 API of a member. For each gRPC call, {@code V3Api} finds the method of a service. {@code CallListener} passes
- * the client's messages to it, after {@code FaultyCall} has applied the faults of tests. The services for keys, leases,
- * locks and elections execute requests by {@code GuardedStore}, which checks permissions and alarms.
+ * A member's v3 API. {@code V3Api} routes each gRPC call to a service method. {@code CallListener} delivers the
+ * client's messages to that method, after {@code FaultyCall} has applied any injected faults. The KV, lease, lock and
+ * election services execute requests through {@code GuardedStore}, which checks permissions and alarms.
  */
 @NullMarked
 package dev.pinwheel.etcd.embedded.api.v3;

@@ -11,7 +11,7 @@ import java.util.List;
  */
 public record Member(long id, String name, List<String> peerUrls, List<String> clientUrls, boolean isLearner) {
 
-    /** Creates a member with a vote. */
+    /** Creates a voting member. */
     public Member(long id, String name, List<String> peerUrls, List<String> clientUrls) {
         this(id, name, peerUrls, clientUrls, false);
     }

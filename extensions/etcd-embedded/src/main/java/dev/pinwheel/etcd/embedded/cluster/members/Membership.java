@@ -37,7 +37,7 @@ public final class Membership {
         }
     }
 
-    /** Returns the number of members with a vote, including those that have not started. */
+    /** Returns the number of voting members, including those that have not started. */
     public int voters() {
         synchronized (lock) {
             return members.size() - learners.size();
@@ -47,7 +47,7 @@ public final class Membership {
     /** Adds a member that has not started. */
     public Member add(List<String> peerUrls, Instant now) throws MembershipException {
         synchronized (lock) {
-            // etcd accepts the next member only when this one has started.
+            // etcd rejects a new voting member until the previously added one has started.
             if (started(members.values()) < voters()) {
                 throw quorumAtRisk();
             }
@@ -55,14 +55,14 @@ public final class Membership {
         }
     }
 
-    /** Adds a member without a vote. A cluster can have one. */
+    /** Adds a learner (a non-voting member). A cluster can have at most one. */
     public Member addLearner(List<String> peerUrls, Instant now) throws MembershipException {
         synchronized (lock) {
             return add(new Member(newId(peerUrls, now), "", peerUrls, List.of(), true));
         }
     }
 
-    /** Names a member that a client has added, because it starts now. */
+    /** Marks an added member as started by setting its name and client URLs. */
     public Member start(long id, String name, List<String> clientUrls) {
         synchronized (lock) {
             Member started = Optional.ofNullable(members.get(id))
@@ -74,7 +74,7 @@ public final class Membership {
         }
     }
 
-    /** Gives a learner a vote. */
+    /** Promotes a learner to a voting member. */
     public void promote(long id) throws MembershipException {
         synchronized (lock) {
             Member member = existing(id);
@@ -91,7 +91,7 @@ public final class Membership {
         }
     }
 
-    /** Shows a learner as a member with a vote, though it has none. */
+    /** Lists a learner as a voting member without adding it to the quorum size, to imitate a bug in etcd 3.4. */
     public void hideLearner(long id) {
         synchronized (lock) {
             members.computeIfPresent(id, (same, member) -> member.withVote());
@@ -118,7 +118,7 @@ public final class Membership {
         }
     }
 
-    /** Returns whether most of the other members with a vote have started. */
+    /** Returns whether member {@code id} can be removed: a majority of the remaining voters must have started. */
     public boolean canRemove(long id) {
         synchronized (lock) {
             List<Member> rest =
@@ -179,7 +179,7 @@ public final class Membership {
                 .count();
     }
 
-    // Includes the time, so that a client can add a removed member again.
+    // The ID depends on the time, so that a removed member gets a new ID if it is added again.
     private static long newId(List<String> peerUrls, Instant now) {
         String seed = String.join("", peerUrls) + now.getEpochSecond();
         return UUID.nameUUIDFromBytes(seed.getBytes(StandardCharsets.UTF_8)).getMostSignificantBits();

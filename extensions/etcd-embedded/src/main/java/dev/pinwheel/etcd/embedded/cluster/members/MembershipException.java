@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.embedded.cluster.members;
 
 import java.io.Serial;
 
-/** Refuses a change of the members. */
+/** Thrown to reject a membership change. */
 public final class MembershipException extends Exception {
     @Serial
     private static final long serialVersionUID = 1;
@@ -14,7 +14,7 @@ public final class MembershipException extends Exception {
         this.reason = reason;
     }
 
-    /** Why a change is refused, with the status that the v2 API uses. */
+    /** Why a change was rejected, with the corresponding HTTP status in the v2 API. */
     public enum Reason {
         QUORUM_AT_RISK(500),
         ID_IN_USE(409),
@@ -40,7 +40,7 @@ public final class MembershipException extends Exception {
         return reason.httpStatus;
     }
 
-    /** Returns the message of the v2 API. */
+    /** Returns the error message that the v2 API sends. */
     public String message() {
         return String.valueOf(getMessage());
     }

@@ -1,4 +1,4 @@
-/** The list of members and its changes. */
+/** Cluster membership and the rules for changing it. */
 @NullMarked
 package dev.pinwheel.etcd.embedded.cluster.members;
 

@@ -7,13 +7,13 @@ sealed interface Change {
 
     Event event();
 
-    /** A read, which needs no index. */
+    /** A read, which does not consume an index. */
     record Read(Event event) implements Change {}
 
-    /** A refresh. It takes an index and a place in the history, but watchers get no event. */
+    /** A TTL refresh. It consumes an index and a history slot, but does not notify watchers. */
     record Refreshed(Event event) implements Change {}
 
-    /** A change with an event for watchers. It removed the nodes with the keys {@code removed}. */
+    /** A change that notifies watchers. {@code removed} lists the keys of any nodes that it deleted. */
     record Changed(Event event, List<Key> removed) implements Change {}
 
     static Change changed(Event event) {

@@ -4,7 +4,7 @@ import dev.pinwheel.etcd.embedded.state.Bytes;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Changes a file if the comparison succeeds. Without a value, it keeps the old one. */
+/** Updates a file if the comparison succeeds. If {@code value} is absent, only refreshes the TTL. */
 public record CompareAndSwap(Key key, Comparison comparison, Optional<Bytes> value, Optional<Instant> expiration)
         implements Operation {
 

@@ -5,13 +5,13 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * The expected value and index of a file. Without them, the comparison succeeds.
+ * The expected value and index of a file. Each is checked only if present.
  *
  * @param modifiedIndex an unsigned number
  */
 public record Comparison(Optional<Bytes> value, OptionalLong modifiedIndex) {
 
-    /** Returns the file at {@code key} if it is as expected. */
+    /** Returns the file at {@code key}, or throws if it does not match. */
     FileEntry require(Tree tree, Key key) throws KeysException {
         if (!(tree.find(key) instanceof FileEntry file)) {
             throw KeysException.of(KeysErrorCode.NOT_A_FILE, key);

@@ -4,7 +4,7 @@ import dev.pinwheel.etcd.embedded.state.Bytes;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Creates a node in a directory. Its name is the next index, so that names have the order of their creation. */
+/** Creates a node in a directory, named after the next index so that names sort in creation order. */
 public record CreateInOrder(Key directory, NodeKind kind, Bytes value, Optional<Instant> expiration)
         implements Operation {
     private static final int NAME_LENGTH = 20;

@@ -33,10 +33,10 @@ final class DirectoryEntry extends TreeEntry {
         children.remove(child.key().name());
     }
 
-    /** Returns this directory with its children; with {@code recursive}, all levels below it. */
+    /** Returns this directory with its children, or with all its descendants if {@code recursive} is set. */
     Node listing(Instant now, boolean recursive, boolean sorted) {
-        // Without "sorted", etcd uses a random order. The reverse order ensures that no test mistakes it for a sorted
-        // one.
+        // Without "sorted", etcd returns children in random order. Use reverse order, so that a test cannot
+        // accidentally rely on sorting.
         Map<String, TreeEntry> ordered = sorted ? children : children.descendingMap();
         List<Node> nodes = ordered.values().stream()
                 .filter(child -> !child.key().isHidden())
@@ -55,7 +55,7 @@ final class DirectoryEntry extends TreeEntry {
         return copy;
     }
 
-    /** The index of a directory does not change. */
+    /** Returns the created index, because a directory's modified index never changes. */
     @Override
     long modifiedIndex() {
         return createdIndex();

@@ -3,13 +3,13 @@ package dev.pinwheel.etcd.embedded.state.v2;
 import java.util.Optional;
 
 /**
- * A result of an operation. All of them except reads are in the history.
+ * The result of an operation. Every event except reads and refreshes is kept in the history.
  *
  * @param previous the node before a change; empty if there was none
  */
 public record Event(Action action, Node node, Optional<Node> previous) {
 
-    /** Returns the index of a change. Reads have none. */
+    /** Returns the index at which the change happened. Not meaningful for reads. */
     long index() {
         return node.modifiedIndex();
     }

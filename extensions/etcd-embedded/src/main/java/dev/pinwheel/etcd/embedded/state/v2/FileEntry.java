@@ -3,7 +3,7 @@ package dev.pinwheel.etcd.embedded.state.v2;
 import dev.pinwheel.etcd.embedded.state.Bytes;
 import java.util.List;
 
-/** A file in the tree. */
+/** A file in the tree: etcd v2's term for a node that has a value. */
 final class FileEntry extends TreeEntry {
     private Bytes value;
     private long modifiedIndex;

@@ -3,7 +3,7 @@ package dev.pinwheel.etcd.embedded.state.v2;
 /**
  * Reads a node.
  *
- * @param quorum whether the members must agree on the read
+ * @param quorum whether this is a quorum read
  */
 public record Get(Key key, boolean recursive, boolean sorted, boolean quorum) implements Operation {
 

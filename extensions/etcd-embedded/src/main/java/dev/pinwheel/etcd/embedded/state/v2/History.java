@@ -22,12 +22,12 @@ final class History {
         add(new Recorded(event.index(), Optional.of(event)));
     }
 
-    /** Adds a change without an event: a refresh, or a change that no client made. */
+    /** Records a change that has no event: a refresh, or an internal change such as a member starting. */
     void addSilent(long index) {
         add(new Recorded(index, Optional.empty()));
     }
 
-    /** Returns the first event for a watch since {@code index}, an unsigned number. */
+    /** Returns the first event at or after {@code index} (unsigned) that matches the watch. */
     Optional<Event> firstFor(WatchRequest watch, long index) throws KeysException {
         long oldest = changes.isEmpty() ? 0 : changes.getFirst().index();
         if (Long.compareUnsigned(index, oldest) < 0) {
@@ -48,8 +48,8 @@ final class History {
         changes.addLast(change);
     }
 
-    // Like etcd, differs from live watches: includes hidden nodes, and matches a deleted directory by prefix. A watch
-    // of /foobar gets the deletion of /foo.
+    // As in etcd, history matching differs from live matching: it includes hidden nodes, and it matches a deleted
+    // directory by string prefix, so a watch on /foobar sees the deletion of /foo.
     private static boolean concerns(Event event, WatchRequest watch) {
         Key key = event.node().key();
         return key.equals(watch.key())

@@ -48,7 +48,7 @@ public record Key(String path) {
         return path.substring(above.isRoot() ? 0 : above.path.length()).contains("/_");
     }
 
-    /** Returns the keys on the path to this one, without the root. */
+    /** Returns this key's ancestors from the top down, followed by the key itself. Excludes the root. */
     List<Key> pathFromRoot() {
         List<Key> pathFromRoot = new ArrayList<>();
         for (int slash = path.indexOf('/', 1); slash > 0; slash = path.indexOf('/', slash + 1)) {

@@ -6,6 +6,6 @@ import dev.pinwheel.etcd.embedded.state.Bytes;
  * An error of the keys API.
  *
  * @param cause often a key; may be empty
- * @param index the index of the store; 0 if the store was not asked
+ * @param index the store's index, or 0 if the request never reached the store
  */
 public record KeysError(KeysErrorCode code, Bytes cause, long index) {}

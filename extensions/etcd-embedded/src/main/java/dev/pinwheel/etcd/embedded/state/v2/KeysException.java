@@ -3,7 +3,7 @@ package dev.pinwheel.etcd.embedded.state.v2;
 import dev.pinwheel.etcd.embedded.state.Bytes;
 import java.io.Serial;
 
-/** Refuses a request of the keys API. */
+/** Thrown to reject a keys API request. */
 public final class KeysException extends Exception {
     @Serial
     private static final long serialVersionUID = 1;
@@ -25,7 +25,7 @@ public final class KeysException extends Exception {
         return new KeysException(KeysErrorCode.ROOT_IS_READ_ONLY, Key.ROOT.path());
     }
 
-    /** Returns the error for the response, with the index of the store; 0 if the store was not asked. */
+    /** Returns the error to send. {@code index} is the store's index, or 0 if the request never reached the store. */
     public KeysError at(long index) {
         return new KeysError(code, cause, index);
     }

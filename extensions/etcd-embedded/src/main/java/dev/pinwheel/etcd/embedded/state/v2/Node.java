@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A node at one moment.
+ * An immutable snapshot of a node.
  *
  * @param timeToLive empty for a permanent node
  * @param modifiedIndex 0 for the root

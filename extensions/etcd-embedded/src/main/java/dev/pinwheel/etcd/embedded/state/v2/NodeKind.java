@@ -9,7 +9,7 @@ public enum NodeKind {
     FILE,
     DIRECTORY;
 
-    // Earlier times result from an overflow. etcd then creates a permanent node.
+    // An expiration before this time means that the TTL overflowed, in which case etcd creates a permanent node.
     private static final Instant EARLIEST_EXPIRATION = Instant.parse("2000-01-01T00:00:00Z");
 
     /** Creates a node, and returns it for the response. */

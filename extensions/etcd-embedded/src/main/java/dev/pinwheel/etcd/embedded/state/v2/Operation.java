@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.embedded.state.v2;
 
-/** A request of a client to the store. */
+/** A client request to the v2 store. */
 public sealed interface Operation
         permits Get, Set, Create, CreateInOrder, Update, CompareAndSwap, CompareAndDelete, Delete {
 

@@ -2,5 +2,8 @@ package dev.pinwheel.etcd.embedded.state.v2;
 
 import java.util.List;
 
-/** Everything that happened during one operation: first nodes expired, then the operation returned its result. */
+/**
+ * Everything that one operation produced: the expirations that preceded it, its result, and the events to deliver to
+ * watchers.
+ */
 public record Outcome(List<Event> expired, OperationResult result, List<Delivery> deliveries) {}

@@ -1,9 +1,9 @@
 package dev.pinwheel.etcd.embedded.state.v2;
 
-/** The result of a request to watch. */
+/** The result of registering a watch. */
 public sealed interface Registration {
 
-    /** The history had an event. A stream gets no others, as in etcd. */
+    /** A matching event was found in the history. As in etcd, even a streaming watch then receives no more events. */
     record Found(Event event, long index) implements Registration {}
 
     /** The watcher with this id waits for events. */

@@ -4,7 +4,7 @@ import dev.pinwheel.etcd.embedded.state.Bytes;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Writes a node, which may exist. Without a value, it keeps the old one. */
+/** Creates or replaces a node. If {@code value} is absent, this is a TTL refresh that keeps the existing value. */
 public record Set(Key key, NodeKind kind, Optional<Bytes> value, Optional<Instant> expiration) implements Operation {
 
     @Override

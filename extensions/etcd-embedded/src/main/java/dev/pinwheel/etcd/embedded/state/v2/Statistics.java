@@ -30,7 +30,7 @@ final class Statistics {
     void countRefusal(Operation operation, KeysErrorCode code) {
         OperationCounters counters = operation.counters();
         count(counters.countedAsSuccess().contains(code) ? counters.success() : counters.failure());
-        // If a file is in the way of a new node, etcd also counts a failed "set".
+        // If an ancestor of the new node is a file, etcd also counts a failed "set".
         if (counters.success() == Counter.CREATE_SUCCESS && code == KeysErrorCode.NOT_A_DIRECTORY) {
             count(Counter.SETS_FAIL);
         }

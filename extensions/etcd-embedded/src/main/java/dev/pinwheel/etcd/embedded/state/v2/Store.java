@@ -35,7 +35,7 @@ public final class Store {
         return new Outcome(List.copyOf(expired), result, List.copyOf(deliveries));
     }
 
-    /** Reads a node without expiring others first. */
+    /** Reads a node without removing expired nodes first. */
     public OperationResult read(Get read, Instant now) {
         return apply(read, now, new ArrayList<>());
     }
@@ -71,8 +71,8 @@ public final class Store {
     }
 
     /**
-     * Replaces the content with that of another store. Like etcd, keeps the watchers but does not send them the events
-     * that they missed.
+     * Replaces the contents with a copy of another store's. Like etcd, keeps the watchers but does not send them the
+     * events that they missed.
      */
     public void recoverFrom(Store snapshot) {
         tree = snapshot.tree.copy();
@@ -81,13 +81,13 @@ public final class Store {
         index = snapshot.index;
     }
 
-    /** Takes an index for a change that no client made, such as the start of a member. */
+    /** Consumes an index for a change that has no event, such as a member starting or a TTL refresh. */
     public void countInternalChange() {
         index++;
         history.addSilent(index);
     }
 
-    /** Counts a read of the member itself. */
+    /** Increments a statistic for an operation that etcd performs internally. */
     public void count(Counter counter) {
         statistics.count(counter);
     }

@@ -12,7 +12,7 @@ public record TimeToLive(Instant expiration, long seconds) {
 
     static TimeToLive until(Instant expiration, Instant now) {
         Duration rest = Duration.between(now, expiration);
-        // Duration rounds down.
+        // Round up, because getSeconds() rounds down.
         long seconds = rest.getNano() > 0 ? rest.getSeconds() + 1 : rest.getSeconds();
         return new TimeToLive(expiration, seconds);
     }

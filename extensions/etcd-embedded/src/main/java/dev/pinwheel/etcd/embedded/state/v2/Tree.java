@@ -6,7 +6,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/** All nodes, and those that will expire in the order of their expiration. */
+/** The node tree, plus an index of the nodes that have a TTL, ordered by expiration time. */
 final class Tree {
     private static final Comparator<TreeEntry> BY_EXPIRATION = Comparator.comparing(
                     (TreeEntry entry) -> entry.expiration().orElse(Instant.MAX))
@@ -29,7 +29,7 @@ final class Tree {
         return copy;
     }
 
-    /** Returns the node at {@code key}. */
+    /** Returns the node at {@code key}, or throws if it does not exist. */
     TreeEntry find(Key key) throws KeysException {
         TreeEntry entry = root;
         for (Key part : key.pathFromRoot()) {
@@ -52,7 +52,7 @@ final class Tree {
         return Optional.of(entry);
     }
 
-    /** Adds a node, and creates the directories above it. */
+    /** Adds a node, creating any missing parent directories. */
     void insert(TreeEntry entry, Optional<Instant> expiration) throws KeysException {
         DirectoryEntry parent = createDirectories(entry.key().parent(), entry.createdIndex());
         parent.put(entry);
@@ -78,7 +78,8 @@ final class Tree {
         return expiring.stream().findFirst().filter(entry -> entry.hasExpired(now));
     }
 
-    // Fails before it changes anything: a new directory cannot contain a file that is in the way.
+    // A failure leaves the tree unchanged: only an existing file can block the path, and there are no files under a
+    // newly created directory.
     private DirectoryEntry createDirectories(Key key, long index) throws KeysException {
         DirectoryEntry directory = root;
         for (Key part : key.pathFromRoot()) {

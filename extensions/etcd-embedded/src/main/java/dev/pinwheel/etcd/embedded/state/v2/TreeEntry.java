@@ -22,7 +22,7 @@ abstract sealed class TreeEntry permits FileEntry, DirectoryEntry {
     /** Returns the content without children. */
     abstract Node.Content content();
 
-    /** Returns the content that the event of a deletion shows. */
+    /** Returns the content to show in a deletion event. */
     abstract Node.Content contentWhenRemoved();
 
     abstract long modifiedIndex();
@@ -59,12 +59,15 @@ abstract sealed class TreeEntry permits FileEntry, DirectoryEntry {
         return new Node(key, content, timeToLive(now), modifiedIndex(), createdIndex);
     }
 
-    /** Returns this node with the index of an update, which a directory does not store. */
+    /**
+     * Returns this node with the current operation's index as its modified index. An update event needs this, because
+     * directories do not store a modified index.
+     */
     final Node snapshotAt(Moment moment) {
         return new Node(key, content(), timeToLive(moment.now()), moment.nextIndex(), createdIndex);
     }
 
-    /** Returns this node as the event of a deletion shows it. */
+    /** Returns this node as it appears in a deletion event. */
     final Node removedAt(long index) {
         return new Node(key, contentWhenRemoved(), Optional.empty(), index, createdIndex);
     }

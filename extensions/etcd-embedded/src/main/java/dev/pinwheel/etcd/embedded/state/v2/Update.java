@@ -4,7 +4,7 @@ import dev.pinwheel.etcd.embedded.state.Bytes;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Changes a file, or the expiration of a directory. Without a value, it keeps the old one. */
+/** Updates a file, or a directory's expiration. If {@code value} is absent, only refreshes the TTL. */
 public record Update(Key key, Optional<Bytes> value, Optional<Instant> expiration) implements Operation {
 
     @Override

@@ -3,9 +3,9 @@ package dev.pinwheel.etcd.embedded.state.v2;
 import java.util.OptionalLong;
 
 /**
- * A request for events.
+ * A v2 watch request.
  *
- * @param stream whether the client wants all events instead of one
- * @param since the first index, an unsigned number; empty for the next event
+ * @param stream whether to keep sending events after the first one
+ * @param since the index to start at (unsigned); empty to start at the next event
  */
 public record WatchRequest(Key key, boolean recursive, boolean stream, OptionalLong since) {}

@@ -7,13 +7,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The clients that wait for events, by key. */
+/** The registered v2 watchers, indexed by key. */
 final class Watchers {
-    private final Map<Key, Map<Long, Watcher>> byKey = new HashMap<>(); // In the order of their start.
+    // Each key's watchers are kept in registration order.
+    private final Map<Key, Map<Long, Watcher>> byKey = new HashMap<>();
     private final Map<Long, Key> keys = new HashMap<>();
     private long lastId;
 
-    /** A watcher of events from index {@code since}, an unsigned number. */
+    /** A watcher for events at or after the index {@code since} (unsigned). */
     private record Watcher(long id, WatchRequest watch, long since) {
 
         boolean waitsFor(Event event) {
@@ -45,10 +46,10 @@ final class Watchers {
     }
 
     /**
-     * Returns the deliveries of an event, and removes the watchers that wait for one event only.
+     * Returns one delivery for each watcher that matches an event, and removes the one-shot watchers among them.
      *
-     * <p>Like etcd, notifies watchers of removed nodes first, then those on the path from the root. So a stream at a
-     * removed directory gets the event twice.
+     * <p>Like etcd, notifies the watchers of removed nodes first, then those along the path from the root. As a result,
+     * a streaming watch on a removed directory receives the event twice.
      */
     List<Delivery> deliver(Event event, List<Key> removed) {
         List<Delivery> deliveries = new ArrayList<>();

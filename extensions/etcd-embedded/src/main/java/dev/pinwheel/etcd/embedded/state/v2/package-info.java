@@ -1,4 +1,4 @@
-/** The etcd v2 store, without HTTP and threads. */
+/** The etcd v2 store. It has no HTTP or threading code. */
 @NullMarked
 package dev.pinwheel.etcd.embedded.state.v2;
 

@@ -9,14 +9,17 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The keys that a list of operations changes. Refuses to put a key twice, or to put and delete it.
+ * Detects duplicate keys in a transaction: a key may not be put twice, or both put and deleted.
  *
- * <p>Like etcd, misses some of these cases: an interval without an end, and a deletion after a put in nested
+ * <p>Like etcd, it misses two cases: an open-ended range deletion, and a deletion that follows a put in nested
  * transactions.
  */
 final class ChangedKeys {
     private final Set<Bytes> puts = new HashSet<>();
-    /** The start and end of each interval. They do not overlap, so that the search is fast for any transaction. */
+    /**
+     * Maps the start of each deleted range to its end. Overlapping ranges are merged, so that lookups stay fast in
+     * large transactions.
+     */
     private final NavigableMap<Bytes, Bytes> deletions = new TreeMap<>();
 
     private ChangedKeys() {}

@@ -1,6 +1,9 @@
 package dev.pinwheel.etcd.embedded.state.v3;
 
-/** Removes the revisions that were replaced or deleted before a revision. The result is the compacted revision. */
+/**
+ * Discards the key versions that were overwritten or deleted before {@code revision}. The result is the compacted
+ * revision.
+ */
 public record Compaction(long revision) implements StoreRequest<Long> {
 
     @Override

@@ -4,11 +4,11 @@ import dev.pinwheel.etcd.embedded.state.Bytes;
 import java.util.Optional;
 
 /**
- * A condition of a transaction, for a key or all keys of an interval.
+ * A transaction's condition on a key, or on every key in a range.
  *
  * @param rangeEnd as in {@link Range}
- * @param number the operand, unless the target is the value; 0 if the request has none for this target
- * @param value the operand if the target is the value; empty if the request has none
+ * @param number the operand for every target except {@code VALUE}; 0 if the request omits it
+ * @param value the operand for the {@code VALUE} target; empty if the request omits it
  */
 public record Comparison(Bytes key, Bytes rangeEnd, Target target, Relation relation, long number, Bytes value) {
 
@@ -19,7 +19,7 @@ public record Comparison(Bytes key, Bytes rangeEnd, Target target, Relation rela
         MOD_REVISION,
         VALUE,
         LEASE,
-        /** The request has a number that etcd does not know. All keys are then equal. */
+        /** An enum value that etcd does not recognize. Every key then compares as equal to the operand. */
         UNKNOWN
     }
 
@@ -29,7 +29,7 @@ public record Comparison(Bytes key, Bytes rangeEnd, Target target, Relation rela
         GREATER,
         LESS,
         NOT_EQUAL,
-        /** The request has a number that etcd does not know. The condition is then true. */
+        /** An enum value that etcd does not recognize. The condition is then true. */
         UNKNOWN;
 
         private boolean holds(int order) {
@@ -43,7 +43,10 @@ public record Comparison(Bytes key, Bytes rangeEnd, Target target, Relation rela
         }
     }
 
-    /** Returns whether all keys meet this condition. A missing key has only zeros, and no value. */
+    /**
+     * Returns whether every key in the range meets this condition. If no key exists, numeric targets are treated as 0
+     * and a value comparison fails.
+     */
     boolean holds(Store store) {
         boolean exists = false;
         for (Revisions revisions : store.keys().in(key, rangeEnd)) {

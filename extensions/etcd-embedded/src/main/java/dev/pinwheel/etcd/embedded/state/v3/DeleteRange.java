@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Deletes a key or the keys of an interval.
+ * Deletes a key or a range of keys.
  *
  * @param rangeEnd as in {@link Range}
  * @param wantsPrevious whether the result includes the deleted keys

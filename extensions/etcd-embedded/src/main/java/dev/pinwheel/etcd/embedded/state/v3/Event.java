@@ -3,10 +3,10 @@ package dev.pinwheel.etcd.embedded.state.v3;
 import java.util.Optional;
 
 /**
- * A change of a key.
+ * A change to a key.
  *
- * @param keyValue the new revision; for a deletion, only its key and {@code modRevision} matter
- * @param previous the revision before; empty if there was none, the client does not want it, or it was compacted
+ * @param keyValue the key's new state; for a deletion, only the key and {@code modRevision} are meaningful
+ * @param previous the key's previous state; empty if it did not exist, was not requested, or was compacted
  */
 public record Event(KeyValue keyValue, Optional<KeyValue> previous) {
 

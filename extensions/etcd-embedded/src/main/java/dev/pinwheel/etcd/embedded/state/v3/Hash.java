@@ -3,9 +3,9 @@ package dev.pinwheel.etcd.embedded.state.v3;
 import dev.pinwheel.etcd.embedded.version.EtcdVersion;
 
 /**
- * Computes a hash of all keys and their revisions, to compare members.
+ * Computes a hash of all keys and their revisions, for comparing members.
  *
- * @param revision the last revision that counts; 0 for the current one; less for none
+ * @param revision the last revision to include; 0 means the current revision, and a negative value includes nothing
  */
 public record Hash(long revision) implements StoreRequest<HashResult> {
 

@@ -3,7 +3,7 @@ package dev.pinwheel.etcd.embedded.state.v3;
 import java.util.ArrayList;
 import java.util.List;
 
-/** All changes since the last compaction, from old to new. */
+/** All changes since the last compaction, oldest first. */
 final class History {
     private final List<KeyValue> changes;
 

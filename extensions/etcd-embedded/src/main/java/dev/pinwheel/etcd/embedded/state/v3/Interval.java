@@ -8,14 +8,14 @@ import java.util.NavigableMap;
 import java.util.SortedMap;
 
 /**
- * An interval of keys.
+ * A half-open range of keys.
  *
- * @param end the first key after the interval; empty for no end
+ * @param end the exclusive upper bound; empty if unbounded
  */
 public record Interval(Bytes start, Bytes end) {
     private static final Bytes ZERO = new Bytes("\0");
 
-    /** Returns the interval of a request. See {@link Range} for the end. */
+    /** Converts a request's key and range end to an interval. See {@link Range} for the meaning of {@code rangeEnd}. */
     public static Interval of(Bytes key, Bytes rangeEnd) {
         if (rangeEnd.isEmpty()) {
             return new Interval(key, new Bytes(key.octets() + '\0'));
@@ -31,7 +31,7 @@ public record Interval(Bytes start, Bytes end) {
         return key.compareTo(start) >= 0 && (end.isEmpty() || key.compareTo(end) < 0);
     }
 
-    /** Returns whether some intervals contain this one together, without a gap. */
+    /** Returns whether the union of {@code others} covers this whole interval. */
     public boolean isCoveredBy(List<Interval> others) {
         Bytes covered = start;
         for (Interval other : others.stream()
@@ -48,7 +48,7 @@ public record Interval(Bytes start, Bytes end) {
         return !covered.equals(start) && !end.isEmpty() && covered.compareTo(end) >= 0;
     }
 
-    /** Returns the beginning that all keys of this interval share. */
+    /** Returns a prefix shared by every key in this interval. */
     Bytes commonPrefix() {
         int length = 0;
         int max = Math.min(start.length(), end.length());

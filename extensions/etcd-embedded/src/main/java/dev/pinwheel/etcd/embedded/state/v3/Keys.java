@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
-/** All keys with their revisions, in the order of their bytes. */
+/** All keys with their revisions, sorted in byte order. */
 final class Keys {
     private final NavigableMap<Bytes, Revisions> all;
 
@@ -27,7 +27,10 @@ final class Keys {
         return Optional.ofNullable(all.get(key)).flatMap(revisions -> revisions.at(revision));
     }
 
-    /** Returns the keys of an interval, which may be deleted. See {@link Range} for the end. */
+    /**
+     * Returns the revisions of each key in a range, including deleted keys. See {@link Range} for the meaning of {@code
+     * rangeEnd}.
+     */
     Collection<Revisions> in(Bytes key, Bytes rangeEnd) {
         if (rangeEnd.isEmpty()) {
             return Optional.ofNullable(all.get(key)).map(List::of).orElse(List.of());
@@ -35,7 +38,10 @@ final class Keys {
         return Interval.of(key, rangeEnd).of(all).values();
     }
 
-    /** Returns the first revision from {@code revision} on that changes an interval; the greatest number for none. */
+    /**
+     * Returns the first revision at or after {@code revision} that changes a key in the interval, or {@code
+     * Long.MAX_VALUE} if there is none.
+     */
     long nextChange(Interval interval, long revision) {
         return interval.of(all).values().stream()
                 .mapToLong(revisions -> revisions.nextChange(revision))
@@ -43,7 +49,7 @@ final class Keys {
                 .orElse(Long.MAX_VALUE);
     }
 
-    /** Returns the revisions of a key, to add one. */
+    /** Returns a key's revisions, creating an empty entry if the key is new. */
     Revisions revisionsOf(Bytes key) {
         return all.computeIfAbsent(key, missing -> new Revisions());
     }
@@ -51,7 +57,7 @@ final class Keys {
     /** Removes the revisions that {@code changes} replaced or deleted. */
     void compact(List<KeyValue> changes, long revision) {
         for (KeyValue change : changes) {
-            // The creation of a key replaces nothing.
+            // Creating a key does not supersede an earlier revision, so there is nothing to remove.
             if (!change.isCreation()) {
                 Optional.ofNullable(all.get(change.key()))
                         .filter(revisions -> !revisions.compact(revision))
@@ -67,7 +73,7 @@ final class Keys {
     /** Returns a hash of the revisions up to {@code last}. */
     int hash(long last) {
         CRC32C hash = new CRC32C();
-        hash.update('k'); // Like that of etcd, the hash of no revision is not 0.
+        hash.update('k'); // Seed the hash so that, as in etcd, an empty store does not hash to 0.
         for (Revisions revisions : all.values()) {
             for (KeyValue revision : revisions.all()) {
                 if (revision.modRevision() <= last) {

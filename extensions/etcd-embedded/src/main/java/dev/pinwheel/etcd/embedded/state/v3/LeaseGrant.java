@@ -5,8 +5,8 @@ import java.util.concurrent.ThreadLocalRandom;
 /**
  * Creates a lease.
  *
- * @param id 0 if the server chooses it
- * @param ttl in seconds; the store raises it to its minimum
+ * @param id 0 to let the server choose
+ * @param ttl in seconds; raised to the store's minimum TTL if it is lower
  */
 public record LeaseGrant(long id, long ttl) implements StoreRequest<Lease> {
 

@@ -3,7 +3,7 @@ package dev.pinwheel.etcd.embedded.state.v3;
 import dev.pinwheel.etcd.embedded.state.Bytes;
 import java.util.List;
 
-/** Removes a lease, and deletes its keys at one revision. The result is the number of deleted keys. */
+/** Revokes a lease and deletes its keys in a single revision. The result is the number of deleted keys. */
 public record LeaseRevocation(long id) implements StoreRequest<Integer> {
 
     @Override

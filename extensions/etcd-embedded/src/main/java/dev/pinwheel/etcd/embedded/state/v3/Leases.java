@@ -26,12 +26,15 @@ final class Leases {
         return Optional.ofNullable(all.get(id)).map(Entry::lease);
     }
 
-    /** Returns the leases in the order of their grants, as etcd's leader lists those with one time to live. */
+    /**
+     * Returns the leases in the order in which they were granted. etcd's leader sorts them by expiry, which gives the
+     * same order for leases that have equal TTLs and were not renewed.
+     */
     List<Lease> all() {
         return all.values().stream().map(Entry::lease).toList();
     }
 
-    /** Returns the keys of a lease in their order; none if there is no such lease. */
+    /** Returns a lease's keys in sorted order, or an empty list if the lease does not exist. */
     List<Bytes> keysOf(long id) {
         return Optional.ofNullable(all.get(id)).stream()
                 .flatMap(entry -> entry.keys().stream())
@@ -39,7 +42,7 @@ final class Leases {
                 .toList();
     }
 
-    /** Attaches a key to another lease; 0 means none. */
+    /** Moves a key from one lease to another. An ID of 0 means no lease. */
     void move(Bytes key, long from, long to) {
         if (from != to) {
             Optional.ofNullable(all.get(from)).ifPresent(entry -> entry.keys().remove(key));

@@ -35,7 +35,9 @@ public record Put(Bytes key, Bytes value, long lease, boolean wantsPrevious, boo
 
     @Override
     public PutResult applyTo(Store store) throws RequestException {
-        requireLease(store); // Up to 3.6, a transaction looks for the key first.
+        // A standalone put checks the lease before the key. Inside a transaction, etcd 3.6 and earlier check the key
+        // first.
+        requireLease(store);
         return TxnOperation.super.applyTo(store);
     }
 
@@ -63,7 +65,7 @@ public record Put(Bytes key, Bytes value, long lease, boolean wantsPrevious, boo
         store.add(
                 revisions,
                 new KeyValue(
-                        // Revisions share the bytes of the key, to save memory.
+                        // Reuse the previous revision's key object to save memory.
                         previous.map(KeyValue::key).orElse(key),
                         keepsValue ? previous.map(KeyValue::value).orElse(value) : value,
                         previous.map(KeyValue::createRevision).orElse(revision),

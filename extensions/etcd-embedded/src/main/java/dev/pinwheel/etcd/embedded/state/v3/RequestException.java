@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.embedded.state.v3;
 
 import java.io.Serial;
 
-/** Refuses a request. */
+/** Thrown to reject a v3 request. */
 public final class RequestException extends Exception {
     @Serial
     private static final long serialVersionUID = 1;

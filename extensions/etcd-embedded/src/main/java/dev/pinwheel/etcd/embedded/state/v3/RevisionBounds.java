@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.embedded.state.v3;
 
-/** The revisions that the keys of a result may have. 0 means no bound. */
+/** Filters a range result by mod revision and create revision. A bound of 0 is ignored. */
 public record RevisionBounds(long minModRevision, long maxModRevision, long minCreateRevision, long maxCreateRevision) {
     public static final RevisionBounds NONE = new RevisionBounds(0, 0, 0, 0);
 

@@ -3,7 +3,7 @@ package dev.pinwheel.etcd.embedded.state.v3;
 import java.util.ArrayList;
 import java.util.Optional;
 
-/** The revisions of one key since the last compaction, and the one that was current then. */
+/** One key's revisions since the last compaction, including the revision that was current at that compaction. */
 final class Revisions {
     // Most keys have one revision.
     private final ArrayList<KeyValue> all = new ArrayList<>(1);
@@ -23,7 +23,10 @@ final class Revisions {
         return position < 0 ? Optional.empty() : Optional.of(all.get(position)).filter(found -> !found.isDeletion());
     }
 
-    /** Returns the first revision from {@code revision} on; the greatest number if there is none. */
+    /**
+     * Returns the first revision at or after {@code revision} that changes this key, or {@code Long.MAX_VALUE} if there
+     * is none.
+     */
     long nextChange(long revision) {
         int position = positionAfter(revision - 1);
         return position == all.size() ? Long.MAX_VALUE : all.get(position).modRevision();
@@ -32,7 +35,7 @@ final class Revisions {
     /** Removes the revisions that a compaction makes unreadable. Returns whether any are left. */
     boolean compact(long revision) {
         int current = positionAfter(revision) - 1;
-        // Watches from the compacted revision still need a deletion at this revision.
+        // Keep a deletion at exactly the compacted revision, because a watch can still start there.
         boolean isDeletedBefore = current >= 0
                 && all.get(current).isDeletion()
                 && all.get(current).modRevision() < revision;

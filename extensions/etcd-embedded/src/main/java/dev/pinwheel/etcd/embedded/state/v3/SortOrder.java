@@ -5,6 +5,6 @@ public enum SortOrder {
     NONE,
     ASCENDING,
     DESCENDING,
-    /** The request has a number that etcd does not know. */
+    /** An enum value that etcd does not recognize. */
     UNKNOWN
 }

@@ -3,20 +3,20 @@ package dev.pinwheel.etcd.embedded.state.v3;
 import java.util.Comparator;
 import java.util.Optional;
 
-/** What to sort the keys of a result by. */
+/** The field by which a range result is sorted. */
 public enum SortTarget {
     KEY,
     VERSION,
     CREATE_REVISION,
     MOD_REVISION,
     VALUE,
-    /** The request has a number that etcd does not know. */
+    /** An enum value that etcd does not recognize. */
     UNKNOWN;
 
-    /** Returns how to sort keys that are in the order of their names; empty if they stay so. */
+    /** Returns the comparator for results that are already in key order, or empty if they need no sorting. */
     Optional<Comparator<KeyValue>> comparator(SortOrder order) {
         return switch (order) {
-            // Without an order, etcd sorts by other targets than the key all the same.
+            // If no order is specified, etcd still sorts by the target, in ascending order.
             case NONE, ASCENDING -> ascending();
             case DESCENDING -> ascending().or(() -> Optional.of(byKey())).map(Comparator::reversed);
             case UNKNOWN -> Optional.empty();

@@ -1,11 +1,11 @@
 package dev.pinwheel.etcd.embedded.state.v3;
 
-/** An operation whose comparisons are decided. */
+/** A transaction operation that is ready to run: any comparisons in it have already been evaluated. */
 interface Step<R extends TxnOperationResult> {
 
-    /** Refuses a step that the store cannot execute. */
+    /** Throws if the store cannot execute this step. */
     void check(Store store) throws RequestException;
 
-    /** Executes this step, which always succeeds, as a part of the current transaction. */
+    /** Executes this step as part of the current transaction. It cannot fail once {@link #check} has passed. */
     R run(Store store);
 }

@@ -43,12 +43,12 @@ public final class Store {
         return leases.all();
     }
 
-    /** Returns the keys of a lease in their order; none if there is no such lease. */
+    /** Returns a lease's keys in sorted order, or an empty list if the lease does not exist. */
     public List<Bytes> keysOf(long lease) {
         return leases.keysOf(lease);
     }
 
-    /** Replaces the content with that of another store. */
+    /** Replaces the contents with a copy of another store's. */
     public void recoverFrom(Store snapshot) {
         keys = snapshot.keys.copy();
         history = snapshot.history.copy();
@@ -98,7 +98,7 @@ public final class Store {
         hasUncommitted = true;
     }
 
-    /** Ends the current transaction. Takes a revision if there are changes. */
+    /** Ends the current transaction, advancing the revision if anything changed. */
     void commit() {
         revision = visibleRevision();
         hasUncommitted = false;

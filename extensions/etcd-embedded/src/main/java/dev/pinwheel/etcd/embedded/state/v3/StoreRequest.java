@@ -9,20 +9,23 @@ import dev.pinwheel.etcd.embedded.version.EtcdVersion;
  */
 public sealed interface StoreRequest<R> permits TxnOperation, Compaction, Hash, LeaseGrant, LeaseRevocation, Snapshot {
 
-    /** Refuses a request that is wrong whatever the store contains. */
+    /** Rejects a request that is invalid regardless of the store's contents. */
     default void validate(EtcdVersion version) throws RequestException {}
 
-    /** Returns whether a member answers this request from its own copy of the store, which may be old. */
+    /** Returns whether a member serves this request from its local copy of the store, which may be stale. */
     default boolean isSerializable() {
         return false;
     }
 
-    /** Returns whether this request can change the store, so that the members have to agree on it. */
+    /** Returns whether this request can change the store and must therefore be replicated. */
     default boolean isWrite() {
         return true;
     }
 
-    /** Returns this request with the values that the server chooses, which must be the same on all members. */
+    /**
+     * Returns this request with server-chosen values, such as a lease ID, filled in. This happens before replication,
+     * so that all members use the same values.
+     */
     default StoreRequest<R> withChosenValues() {
         return this;
     }

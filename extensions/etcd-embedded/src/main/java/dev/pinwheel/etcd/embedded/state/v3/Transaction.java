@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Executes one of two lists of operations, at one revision.
+ * Executes one of two lists of operations atomically, in a single revision.
  *
- * @param success the operations if all comparisons are true
- * @param failure the operations if a comparison is false
+ * @param success the operations to run if all comparisons are true
+ * @param failure the operations to run otherwise
  */
 public record Transaction(List<Comparison> comparisons, List<TxnOperation<?>> success, List<TxnOperation<?>> failure)
         implements TxnOperation<TransactionResult> {
@@ -54,7 +54,7 @@ public record Transaction(List<Comparison> comparisons, List<TxnOperation<?>> su
         }
         for (TxnOperation<?> operation : operations().toList()) {
             if (operation instanceof Transaction nested) {
-                // A nested transaction may use only what its parent has left.
+                // A nested transaction gets only the remainder of its parent's operation limit.
                 nested.validate(version, maxOperations - size);
             } else {
                 operation.validate(version);

@@ -4,7 +4,7 @@ package dev.pinwheel.etcd.embedded.state.v3;
 public sealed interface TxnOperation<R extends TxnOperationResult> extends StoreRequest<R>
         permits Range, Put, DeleteRange, Transaction {
 
-    /** Decides the comparisons. They see the store as it is before the first change of the transaction. */
+    /** Evaluates any comparisons against the store as it was before the transaction, and returns the step to run. */
     Step<R> prepare(Store store);
 
     @Override

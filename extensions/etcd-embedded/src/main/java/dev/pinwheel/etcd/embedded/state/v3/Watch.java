@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.embedded.state.v3;
 
 import dev.pinwheel.etcd.embedded.state.Bytes;
 
-/** A watch, and how far its client has the events. */
+/** A v3 watch and its delivery position. */
 final class Watch {
     private final WatchQueue queue;
     private final long id;
@@ -12,7 +12,7 @@ final class Watch {
     private boolean isQuiet = true;
     private boolean hasEnded;
 
-    /** Creates a watch whose first event may have the revision {@code next}. */
+    /** Creates a watch that starts at revision {@code next}. */
     Watch(WatchQueue queue, long id, WatchRequest request, Interval interval, long next) {
         this.queue = queue;
         this.id = id;
@@ -37,7 +37,7 @@ final class Watch {
         return interval;
     }
 
-    /** Returns the first revision that the queue does not have yet. */
+    /** Returns the revision from which to resume if this watch has to catch up from the history. */
     long next() {
         return next;
     }
@@ -46,7 +46,7 @@ final class Watch {
         next = Math.max(next, revision);
     }
 
-    /** Ends the events because of a compaction. Like in etcd, the client still has to cancel the watch. */
+    /** Marks the watch as ended by a compaction. As in etcd, it stays registered until the client cancels it. */
     void end() {
         hasEnded = true;
     }
@@ -63,12 +63,12 @@ final class Watch {
         return change.modRevision() >= next && !(change.isDeletion() ? request.skipsDeletions() : request.skipsPuts());
     }
 
-    /** Records that the client gets a message. */
+    /** Records that events were sent, which suppresses the next progress notification. */
     void interruptQuiet() {
         isQuiet = false;
     }
 
-    /** Starts the next period of time, and returns whether the client got no message in the last one. */
+    /** Starts a new progress interval, and returns whether the watch had no events in the previous one. */
     boolean startPeriod() {
         boolean wasQuiet = isQuiet;
         isQuiet = true;

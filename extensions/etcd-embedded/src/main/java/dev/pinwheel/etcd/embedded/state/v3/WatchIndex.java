@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Finds the watches of a key among thousands, by the beginning that all keys of a watch share. For a watch of one key,
- * that is the whole key.
+ * Finds the watches that cover a key without scanning thousands of them. Each watch is indexed by the common prefix of
+ * its range, which for a single-key watch is the key itself.
  */
 final class WatchIndex {
     private final Map<Bytes, Set<Watch>> byPrefix = new HashMap<>();

@@ -4,10 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A message of a watch stream. Without events and flags, it reports progress.
+ * A response on a watch stream. A message with no events and no flags is a progress notification.
  *
  * @param revision the revision in the header; 0 for none
- * @param watchId -1 for a refused watch, or for the progress of all watches
+ * @param watchId -1 for a rejected watch, or for a progress notification that covers all watches
  * @param compactRevision the last compacted revision, if the watch ends because it needs older ones; 0 otherwise
  * @param cancelReason empty for none
  * @param isFragment whether the next message continues this one
@@ -21,7 +21,7 @@ public record WatchMessage(
         String cancelReason,
         boolean isFragment,
         List<Event> events) {
-    // The size of a request that etcd accepts, with its reserve.
+    // etcd's maximum request size (1.5 MiB) plus its allowance for gRPC overhead.
     private static final int MAX_FRAGMENT_BYTES = 2 << 20;
 
     static WatchMessage created(long revision, long watchId) {

@@ -14,10 +14,10 @@ import java.util.Queue;
 import java.util.Set;
 
 /**
- * The watches of one client stream, and the messages for it.
+ * The watches on one client stream, and their outgoing messages.
  *
- * <p>The queue has a limited size. A watch that finds it full is behind, and reads its events from the history later.
- * Not thread-safe.
+ * <p>The queue is bounded. If a watch's events do not fit, the watch is marked as behind, and later catches up from the
+ * history. Not thread-safe.
  */
 public final class WatchQueue {
     private static final Bytes FIRST_KEY = new Bytes("\0");
@@ -51,7 +51,7 @@ public final class WatchQueue {
         }
     }
 
-    /** Refuses to create a watch. */
+    /** Rejects a request to create a watch. */
     public void refuse(String reason) {
         messages.add(WatchMessage.refused(revision(), reason));
     }
@@ -64,7 +64,9 @@ public final class WatchQueue {
         });
     }
 
-    /** Reports the progress of all watches. From 3.5 on, does nothing unless they are up to date. */
+    /**
+     * Queues one progress notification for all watches. Since etcd 3.5, does nothing unless they are all up to date.
+     */
     public void reportProgress() {
         boolean reportsEarly = !watches.store().version().isAtLeast(EtcdVersion.V3_5) && !watches.isSuspended();
         if (reportsEarly || areUpToDate(byId.values())) {
@@ -72,7 +74,10 @@ public final class WatchQueue {
         }
     }
 
-    /** Reports the progress of each watch that wants it and has got no message since the last call. */
+    /**
+     * Queues a progress notification for each up-to-date watch that requested them and has had no events since the last
+     * call.
+     */
     public void notifyProgress() {
         for (Watch watch : byId.values()) {
             if (watch.request().notifiesProgress() && watch.startPeriod() && areUpToDate(Set.of(watch))) {
@@ -86,7 +91,10 @@ public final class WatchQueue {
         return Optional.ofNullable(messages.poll());
     }
 
-    /** Reads events for one of the watches that are behind. Returns false if there is none, or they are suspended. */
+    /**
+     * Reads a batch of events for one watch that is behind. Returns false if no watch is behind, or watches are
+     * suspended.
+     */
     public boolean readHistory() {
         Iterator<Watch> all = behind.iterator();
         boolean isBehind = all.hasNext() && !watches.isSuspended();
@@ -98,7 +106,7 @@ public final class WatchQueue {
         return isBehind;
     }
 
-    /** Returns whether there are messages, or events in the history that could be some. */
+    /** Returns whether a message is queued, or a watch is behind and may have events in the history. */
     public boolean hasNews() {
         return !messages.isEmpty() || !behind.isEmpty();
     }

@@ -3,12 +3,12 @@ package dev.pinwheel.etcd.embedded.state.v3;
 import dev.pinwheel.etcd.embedded.state.Bytes;
 
 /**
- * Creates a watch.
+ * A request to create a watch.
  *
  * @param rangeEnd as in {@link Range}
- * @param startRevision 0 for the next one
- * @param watchId 0 if the server chooses it
- * @param notifiesProgress whether the client wants regular messages while there are no events
+ * @param startRevision 0 to start at the next revision
+ * @param watchId 0 to let the server choose
+ * @param notifiesProgress whether the client wants periodic progress notifications while there are no events
  * @param fragments whether the server may split large messages
  */
 public record WatchRequest(

@@ -10,12 +10,12 @@ import java.util.Set;
 
 /** The watches of a store. Not thread-safe. */
 public final class Watches {
-    // As in etcd.
+    // The maximum number of revisions in one catch-up batch, as in etcd.
     private static final int MAX_REVISIONS = 1_000;
     private static final int MAX_SKIPPED_CHANGES = 1_000;
 
     private final Store store;
-    // The watches whose queues have all events.
+    // The watches that are up to date and receive events as they happen.
     private final WatchIndex current = new WatchIndex();
     private long published;
     private int suspensions;
@@ -30,7 +30,7 @@ public final class Watches {
         return new WatchQueue(this);
     }
 
-    /** Sends the changes of the last request to the watches. Returns the queues that have news. */
+    /** Sends the last request's changes to the watches. Returns the queues whose listeners must be notified. */
     public Set<WatchQueue> publish() {
         if (published == store.revision()) {
             return Set.of();
@@ -52,7 +52,10 @@ public final class Watches {
         return queues;
     }
 
-    /** Continues after the store has got the content of another one. The watches miss nothing but compacted events. */
+    /**
+     * Resynchronizes the watches after the store was restored from a snapshot, and returns their queues. They catch up
+     * from the history, so they miss only compacted events.
+     */
     public Set<WatchQueue> recover() {
         List<Watch> all = current.clear();
         all.forEach(watch -> {
@@ -65,7 +68,9 @@ public final class Watches {
         return queues;
     }
 
-    /** Lets all watches fall behind, also new ones. They get no events until as many calls of {@link #resume}. */
+    /**
+     * Stops delivering events to all watches, including new ones. Calls nest: each needs a matching {@link #resume}.
+     */
     public void suspend() {
         suspensions++;
         for (Watch watch : current.clear()) {
@@ -74,7 +79,7 @@ public final class Watches {
         }
     }
 
-    /** Lets the watches read from the history what they have missed. */
+    /** Undoes one {@link #suspend}. After the last one, the watches can catch up from the history. */
     public void resume() {
         suspensions--;
     }
@@ -100,7 +105,8 @@ public final class Watches {
     }
 
     /**
-     * Reads the next events of a watch that is behind, up to 1,000 revisions. Starts the watch if there are no more.
+     * Reads up to 1,000 revisions of events for a watch that is behind. Once it has caught up, the watch receives live
+     * events again.
      */
     List<Event> readHistory(Watch watch) {
         History history = store.history();
@@ -136,7 +142,11 @@ public final class Watches {
         return events;
     }
 
-    /** Finds the next change of the watched keys by the keys, because most changes are of other keys. */
+    /**
+     * Skips ahead to the next revision that changes a watched key, and returns its position in the history. Uses the
+     * key index, which is faster than scanning when most changes are unrelated. Does not skip in the middle of a
+     * revision.
+     */
     private int skip(Watch watch, KeyValue last, int position) {
         long revision = store.history().get(position).modRevision();
         return revision == last.modRevision()

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** The header blocks of responses. Those of successful calls are encoded once. */
+/** The HPACK header blocks of gRPC responses. The blocks for successful calls are precomputed. */
 final class Blocks {
     private static final Header OK = new Header(":status", "200");
     private static final Header GRPC = new Header("content-type", "application/grpc");
@@ -52,7 +52,7 @@ final class Blocks {
         return HpackEncoder.encode(status(status, hasTls));
     }
 
-    /** Returns the headers of a response without messages, which are its trailers at the same time. */
+    /** Returns a Trailers-Only response: a single header block that also carries the status. */
     static byte[] onlyTrailers(int httpStatus, GrpcStatus status) {
         List<Header> fields = new ArrayList<>();
         fields.add(new Header(":status", Integer.toString(httpStatus)));
@@ -61,7 +61,9 @@ final class Blocks {
         return HpackEncoder.encode(fields);
     }
 
-    /** Like Go, leaves out an empty message only over TLS. */
+    /**
+     * Returns the status trailers. As in Go, an empty {@code grpc-message} is omitted over TLS but sent in cleartext.
+     */
     private static List<Header> status(GrpcStatus status, boolean hasTls) {
         Header code = new Header("grpc-status", Integer.toString(status.code()));
         return hasTls && status.message().isEmpty()

@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.embedded.wire.grpc;
 
-/** A client sent something that ends its call. */
+/** Thrown when invalid input from the client must fail the call. */
 final class CallException extends Exception {
     private static final long serialVersionUID = 1;
 

@@ -6,9 +6,12 @@ public interface GrpcListener {
     /** Handles a message. The listener owns the array. */
     void message(byte[] message);
 
-    /** Handles the end of the client's messages. */
+    /** Called when the client has finished sending messages. */
     void halfClosed();
 
-    /** Handles the end of a call that the handler has not ended: by the client, its timeout or its connection. */
+    /**
+     * Called if the call ends before the handler ends it, for example because the client cancelled it, it timed out, or
+     * the connection closed.
+     */
     void cancelled();
 }

@@ -22,7 +22,7 @@ public record GrpcServer(GrpcHandler handler) implements StreamHandler {
         return call;
     }
 
-    /** Ignores the body of a request that is no gRPC call. */
+    /** Discards the body of a request that is not a valid gRPC call. */
     private enum NoCall implements StreamListener {
         INSTANCE;
 

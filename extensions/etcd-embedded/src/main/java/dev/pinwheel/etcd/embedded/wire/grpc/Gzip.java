@@ -23,7 +23,7 @@ final class Gzip {
         return compressed.toByteArray();
     }
 
-    /** Returns the message, or its first bytes up to the limit. */
+    /** Decompresses a message, truncating it to {@code limit} bytes. */
     static byte[] decompress(byte[] compressed, int limit) throws IOException {
         try (GZIPInputStream in = new GZIPInputStream(new ByteArrayInputStream(compressed))) {
             return in.readNBytes(limit);

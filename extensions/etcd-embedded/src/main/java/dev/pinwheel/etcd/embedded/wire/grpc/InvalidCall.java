@@ -13,14 +13,14 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * How etcd answers a request that is not a valid gRPC call.
+ * etcd's response to a request that is not a valid gRPC call.
  *
- * @param httpStatus 0 for a reset of the stream
+ * @param httpStatus the HTTP status, or 0 to reset the stream (over TLS, 0 sends a 400 instead)
  */
 record InvalidCall(int httpStatus, GrpcStatus status) {
     private static final Pattern GRPC = Pattern.compile("application/grpc([+;].*)?");
 
-    /** Returns the refusal of a request, or empty if it is valid. */
+    /** Returns the rejection for an invalid request, or empty if the request is valid. */
     static Optional<InvalidCall> of(StreamRequest request) {
         if (request.headers().contains("connection")) {
             return refusal(0, GrpcStatus.INTERNAL, "request header \"Connection\" is not valid in HTTP/2");

@@ -27,7 +27,7 @@ final class MessageReader {
         this.isGzip = isGzip;
     }
 
-    /** Returns the next message, or empty if all bytes are read and more are needed. */
+    /** Returns the next message, or empty if more input is needed. */
     Optional<byte[]> next(ByteBuffer in) throws CallException {
         while (prefix.hasRemaining() && in.hasRemaining()) {
             prefix.put(in.get());
@@ -41,7 +41,7 @@ final class MessageReader {
         int length = prefix.getInt(1);
         int count = Math.min(length - size, in.remaining());
         if (size + count > message.length) {
-            // Takes only as much memory as the client has sent, whatever the prefix says.
+            // Grow the buffer as data arrives, rather than trusting the length prefix.
             message = Arrays.copyOf(message, Math.min(length, Math.max(size + count, 2 * message.length)));
         }
         in.get(message, size, count);

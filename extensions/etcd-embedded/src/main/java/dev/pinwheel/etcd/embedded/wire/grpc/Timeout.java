@@ -10,13 +10,13 @@ final class Timeout {
     static final String HEADER = "grpc-timeout";
     private static final Pattern FORMAT = Pattern.compile("([0-9]{1,8})([HMSmun])");
 
-    // The server counts in nanoseconds, which are enough for 292 years.
+    // Cap timeouts to avoid overflow: the server's timers use nanoseconds, and a long holds only 292 years of them.
     private static final Duration MAX_TIMEOUT = Duration.ofDays(36_500);
 
     private Timeout() {}
 
     /**
-     * Returns the timeout, or a century if it is longer.
+     * Parses a timeout, capping it at 100 years.
      *
      * @throws IllegalArgumentException if it is malformed
      */

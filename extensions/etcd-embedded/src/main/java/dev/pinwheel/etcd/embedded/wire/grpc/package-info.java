@@ -1,4 +1,4 @@
-/** gRPC calls over HTTP/2, without their protobuf messages. */
+/** gRPC calls over HTTP/2. This layer treats messages as opaque bytes. */
 @NullMarked
 package dev.pinwheel.etcd.embedded.wire.grpc;
 

@@ -7,7 +7,7 @@ import java.util.Map;
 /**
  * An HTTP/2 frame without its padding.
  *
- * @param padding the length of the padding that has been removed, which counts in the windows
+ * @param padding the number of padding bytes removed, which still count towards flow control
  */
 @SuppressWarnings("ArrayRecordComponent") // Frames are never compared.
 public record Frame(int type, int flags, int stream, byte[] payload, int padding) {
@@ -36,13 +36,13 @@ public record Frame(int type, int flags, int stream, byte[] payload, int padding
     public static final int MAX_FRAME_SIZE = 5;
     public static final int MAX_HEADER_LIST_SIZE = 6;
 
-    /** The stream of frames that concern the whole connection. */
+    /** The stream ID of connection-level frames. */
     public static final int CONNECTION = 0;
 
     /** The largest payload that every peer accepts. */
     public static final int MAX_PAYLOAD = 16_384;
 
-    /** The length of the fields before the payload. */
+    /** The length of the frame header. */
     public static final int HEADER_LENGTH = 9;
 
     static final int SETTING_LENGTH = Short.BYTES + Integer.BYTES;
@@ -80,7 +80,7 @@ public record Frame(int type, int flags, int stream, byte[] payload, int padding
         return ByteBuffer.wrap(payload).getInt();
     }
 
-    /** Returns the values of a SETTINGS frame by their names. They are unsigned 32-bit numbers. */
+    /** Returns a SETTINGS frame's values, keyed by identifier. They are unsigned 32-bit numbers. */
     public Map<Integer, Long> settings() {
         Map<Integer, Long> settings = new LinkedHashMap<>();
         ByteBuffer unread = ByteBuffer.wrap(payload);
@@ -90,12 +90,12 @@ public record Frame(int type, int flags, int stream, byte[] payload, int padding
         return settings;
     }
 
-    /** Returns how many bytes of the windows this DATA frame takes. */
+    /** Returns how many bytes this DATA frame consumes from the flow-control windows. */
     public int windowSize() {
         return payload.length + padding;
     }
 
-    /** Returns the frame as it is sent. */
+    /** Returns the frame in wire format. */
     public byte[] encoded() {
         return ByteBuffer.allocate(HEADER_LENGTH + payload.length)
                 .putInt(payload.length << 8 | type)

@@ -6,8 +6,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses frames from bytes that arrive in any portions. Removes padding and priorities, and joins CONTINUATION frames
- * with their HEADERS frame. Not thread-safe. Do not use it after an exception.
+ * Parses frames incrementally, however the input is split. Strips padding and priority fields, and merges CONTINUATION
+ * frames into their HEADERS frame. Not thread-safe. Do not use it after an exception.
  */
 public final class FrameParser {
     private static final int PRIORITY_LENGTH = 5;
@@ -29,7 +29,7 @@ public final class FrameParser {
         this.maxHeaders = maxHeaders;
     }
 
-    /** Returns the next frame, or empty if all bytes are read and more are needed. */
+    /** Returns the next frame, or empty if more input is needed. */
     public Optional<Frame> parse(ByteBuffer in) throws Http2Exception {
         while (fill(header, in)) {
             ByteBuffer body = payload == null ? ByteBuffer.allocate(length()) : payload;
@@ -48,7 +48,7 @@ public final class FrameParser {
         return Optional.empty();
     }
 
-    /** Returns how many bytes are needed at least before there can be another frame. */
+    /** Returns the minimum number of bytes needed to complete the next frame. */
     int missing() {
         return payload == null ? header.remaining() : payload.remaining();
     }
@@ -115,7 +115,7 @@ public final class FrameParser {
         return new Frame(frame.type(), frame.flags(), frame.stream(), content, payload.length - content.length);
     }
 
-    /** Requires the length and the kind of stream that the type of the frame demands. */
+    /** Checks that the frame's length and stream ID are valid for its type. */
     private static Frame checked(Frame frame) throws Http2Exception {
         int length = frame.payload().length;
         boolean hasLength = switch (frame.type()) {
@@ -160,7 +160,7 @@ public final class FrameParser {
 
         void add(byte[] more) throws Http2Exception {
             frames++;
-            // Counts the frames, too, because they may be empty.
+            // Include the frame headers in the limit, so that a flood of empty frames also hits it.
             if (size + more.length > max - frames * Frame.HEADER_LENGTH) {
                 throw new Http2Exception(ErrorCode.COMPRESSION_ERROR, "headers of more than " + max + " bytes");
             }

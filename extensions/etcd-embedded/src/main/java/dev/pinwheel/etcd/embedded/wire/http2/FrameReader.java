@@ -6,7 +6,7 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
-/** Reads frames like {@link FrameParser}, but waits for them. Not thread-safe. */
+/** Reads frames from a blocking stream, using a {@link FrameParser}. Not thread-safe. */
 public final class FrameReader {
     private static final int MAX_PAYLOAD = (1 << 24) - 1;
     private static final int MAX_HEADERS = 1 << 24;

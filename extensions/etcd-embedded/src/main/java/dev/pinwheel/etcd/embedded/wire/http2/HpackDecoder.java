@@ -14,14 +14,14 @@ import java.util.List;
  */
 public final class HpackDecoder {
     private static final int MAX_TABLE_SIZE = 4_096;
-    private static final int OVERHEAD = 32; // Of each field, see section 4.1.
+    private static final int OVERHEAD = 32; // Bytes per field (RFC 7541, section 4.1).
 
     private final int maxListSize;
-    private final List<Header> recent = new ArrayList<>(); // The newest is the last.
+    private final List<Header> recent = new ArrayList<>(); // The dynamic table, newest entry last.
     private int size;
     private int maxSize = MAX_TABLE_SIZE;
 
-    /** Creates a decoder for any number of fields. */
+    /** Creates a decoder with no limit on the header list size. */
     public HpackDecoder() {
         this(Integer.MAX_VALUE);
     }
@@ -29,7 +29,7 @@ public final class HpackDecoder {
     /**
      * Creates a decoder.
      *
-     * @param maxListSize limit for the fields of one block, with 32 bytes for each besides its name and value
+     * @param maxListSize the maximum decoded size of a block, counting each field as its name and value plus 32 bytes
      */
     public HpackDecoder(int maxListSize) {
         this.maxListSize = maxListSize;
@@ -114,7 +114,7 @@ public final class HpackDecoder {
         return isCompressed ? Huffman.decode(bytes) : new String(bytes, ISO_8859_1);
     }
 
-    /** Reads a number that starts in the last bits of a byte (section 5.1). */
+    /** Reads an HPACK integer with a prefix of {@code bits} bits (RFC 7541, section 5.1). */
     private static int number(ByteBuffer in, int bits) throws Http2Exception {
         int mask = (1 << bits) - 1;
         int value = in.get() & mask;

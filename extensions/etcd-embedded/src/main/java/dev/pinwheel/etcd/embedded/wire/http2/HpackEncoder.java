@@ -6,7 +6,7 @@ import dev.pinwheel.etcd.embedded.request.Header;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
 
-/** Encodes header fields without a table of its own, and so without state. */
+/** A stateless HPACK encoder that never uses the dynamic table. */
 public final class HpackEncoder {
     private static final int INDEXED = 0x80;
 
@@ -21,7 +21,7 @@ public final class HpackEncoder {
                 writeNumber(INDEXED, 7, index, block);
             } else {
                 int name = StaticTable.indexOf(field.name());
-                writeNumber(0, 4, name, block); // A literal that the receiver does not add to its table.
+                writeNumber(0, 4, name, block); // A literal field without indexing.
                 if (name == 0) {
                     writeText(field.name(), block);
                 }
@@ -37,7 +37,7 @@ public final class HpackEncoder {
         block.writeBytes(bytes);
     }
 
-    /** Writes a number that starts in the last bits of a byte (section 5.1). */
+    /** Writes an HPACK integer with a prefix of {@code bits} bits (RFC 7541, section 5.1). */
     private static void writeNumber(int firstBits, int bits, int number, ByteArrayOutputStream block) {
         int largest = (1 << bits) - 1;
         if (number < largest) {

@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.embedded.wire.http2;
 
 import java.net.ProtocolException;
 
-/** The peer broke a rule of HTTP/2, and the connection must end. */
+/** An HTTP/2 connection error: the peer violated the protocol, so the connection must be closed. */
 public final class Http2Exception extends ProtocolException {
     private static final long serialVersionUID = 1;
 

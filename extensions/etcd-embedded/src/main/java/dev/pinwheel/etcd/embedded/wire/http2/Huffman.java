@@ -5,11 +5,11 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import java.util.Arrays;
 import java.util.Map;
 
-/** Decodes texts that are compressed with the Huffman code of HPACK (RFC 7541, appendix B). */
+/** Decodes HPACK's Huffman-coded strings (RFC 7541, appendix B). */
 final class Huffman {
     /**
-     * The characters by the length of their codes. The codes of one length are consecutive numbers, and the first
-     * follows from those of the length before.
+     * The characters, grouped by code length in bits. This is enough to decode, because the code is canonical: codes of
+     * the same length are consecutive, and each length continues where the previous one ended.
      */
     private static final Map<Integer, String> CHARACTERS = Map.ofEntries(
             Map.entry(5, "012aceiost"),
@@ -71,7 +71,7 @@ final class Huffman {
                     code = 0;
                     length = 0;
                 } else if (length == MAX_BITS) {
-                    throw malformed(); // The code that means the end of the text, which must not occur.
+                    throw malformed(); // The EOS symbol, which must not appear in a string.
                 } else {
                     code -= characters.length();
                 }

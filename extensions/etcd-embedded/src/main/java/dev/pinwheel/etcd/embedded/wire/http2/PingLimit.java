@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.embedded.wire.http2;
 
 import java.time.Duration;
 
-/** Decides like etcd when a client sends too many pings. Not thread-safe. */
+/** Detects clients that ping too often, using etcd's keepalive enforcement policy. Not thread-safe. */
 public final class PingLimit {
     private static final long INTERVAL_WITH_STREAMS = Duration.ofSeconds(5).toNanos();
     private static final long INTERVAL_WITHOUT_STREAMS = Duration.ofHours(2).toNanos();
@@ -13,15 +13,18 @@ public final class PingLimit {
     private long lastPing;
     private int early;
 
-    /** Notes that the server has sent a header or data. The next ping is free then. */
+    /**
+     * Records that the server sent headers or data. The next ping is then always allowed, and resets the count of early
+     * pings.
+     */
     public void answered() {
         hasAnswered = true;
     }
 
     /**
-     * Notes a ping, and returns whether the client may go on.
+     * Records a ping, and returns false if the client has exceeded the limit.
      *
-     * @param now in nanoseconds, from any start
+     * @param now the current time in nanoseconds, from an arbitrary origin
      */
     public boolean allows(long now, boolean hasStreams) {
         boolean isEarly = hasPing && now - lastPing < (hasStreams ? INTERVAL_WITH_STREAMS : INTERVAL_WITHOUT_STREAMS);

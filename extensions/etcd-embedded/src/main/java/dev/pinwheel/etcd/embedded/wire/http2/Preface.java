@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.nio.ByteBuffer;
 
-/** The bytes with which every HTTP/2 client begins. */
+/** The HTTP/2 client connection preface. */
 public final class Preface {
     public static final int LENGTH = 24;
 

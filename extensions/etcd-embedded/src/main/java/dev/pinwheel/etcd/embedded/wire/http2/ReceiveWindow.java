@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.embedded.wire.http2;
 
-/** Tracks how many bytes of a body the peer may send. Not thread-safe. */
+/** An inbound flow-control window: how many DATA bytes the peer may send. Not thread-safe. */
 public final class ReceiveWindow {
     private final int size;
     private int received;
@@ -16,7 +16,7 @@ public final class ReceiveWindow {
         return received <= size;
     }
 
-    /** Counts bytes that are no longer in memory, and returns the increment to send, or 0 if it can wait. */
+    /** Records consumed bytes. Returns the WINDOW_UPDATE increment to send, or 0 if no update is due yet. */
     public int release(int bytes) {
         used += bytes;
         if (used < size / 4) {

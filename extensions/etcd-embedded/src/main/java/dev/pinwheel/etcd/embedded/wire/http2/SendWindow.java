@@ -3,14 +3,14 @@ package dev.pinwheel.etcd.embedded.wire.http2;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Tracks how many bytes of a body the peer allows this side to send. Not thread-safe. */
+/** The outbound flow-control windows of a connection and its streams. Not thread-safe. */
 public final class SendWindow {
     private static final long DEFAULT_SIZE = 65_535;
 
     private long initial = DEFAULT_SIZE;
     private final Map<Integer, Long> widened = new HashMap<>(Map.of(Frame.CONNECTION, DEFAULT_SIZE));
 
-    /** Applies a received frame, if it is about windows. */
+    /** Updates the windows from a WINDOW_UPDATE or SETTINGS frame. Ignores other frames. */
     public void received(Frame frame) throws Http2Exception {
         if (frame.type() == Frame.WINDOW_UPDATE) {
             int increment = frame.number() & Integer.MAX_VALUE;
@@ -34,7 +34,7 @@ public final class SendWindow {
         return Math.min(ofStream, ofConnection());
     }
 
-    /** Returns how many bytes all streams together may send. */
+    /** Returns the remaining connection-level window. */
     public long ofConnection() {
         return widened.getOrDefault(Frame.CONNECTION, 0L);
     }

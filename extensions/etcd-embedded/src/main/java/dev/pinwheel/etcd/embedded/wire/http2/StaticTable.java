@@ -73,7 +73,7 @@ final class StaticTable {
             .map(StaticTable::field)
             .toList();
 
-    /** The index of each field, and of the first field with each name (with an empty value). */
+    /** Maps each field to its index. A name with an empty value maps to the first field with that name. */
     private static final Map<Header, Integer> INDEXES = new HashMap<>();
 
     static {

@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.embedded.wire.proto;
 
 import java.io.Serial;
 
-/** Bytes that are no protobuf message of the expected type. */
+/** Thrown if the input is not a valid protobuf message of the expected type. */
 public final class MalformedMessageException extends RuntimeException {
     @Serial
     private static final long serialVersionUID = 1;

@@ -7,10 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The fields of a received protobuf message, by their numbers. A missing field has its default value. If a field occurs
- * twice, the last value counts.
+ * A received protobuf message, accessed by field number. A missing field has its default value. If a field occurs
+ * twice, the last value wins.
  *
- * <p>The constructor and all methods throw a {@link MalformedMessageException} if the bytes are no valid message.
+ * <p>The constructor and all methods throw a {@link MalformedMessageException} if the input is not a valid message.
  */
 public final class ProtoMessage {
     private static final int VARINT = 0;
@@ -38,7 +38,9 @@ public final class ProtoMessage {
         return oneOf(field, field) != 0;
     }
 
-    /** Returns which field of a union is set, or 0 for none. The union has the fields from first to last. */
+    /**
+     * Returns which field is set in the oneof that spans the numbers {@code first} to {@code last}, or 0 if none is.
+     */
     public int oneOf(int first, int last) {
         return fields.stream()
                 .mapToInt(Field::id)
@@ -83,7 +85,7 @@ public final class ProtoMessage {
                 .toList();
     }
 
-    /** Returns the values of a repeated enum, which can have one field for all values or one for each. */
+    /** Returns the values of a repeated enum field, whether packed or not. */
     public List<Integer> choices(int field) {
         List<Integer> values = new ArrayList<>();
         for (Field one : fields) {

@@ -4,7 +4,7 @@ import dev.pinwheel.etcd.embedded.state.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Writes a protobuf message. Leaves out fields with their default value, unless a method says otherwise. */
+/** Writes a protobuf message. Omits fields that have their default value, unless a method documents otherwise. */
 public final class ProtoWriter {
     private static final int INITIAL_CAPACITY = 64;
     private static final int VARINT = 0;
@@ -58,10 +58,11 @@ public final class ProtoWriter {
         return item(field, value.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Writes a message within this one, even if it is empty. */
+    /** Writes a nested message, even if it is empty. */
     public ProtoWriter message(int field, Content content) {
         tag(field, LENGTH_DELIMITED);
-        // Most messages are short, so this leaves one byte for the length, and moves longer messages.
+        // Reserve one byte for the length, which is enough for most messages. Shift the content afterwards if the
+        // length needs more.
         reserve(1);
         size++;
         int start = size;

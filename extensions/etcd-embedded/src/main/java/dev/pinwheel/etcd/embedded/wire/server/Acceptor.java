@@ -34,7 +34,7 @@ final class Acceptor implements Selectable {
                 client = channel.isOpen() ? channel.accept() : null;
             }
         } catch (IOException tooManyOpenFiles) {
-            // The selector would report the same connection again at once.
+            // Back off, or the selector would spin on the same pending connection.
             key.interestOps(0);
             loop.schedule(RETRY_DELAY, this::resumeAccepting);
         }
@@ -45,7 +45,7 @@ final class Acceptor implements Selectable {
         loop.close(channel);
     }
 
-    /** Stops accepting connections, after those that the kernel has accepted. */
+    /** Accepts the connections that are already in the kernel's backlog, then stops listening. */
     void close() {
         if (channel.isOpen()) {
             ready();

@@ -9,7 +9,7 @@ interface BodyParser {
     /** Reads bytes up to the end of the body, and returns whether the body has ended. */
     boolean parse(ByteBuffer in);
 
-    /** Returns why the rest of the body cannot be read, if it cannot. */
+    /** Returns the parse error if the body is malformed. */
     default Optional<String> error() {
         return Optional.empty();
     }

@@ -5,10 +5,10 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads a body in chunks. Ignores extensions and trailers. */
+/** Parses a body with chunked transfer encoding. Ignores chunk extensions and trailers. */
 final class ChunkedParser implements BodyParser {
     private static final int MAX_LINE = 4_096;
-    // Like Go, reads a line without digits as zero.
+    // Matches a chunk-size line. As in Go, a line without digits means zero.
     private static final Pattern SIZE = Pattern.compile("([0-9a-fA-F]{0,16})(;.*|\\s*)", Pattern.DOTALL);
 
     private final RequestBody body;

@@ -11,7 +11,8 @@ import java.util.Optional;
 
 /** The connection of one client. All methods except the public ones run on the server's thread. */
 final class Connection implements ServerConnection, Selectable {
-    // As in Go. If the server closed a socket with unread bytes, the client would get a reset instead of the response.
+    // How long to keep draining input before closing, as Go does. Closing a socket with unread bytes would send the
+    // client a reset instead of the response.
     private static final Duration LINGER = Duration.ofMillis(500);
     private static final long CONGESTED = 1 << 20;
     private static final long OVERLOADED = 4 * CONGESTED;
@@ -140,12 +141,12 @@ final class Connection implements ServerConnection, Selectable {
         return writeQueue.size() > CONGESTED;
     }
 
-    /** Returns whether so much waits for the client that the server should not read more requests. */
+    /** Returns whether so much output is queued that the server should stop reading requests. */
     boolean isOverloaded() {
         return writeQueue.size() > OVERLOADED;
     }
 
-    /** Returns the protocol that the client chose by ALPN, or an empty text. */
+    /** Returns the protocol negotiated by ALPN, or an empty string. */
     String applicationProtocol() {
         return socket.applicationProtocol();
     }
@@ -163,7 +164,7 @@ final class Connection implements ServerConnection, Selectable {
         send(bytes, () -> {});
     }
 
-    /** Sends bytes, but resets the connection if too many are waiting. */
+    /** Queues bytes, and resets the connection if the queue exceeds {@link ServerConfig#maxPendingBytes}. */
     void sendBounded(byte[] bytes, Runnable onSent) {
         send(bytes, onSent);
         if (writeQueue.size() > config.maxPendingBytes()) {
@@ -237,7 +238,7 @@ final class Connection implements ServerConnection, Selectable {
         loop.schedule(LINGER, this::closeNow);
     }
 
-    /** Closes the socket. The kernel still sends the bytes that it has. */
+    /** Closes the socket. The kernel still sends what is already in its buffer. */
     private void closeNow() {
         if (state != State.CLOSED) {
             state = State.CLOSED;
@@ -247,7 +248,8 @@ final class Connection implements ServerConnection, Selectable {
         }
     }
 
-    // The kernel would send the RST itself, but the JDK sends a FIN before it closes a socket that a selector uses.
+    // Lets kill() reset the connection explicitly. The kernel would send RST for unread bytes on its own, but the JDK
+    // sends FIN first when it closes a socket that is registered with a selector.
     private boolean hasUnreadBytes() {
         try {
             return state != State.CLOSED && channel.read(loop.scratch()) > 0;

@@ -19,7 +19,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 /** The thread of a server, with its sockets, tasks and timers. */
 final class EventLoop {
     private static final int SCRATCH = 64 * 1024;
-    // Gives the sockets a turn if there are many tasks.
+    // Limits the tasks per iteration, so that they cannot starve socket I/O.
     private static final int MAX_TASKS_AT_ONCE = 1_024;
 
     private final Selector selector;
@@ -47,7 +47,7 @@ final class EventLoop {
         return channel.register(selector, interest, selectable);
     }
 
-    /** Runs a task on the loop's thread: at once if called there, otherwise soon. */
+    /** Runs a task on the loop's thread: inline if called from that thread, otherwise by queuing it. */
     void run(Runnable task) {
         if (isOnThread()) {
             task.run();
@@ -56,11 +56,11 @@ final class EventLoop {
         tasks.add(task);
         selector.wakeup();
         if (ended) {
-            runTasks(); // The thread has ended.
+            runTasks(); // The loop's thread has exited, so run the task here.
         }
     }
 
-    /** Runs a task on the loop's thread, and waits for its end. Do not call this while the loop is paused. */
+    /** Runs a task on the loop's thread and waits for it to finish. Do not call this while the loop is paused. */
     void runAndWait(Runnable task) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         run(() -> {
@@ -73,7 +73,10 @@ final class EventLoop {
         done.join();
     }
 
-    /** Releases closed sockets: the system closes them only after a selection. Call this on the loop's thread. */
+    /**
+     * Releases closed sockets by running a select, because the JDK defers closing a registered channel until then. Call
+     * this on the loop's thread.
+     */
     void releaseClosed() {
         try {
             selector.selectNow();
@@ -112,12 +115,15 @@ final class EventLoop {
         return () -> timers.cancel(timer);
     }
 
-    /** Returns an empty buffer that every call reuses. Call this on the loop's thread. */
+    /** Clears and returns the shared scratch buffer. Call this on the loop's thread. */
     ByteBuffer scratch() {
         return scratch.clear();
     }
 
-    /** Pauses until {@link #resume}: at once, or after the current callback if called on the loop's thread. */
+    /**
+     * Pauses the loop until {@link #resume}, and waits for it to pause. If called on the loop's thread, the pause
+     * starts after the current callback instead.
+     */
     void pause() {
         pause.request();
         if (!isOnThread()) {
@@ -145,7 +151,10 @@ final class EventLoop {
                 .toList();
     }
 
-    /** Closes everything and ends the thread: at once, or after the current callback if called on the loop's thread. */
+    /**
+     * Closes all channels and waits for the thread to exit. If called on the loop's thread, the thread exits after the
+     * current callback instead.
+     */
     void stop() {
         stopped = true;
         pause.end();
@@ -198,7 +207,7 @@ final class EventLoop {
 
     private void pauseIfRequested() throws IOException {
         if (pause.isRequested()) {
-            selector.selectNow(); // Releases closed sockets, as a real process has done.
+            selector.selectNow(); // Release closed sockets before pausing, as a real process would already have done.
             pause.pauseHere();
         }
     }
@@ -210,7 +219,7 @@ final class EventLoop {
         if (tasks.isEmpty()) {
             selector.select(timers.millisToNext());
         } else {
-            selector.selectNow(); // A timer has added a task.
+            selector.selectNow(); // Do not block, because tasks are waiting.
         }
         Iterator<SelectionKey> ready = selector.selectedKeys().iterator();
         while (!stopped && ready.hasNext()) {
@@ -240,7 +249,7 @@ final class EventLoop {
             for (SelectionKey key : List.copyOf(selector.keys())) {
                 ((Selectable) key.attachment()).kill();
             }
-            close(selector); // The system closes the registered sockets only now.
+            close(selector); // This is what actually releases the registered sockets.
             timers.clear();
             ended = true;
             runTasks();
@@ -257,7 +266,7 @@ final class EventLoop {
             try {
                 thread.join();
             } catch (InterruptedException later) {
-                interrupted = true; // The thread ends soon in any case.
+                interrupted = true; // Keep waiting, because the thread is about to exit.
             }
         }
         if (interrupted) {

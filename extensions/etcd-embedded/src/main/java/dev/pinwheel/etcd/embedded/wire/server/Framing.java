@@ -10,11 +10,11 @@ import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 
 /**
- * The head of a response, and how its body is sent. As in Go, small bodies have a Content-Length, large ones and
- * streams are chunked.
+ * A response's status line and headers, and how its body is framed. As in Go, small bodies have a Content-Length, while
+ * large bodies and streams are chunked.
  */
 record Framing(String head, Shape shape, boolean keepsAlive) {
-    // Go buffers this many bytes before it chooses chunks.
+    // Go buffers this many bytes before it switches to chunked encoding.
     private static final int MAX_WITH_LENGTH = 2_048;
     private static final byte[] CRLF = {'\r', '\n'};
     private static final byte[] LAST_CHUNK = {'0', '\r', '\n', '\r', '\n'};
@@ -24,7 +24,7 @@ record Framing(String head, Shape shape, boolean keepsAlive) {
     enum Shape {
         EMPTY,
         PLAIN,
-        /** The end of the connection ends the body. */
+        /** The body ends when the connection closes. */
         UNTIL_CLOSE,
         CHUNKED
     }

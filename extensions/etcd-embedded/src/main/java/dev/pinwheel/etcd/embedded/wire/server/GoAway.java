@@ -8,8 +8,8 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Tells a client in two steps to open no more streams. The first GOAWAY still allows the streams that the client opens
- * until it arrives. After a round trip, the second one names the last stream that the server handles.
+ * Performs HTTP/2's two-step graceful shutdown. The first GOAWAY tells the client to stop opening streams, but still
+ * allows those in flight. After a PING round trip, the second GOAWAY names the last stream that the server will handle.
  */
 final class GoAway {
     private static final byte[] PING = {1, 6, 1, 8, 0, 3, 3, 9};
@@ -40,7 +40,7 @@ final class GoAway {
         }
     }
 
-    /** Continues after the answer to a PING. */
+    /** Sends the second GOAWAY if {@code ping} acknowledges the shutdown PING. */
     void acknowledge(Frame ping, int lastStream) {
         if (begun && !complete && Arrays.equals(ping.payload(), PING)) {
             complete = true;
@@ -52,7 +52,7 @@ final class GoAway {
         return begun;
     }
 
-    /** Returns whether the server ignores new streams. */
+    /** Returns whether the second GOAWAY has been sent, after which new streams are ignored. */
     boolean isComplete() {
         return complete;
     }

@@ -4,15 +4,16 @@ import dev.pinwheel.etcd.embedded.request.Headers;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Handles the requests of a server.
+ * Handles a server's requests.
  *
- * <p>The server calls all methods on its only thread, so they must not block. They can respond later, from any thread.
- * An exception resets the connection and goes to the thread's uncaught exception handler.
+ * <p>All methods are called on the server's only thread, so they must not block. They can respond later, from any
+ * thread. An exception resets the connection (in HTTP/2, only the request's stream) and goes to the thread's uncaught
+ * exception handler.
  */
 @FunctionalInterface
 public interface Handler {
 
-    /** Responds to a request, now or later. The next request of the connection waits until then. */
+    /** Responds to a request, now or later. In HTTP/1, the connection's next request waits until then. */
     void handle(ServerRequest request, ServerExchange exchange);
 
     /**

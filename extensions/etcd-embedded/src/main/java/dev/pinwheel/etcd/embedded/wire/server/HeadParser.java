@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Parses the head of one request. */
+/** Parses the head of one request: the request line and the headers. */
 final class HeadParser {
     private final boolean opensConnection;
     private final int maxLine;
@@ -24,7 +24,7 @@ final class HeadParser {
         this.maxHead = maxHead;
     }
 
-    /** Returns a parser for any request. */
+    /** Returns a parser without the extra checks of {@link #ofFirst}. */
     static HeadParser ofAny(int maxHead) {
         return new HeadParser(false, Integer.MAX_VALUE, maxHead);
     }
@@ -74,7 +74,7 @@ final class HeadParser {
         return RequestLine.parse(text);
     }
 
-    /** Parses the line of a header. Like Go, ignores a header without a name. */
+    /** Parses a header line. As in Go, a header with an empty name is accepted here and dropped later. */
     private void take(String text) throws RefusedException {
         if (!Syntax.isContinuation(text)) {
             fields.add(field(text));

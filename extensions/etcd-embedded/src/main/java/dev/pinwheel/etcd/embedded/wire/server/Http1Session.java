@@ -78,11 +78,11 @@ final class Http1Session implements Session {
         }
     }
 
-    /** Handles the unread bytes, as far as possible. */
+    /** Processes as much of the buffered input as possible. */
     @Override
     public void proceed() {
         if (proceeding) {
-            return; // The loop below continues.
+            return; // Reentrant call: the loop below is already running.
         }
         proceeding = true;
         try {

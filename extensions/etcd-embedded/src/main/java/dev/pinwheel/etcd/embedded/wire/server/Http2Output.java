@@ -8,8 +8,8 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 
 /**
- * The frames that a server sends on one connection. It collects them, so that many frames leave with one system call.
- * Bodies wait for the client's windows, and take turns.
+ * Writes one connection's outgoing frames, batching them to save system calls. DATA frames are subject to flow control,
+ * and streams are served round-robin.
  */
 final class Http2Output {
     private static final int BATCH = 128 * 1024;
@@ -17,7 +17,7 @@ final class Http2Output {
 
     private final Connection connection;
     private final SendWindow window = new SendWindow();
-    /** The streams with data, except those whose own window is used up. */
+    /** The streams that have data to send and are not blocked by their own flow-control window. */
     private final Queue<ServerStream> ready = new ArrayDeque<>();
 
     private final Queue<Runnable> onSent = new ArrayDeque<>();
@@ -57,7 +57,7 @@ final class Http2Output {
         resume(stream);
     }
 
-    /** Continues to send the data of a stream, if it has any. */
+    /** Schedules a stream for sending if it has queued data. */
     void resume(ServerStream stream) {
         if (stream.data().size() > 0 && !stream.data().isInTurn()) {
             stream.data().setInTurn(true);
@@ -73,20 +73,20 @@ final class Http2Output {
         window.ended(stream.id());
     }
 
-    /** Returns how many bytes of bodies wait for the client's windows. */
+    /** Returns the number of queued body bytes across all streams. */
     long waitingBytes() {
         return waitingBytes;
     }
 
-    /** Applies a frame about windows. */
+    /** Updates the flow-control windows from a WINDOW_UPDATE or SETTINGS frame. */
     void receive(Frame frame) throws Http2Exception {
         window.received(frame);
     }
 
-    /** Sends everything that the windows and the connection allow. */
+    /** Sends as much as flow control and the connection's write queue allow. */
     void flush() {
         if (isFlushing) {
-            return; // The loop below continues.
+            return; // Reentrant call: the loop below is already running.
         }
         isFlushing = true;
         try {
@@ -103,7 +103,7 @@ final class Http2Output {
         }
     }
 
-    /** Lets {@link #flush} send all frames of a longer action together. */
+    /** Suspends automatic flushing, so that frames are batched until the caller invokes {@link #flush}. */
     void delayFlush() {
         awaitsFlush = true;
     }
@@ -142,7 +142,7 @@ final class Http2Output {
             } else if (window.ofConnection() <= 0 || window.available(stream.id()) > 0) {
                 ready.add(stream);
             } else {
-                stream.data().setInTurn(false); // Until the client widens the stream's window.
+                stream.data().setInTurn(false); // Blocked until the client enlarges the stream's window.
             }
         }
     }

@@ -5,7 +5,10 @@ import dev.pinwheel.etcd.embedded.wire.http2.Frame;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** How a port of etcd speaks HTTP/2. Without TLS it is the server of gRPC itself, with TLS that of Go. */
+/**
+ * The HTTP/2 settings of an etcd client port. They depend on TLS, because etcd uses grpc-go's own server for cleartext
+ * and Go's HTTP/2 server for TLS.
+ */
 public record Http2Port(EtcdVersion release, boolean hasTls) {
     private static final long MAX_UNSIGNED = 0xffff_ffffL;
     private static final int DEFAULT_WINDOW = 65_535;
@@ -33,12 +36,12 @@ public record Http2Port(EtcdVersion release, boolean hasTls) {
         return hasTls ? MEBIBYTE + 320 : 16 * MEBIBYTE;
     }
 
-    /** Returns how many bytes the client may send ahead, on each stream and on all together. */
+    /** Returns the initial receive window, which is the same for each stream and for the connection. */
     int window() {
         return hasTls ? MEBIBYTE : DEFAULT_WINDOW;
     }
 
-    /** Returns what the WINDOW_UPDATE after the SETTINGS adds to the window of the connection; 0 for none. */
+    /** Returns the increment of the connection-level WINDOW_UPDATE that follows the SETTINGS, or 0 if none is sent. */
     int moreForConnection() {
         return window() - DEFAULT_WINDOW;
     }

@@ -32,7 +32,7 @@ final class Http2Session implements Session {
     private final PingLimit pings = new PingLimit();
     private final GoAway goAway;
     private final OpenStreams streams = new OpenStreams();
-    /** Bodies that wait because the client does not read its responses. */
+    /** Tasks, such as delivering request data, that are deferred until the client reads more of its responses. */
     private final Queue<Runnable> waiting = new ArrayDeque<>();
 
     private boolean hasNewSettings;
@@ -40,9 +40,9 @@ final class Http2Session implements Session {
     /**
      * Creates a session and sends the server's SETTINGS.
      *
-     * @param calls for gRPC, and without TLS for everything
-     * @param requests for all other requests
-     * @param maxQueued how many bytes of responses may wait for the client before requests have to wait, too
+     * @param calls handles gRPC calls, and every request on a cleartext connection
+     * @param requests handles all other requests
+     * @param maxQueued how many response bytes may be queued before the session stops processing request data
      */
     Http2Session(Connection connection, Http2Port port, StreamHandler calls, StreamHandler requests, long maxQueued) {
         this.connection = connection;
@@ -112,7 +112,8 @@ final class Http2Session implements Session {
             streams.all().forEach(ServerStream::endWithoutStatus);
         }
         output.flush();
-        output.passFramesOn(); // The flush may be the caller.
+        // Needed if we were called from within output.flush(), in which case the call above did nothing.
+        output.passFramesOn();
     }
 
     @Override
@@ -126,7 +127,7 @@ final class Http2Session implements Session {
         streams.all().forEach(ServerStream::cancel);
     }
 
-    /** Notes that the server sends headers or data. */
+    /** Tells the ping limit that the server sent headers or data. */
     void answered() {
         pings.answered();
     }
@@ -151,7 +152,7 @@ final class Http2Session implements Session {
             case Frame.PING -> receivePing(frame);
             case Frame.WINDOW_UPDATE -> receiveWindow(frame);
             case Frame.PUSH_PROMISE -> throw new Http2Exception(ErrorCode.PROTOCOL_ERROR, "a push from a client");
-            default -> {} // Priorities and extensions change nothing.
+            default -> {} // Ignore other frames, such as PRIORITY and extensions.
         }
     }
 
@@ -161,14 +162,14 @@ final class Http2Session implements Session {
         boolean isLast = frame.hasFlag(Frame.END_STREAM);
         if (id <= streams.last()) {
             if (isLast) {
-                // No handler needs trailers.
+                // These are request trailers. No handler needs them, so just end the input.
                 streams.find(frame).filter(stream -> !stream.isInputEnded()).ifPresent(this::endInput);
             }
             return;
         }
         streams.open(id);
         if (goAway.isComplete()) {
-            return; // Like etcd, does not answer.
+            return; // Like etcd, ignore streams opened after the final GOAWAY.
         }
         Optional<StreamRequest> request = StreamRequest.of(fields);
         if (request.isEmpty() || streams.isFull()) {
@@ -191,13 +192,14 @@ final class Http2Session implements Session {
         int size = frame.windowSize();
         Optional<ServerStream> found = streams.find(frame);
         if (size == 0 && !frame.hasFlag(Frame.END_STREAM)) {
-            return; // No window limits how many of them could wait below.
+            return; // Drop empty frames. Flow control does not limit them, so they could pile up in the queue.
         }
         if (!window.receive(size)) {
             throw new Http2Exception(ErrorCode.FLOW_CONTROL_ERROR, "more data than the connection's window allows");
         }
         if (found.isEmpty()) {
-            release(window, Frame.CONNECTION, size); // The stream has ended, but the client did not know it.
+            // The client sent this before it learned that the stream had ended.
+            release(window, Frame.CONNECTION, size);
             return;
         }
         ServerStream stream = found.get();
@@ -231,12 +233,12 @@ final class Http2Session implements Session {
         whenResponsesFlow(stream::endInput);
     }
 
-    /** Returns whether so many bytes wait for the client that no stream should send more. */
+    /** Returns whether so much response data is queued that streams should stop sending. */
     boolean isCongested() {
         return output.waitingBytes() >= maxQueued;
     }
 
-    /** Runs a task at once, or when the client has read enough responses. */
+    /** Runs a task immediately, or defers it until the connection is no longer congested. */
     void whenResponsesFlow(Runnable task) {
         if (waiting.isEmpty() && !isCongested()) {
             task.run();
@@ -253,7 +255,10 @@ final class Http2Session implements Session {
         }
     }
 
-    /** Sends data that new settings may allow: once for all settings that arrive together, because it takes time. */
+    /**
+     * Resumes the streams that new SETTINGS may have unblocked. This visits every stream, so it runs once per read
+     * rather than once per frame.
+     */
     private void resumeStreams() {
         if (hasNewSettings) {
             hasNewSettings = false;

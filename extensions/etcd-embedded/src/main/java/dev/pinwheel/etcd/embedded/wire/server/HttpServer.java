@@ -6,10 +6,10 @@ import java.nio.channels.ServerSocketChannel;
 import java.time.Duration;
 
 /**
- * A small server for HTTP/1.1 and HTTP/2 with one thread, any number of connections, and faults on demand.
+ * A small single-threaded HTTP/1.1 and HTTP/2 server that supports any number of connections, and fault injection.
  *
- * <p>Thread-safe. {@link #pause} and {@link #stop} wait for the current callback of the {@link Handler}. So do not call
- * them with a lock that a callback needs.
+ * <p>Thread-safe. {@link #pause} and {@link #stop} wait for the current {@link Handler} callback, so do not call them
+ * while holding a lock that a callback needs.
  */
 public final class HttpServer {
     private static final int BACKLOG = 4_096;
@@ -61,17 +61,17 @@ public final class HttpServer {
     }
 
     /**
-     * Refuses new connections, but keeps those that are open. Others can bind the port after this call.
+     * Closes the listening socket, which frees the port. Open connections are unaffected.
      *
-     * <p>Does nothing if the server does not listen. Do not call this while the server is paused.
+     * <p>Does nothing if the server is not listening. Do not call this while the server is paused.
      */
     public void stopListening() {
         loop.runAndWait(() -> acceptor.close());
     }
 
     /**
-     * Listens again after {@link #stopListening}, on the same port. Do not call this while the server is paused or
-     * listens.
+     * Listens on the same port again after {@link #stopListening}. Do not call this while the server is paused or
+     * already listening.
      *
      * @throws IOException if the port is in use
      */
@@ -92,8 +92,8 @@ public final class HttpServer {
     }
 
     /**
-     * Ends this server like SIGTERM: refuses new connections, and asks clients to leave the open ones. Open requests
-     * may take as long as {@code grace} before the server closes their connections.
+     * Shuts down gracefully, like SIGTERM: refuses new connections, and asks clients to stop using the open ones.
+     * Requests in progress have {@code grace} to finish before their connections are closed.
      *
      * <p>The thread runs until {@link #stop}. Do not call this while the server is paused.
      */

@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.embedded.wire.server;
 
 /** The HTTP version of a request. */
 public enum HttpVersion {
-    /** HTTP/1.0: no chunks, and one request per connection unless the client asks for more. */
+    /** HTTP/1.0: no chunked encoding, and one request per connection unless the client asks for keep-alive. */
     HTTP_1_0("HTTP/1.0"),
     /** HTTP/1.1, or a later minor version. */
     HTTP_1_1("HTTP/1.1"),

@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.embedded.wire.server;
 
 import java.nio.ByteBuffer;
 
-/** Collects bytes up to the end of a line: a line feed, with or without a carriage return before it. */
+/** Buffers one line, terminated by LF or CRLF. */
 final class LineBuffer {
     private final StringBuilder text = new StringBuilder();
 
@@ -18,19 +18,19 @@ final class LineBuffer {
         return false;
     }
 
-    /** Returns the number of bytes, including the end of the line. */
+    /** Returns the number of bytes, including the line terminator. */
     int size() {
         return text.length();
     }
 
-    /** Returns the length of the line so far, without its end. */
+    /** Returns the length of the line so far, excluding the terminator. */
     int length() {
         int length = text.length();
         length -= length > 0 && text.charAt(length - 1) == '\n' ? 1 : 0;
         return length - (length > 0 && text.charAt(length - 1) == '\r' ? 1 : 0);
     }
 
-    /** Returns the line without its end, and starts the next one. */
+    /** Returns the line without its terminator, and clears the buffer. */
     String next() {
         String line = text.substring(0, length());
         text.setLength(0);

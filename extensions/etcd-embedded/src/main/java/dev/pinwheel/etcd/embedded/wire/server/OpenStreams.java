@@ -8,22 +8,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The open streams of one HTTP/2 connection, in limited numbers. Used on the server's thread only. */
+/** Tracks and limits the open streams of one HTTP/2 connection. Used on the server's thread only. */
 final class OpenStreams {
     private static final int MAX = 100_000;
     private static final long MAX_HEADER_BYTES = 64L << 20;
 
     private final Map<Integer, ServerStream> byId = new HashMap<>();
     private int last;
-    /** The size of the compressed headers that the streams keep. */
+    /** The total compressed size of the open streams' request headers. */
     private long headerBytes;
 
-    /** Returns the last stream that the client has opened. */
+    /** Returns the highest stream ID that the client has used. */
     int last() {
         return last;
     }
 
-    /** Notes that the client opens a stream. */
+    /** Validates and records the ID of a new stream. */
     void open(int id) throws Http2Exception {
         if (id % 2 == 0) {
             throw new Http2Exception(ErrorCode.PROTOCOL_ERROR, "a client opened stream " + id);

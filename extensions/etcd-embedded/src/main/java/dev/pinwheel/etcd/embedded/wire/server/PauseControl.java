@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.embedded.wire.server;
 
 import java.util.function.BooleanSupplier;
 
-/** Pauses a thread at the request of others. Thread-safe. */
+/** Lets other threads pause and resume the event loop's thread. Thread-safe. */
 final class PauseControl {
     private final Object lock = new Object();
     private boolean requested;
@@ -22,7 +22,7 @@ final class PauseControl {
         }
     }
 
-    /** Waits until the thread has paused, or the request has ended. */
+    /** Waits until the thread has paused or the pause is cancelled. */
     void await() {
         synchronized (lock) {
             waitWhile(() -> requested && !isPaused && !ended);

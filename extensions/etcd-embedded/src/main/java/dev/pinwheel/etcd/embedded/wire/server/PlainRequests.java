@@ -3,7 +3,7 @@ package dev.pinwheel.etcd.embedded.wire.server;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Passes the requests of the streams of one connection to the handler for HTTP/1.1. */
+/** Adapts non-gRPC HTTP/2 requests to the {@link Handler} that also serves HTTP/1.1. */
 record PlainRequests(Connection connection, Handler handler, int maxBodyBytes, int maxPendingBytes)
         implements StreamHandler {
 

@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 /** How the server ends a connection after an invalid request. */
 sealed interface Refusal {
 
-    /** A 400 without a reason, as in Go for most errors. */
+    /** A 400 response without details, which Go sends for most errors. */
     Refusal BAD_REQUEST = new WithResponse("400 Bad Request", "400 Bad Request");
 
     /** Closes the connection without a response. */

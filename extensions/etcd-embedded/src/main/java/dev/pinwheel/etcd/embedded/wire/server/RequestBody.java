@@ -30,7 +30,7 @@ final class RequestBody {
         return tooLarge;
     }
 
-    /** Returns one character per byte. */
+    /** Returns the body as a string with one character per byte. */
     String text() {
         return bytes.toString(StandardCharsets.ISO_8859_1);
     }

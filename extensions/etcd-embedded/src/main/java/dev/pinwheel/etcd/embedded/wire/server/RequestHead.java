@@ -4,7 +4,7 @@ import dev.pinwheel.etcd.embedded.request.Headers;
 import java.util.List;
 import java.util.Optional;
 
-/** The valid head of a request. */
+/** A validated request line and headers. */
 record RequestHead(RequestLine line, Headers headers) {
 
     static RequestHead of(RequestLine line, Headers headers) throws RefusedException {

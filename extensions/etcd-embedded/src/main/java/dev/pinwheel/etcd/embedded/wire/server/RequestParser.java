@@ -19,7 +19,7 @@ final class RequestParser {
         this.headParser = first;
     }
 
-    /** Returns a parser for a cleartext connection, which may use another protocol. */
+    /** Returns a parser for a cleartext connection, which first checks that the client is speaking HTTP/1. */
     static RequestParser ofCleartext(int maxFirstLine, int maxHead, int maxBody) {
         return new RequestParser(HeadParser.ofFirst(maxFirstLine, maxHead), maxHead, maxBody);
     }
@@ -29,7 +29,7 @@ final class RequestParser {
         return new RequestParser(HeadParser.ofAny(maxHead), maxHead, maxBody);
     }
 
-    /** Parses bytes up to the next result. Bytes after a request stay in the buffer. */
+    /** Consumes input until there is a result. Any bytes after the end of the request stay in the buffer. */
     ParseResult parse(ByteBuffer in) {
         try {
             return head == null || bodyParser == null ? parseHead(in) : parseBody(in, head, bodyParser);

@@ -3,11 +3,11 @@ package dev.pinwheel.etcd.embedded.wire.server;
 import dev.pinwheel.etcd.embedded.request.Headers;
 
 /**
- * The head of a response.
+ * The status line and headers of a response.
  *
- * <p>The server adds {@code Date} and the length of the body. If the headers contain {@code Content-Length} or
- * {@code Transfer-Encoding}, the server sends the body unchanged and unchecked. So a response can have a wrong length.
- * {@code Connection: close} closes the connection after the response.
+ * <p>The server adds {@code Date} and the body length. If the headers already contain {@code Content-Length} or {@code
+ * Transfer-Encoding}, it sends the body as is, so a test can declare a wrong length. {@code Connection: close} closes
+ * the connection after the response.
  *
  * @param reason may be empty; one character per byte
  */
@@ -23,7 +23,7 @@ public record ResponseHead(int status, String reason, Headers headers) {
         return status < 200 || status == 204 || status == 304;
     }
 
-    /** The reason phrases of Go. */
+    /** Returns the reason phrase that Go uses. */
     private static String reason(int status) {
         return switch (status) {
             case 200 -> "OK";

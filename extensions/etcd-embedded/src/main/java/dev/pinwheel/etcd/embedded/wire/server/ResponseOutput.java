@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.embedded.wire.server;
 
-/** Sends the response of one exchange in its version of HTTP. Thread-safe. */
+/** Writes one exchange's response, using the request's HTTP version. Thread-safe. */
 interface ResponseOutput {
 
     /** Sends a complete response. */

@@ -21,8 +21,8 @@ public final class ResponseStream {
     }
 
     /**
-     * Sends a copy of these bytes, as one chunk of a chunked body. Resets the connection if more bytes are waiting than
-     * {@link ServerConfig#maxPendingBytes} allows.
+     * Sends a copy of these bytes as one chunk of the body. Resets the connection (in HTTP/2, only the stream) if more
+     * than {@link ServerConfig#maxPendingBytes} bytes are queued.
      *
      * @throws IllegalStateException after {@link #end}
      */

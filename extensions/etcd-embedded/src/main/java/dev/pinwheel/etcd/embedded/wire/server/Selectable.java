@@ -1,11 +1,11 @@
 package dev.pinwheel.etcd.embedded.wire.server;
 
-/** A channel of the event loop. */
+/** A channel registered with the event loop. */
 interface Selectable {
 
-    /** Handles the events of the channel. */
+    /** Called when the channel is ready for I/O. */
     void ready();
 
-    /** Closes the channel like the system does for a killed process. */
+    /** Closes the channel as the OS does when a process is killed. */
     void kill();
 }

@@ -8,26 +8,26 @@ import java.util.Optional;
 /**
  * The configuration of a server. Start with {@link #named}.
  *
- * @param threadPrefix the start of the thread's name
+ * @param threadPrefix the prefix of the server thread's name
  * @param tls empty for cleartext
- * @param maxBodyBytes limit for a request body; {@link Handler#bodyTooLarge} handles longer ones
- * @param maxPendingBytes limit for the bytes of a {@link ResponseStream} that wait for a slow client; more reset the
- *     connection
+ * @param maxBodyBytes the maximum request body size; {@link Handler#bodyTooLarge} handles larger bodies
+ * @param maxPendingBytes how many bytes a {@link ResponseStream} may queue for a slow client before the connection, or
+ *     the HTTP/2 stream, is reset
  * @param http2 empty if the server speaks only HTTP/1.1
  */
 public record ServerConfig(
         String threadPrefix, Optional<ServerTls> tls, int maxBodyBytes, int maxPendingBytes, Optional<Http2> http2) {
 
     /**
-     * How the server speaks HTTP/2.
+     * The server's HTTP/2 configuration.
      *
-     * @param release the server sends the same SETTINGS as this release
+     * @param release the etcd version whose SETTINGS the server sends
      * @param calls handles gRPC calls. With TLS, all other requests go to the {@link Handler} for HTTP/1.1
      */
     public record Http2(EtcdVersion release, StreamHandler calls) {}
 
     private static final String HTTP_1_1 = "http/1.1";
-    // Like etcd, resets a cleartext connection whose first line is longer.
+    // Like etcd, the server resets a cleartext connection whose first line is longer than this.
     private static final int MAX_FIRST_LINE = 4_094;
     private static final int MAX_HEAD = (1 << 20) + 4_096;
 
@@ -41,12 +41,12 @@ public record ServerConfig(
         return new ServerConfig(threadPrefix, Optional.of(how), maxBodyBytes, maxPendingBytes, http2);
     }
 
-    /** Returns this configuration with another limit for request bodies. */
+    /** Returns a copy with the given request body limit. */
     public ServerConfig withMaxBodyBytes(int bytes) {
         return new ServerConfig(threadPrefix, tls, bytes, maxPendingBytes, http2);
     }
 
-    /** Returns this configuration with another limit for bytes that wait for a slow client. */
+    /** Returns a copy with the given limit on bytes queued for a slow client. */
     public ServerConfig withMaxPendingBytes(int bytes) {
         return new ServerConfig(threadPrefix, tls, maxBodyBytes, bytes, http2);
     }
@@ -57,7 +57,7 @@ public record ServerConfig(
                 threadPrefix, tls, maxBodyBytes, maxPendingBytes, Optional.of(new Http2(release, calls)));
     }
 
-    /** Returns the protocols that the server offers by ALPN, the best first. */
+    /** Returns the server's ALPN protocols, in order of preference. */
     List<String> protocols() {
         return http2.isPresent() ? List.of(VersionNegotiation.HTTP_2, HTTP_1_1) : List.of(HTTP_1_1);
     }

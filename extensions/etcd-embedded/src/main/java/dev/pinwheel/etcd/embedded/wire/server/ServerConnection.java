@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The connection of a client, with methods for faults.
+ * A client connection, with methods for injecting faults.
  *
  * <p>Thread-safe. Calls take effect in order. They do nothing after the connection is closed.
  */
@@ -17,7 +17,7 @@ public interface ServerConnection {
      */
     Optional<X509Certificate> clientCertificate();
 
-    /** Sends a copy of these bytes, without any check. */
+    /** Sends a copy of these bytes as they are, bypassing HTTP framing. */
     void writeRaw(byte[] bytes);
 
     /** Sends at most {@code bytes} in each interval from now on. */
@@ -33,8 +33,8 @@ public interface ServerConnection {
     void close();
 
     /**
-     * Asks the client to use another connection: with GOAWAY in HTTP/2. Closes this one when the open requests are
-     * complete.
+     * Closes the connection once the requests in progress are complete. In HTTP/2, first sends GOAWAY so that the
+     * client switches to another connection.
      */
     void goAway();
 

@@ -3,9 +3,9 @@ package dev.pinwheel.etcd.embedded.wire.server;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Sends the response to one request: once, and from any thread.
+ * Sends the response to one request. Any thread may respond, but only once.
  *
- * <p>Thread-safe. Ignores responses to a client that has closed the connection.
+ * <p>Thread-safe. The response is discarded if the client has closed the connection.
  */
 public final class ServerExchange {
     private final Connection connection;
@@ -56,11 +56,11 @@ public final class ServerExchange {
     }
 
     /**
-     * Runs a task on the server's thread if the connection ends before the response is complete, or at once if it has
-     * ended. The task must not block.
+     * Runs a task on the server's thread if the client disconnects before the response is complete, immediately if it
+     * already has. The task must not block.
      *
-     * <p>The connection also counts as ended if the client closes only its own side. This ends a stream, but other
-     * responses can still reach the client.
+     * <p>A half-close by the client is also treated as a disconnect. It ends a streaming response, but a non-streaming
+     * response can still reach the client.
      */
     public void onClientGone(Runnable task) {
         connection.loop().run(() -> {
@@ -86,7 +86,7 @@ public final class ServerExchange {
         finished = true;
     }
 
-    /** Runs the listeners once, unless the response is complete. */
+    /** Runs the {@link #onClientGone} tasks once, unless the response is complete. */
     void notifyClientGone() {
         if (!finished && !clientGone) {
             clientGone = true;

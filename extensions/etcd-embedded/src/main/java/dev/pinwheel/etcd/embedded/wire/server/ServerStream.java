@@ -12,9 +12,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The server's side of one HTTP/2 stream. Sends nothing after its end.
+ * The server's side of one HTTP/2 stream. Writes are ignored once the stream has ended.
  *
- * <p>Call all methods but {@link #run} on the server's thread.
+ * <p>Call all methods except {@link #run} on the server's thread.
  */
 public final class ServerStream {
     private static final byte[] NO_TRAILERS = {};
@@ -31,7 +31,7 @@ public final class ServerStream {
     private boolean hasHeaders;
     private boolean inputEnded;
     private boolean ended;
-    /** How to cancel each scheduled task. */
+    /** Maps each scheduled task to the action that cancels it. */
     private final Map<Runnable, Runnable> timers = new HashMap<>();
 
     ServerStream(Http2Session session, Http2Output output, int id, int headerBytes) {
@@ -63,7 +63,7 @@ public final class ServerStream {
         return session.connection();
     }
 
-    /** Returns how the port speaks HTTP/2. */
+    /** Returns the port's HTTP/2 settings. */
     public Http2Port port() {
         return session.port();
     }
@@ -85,7 +85,7 @@ public final class ServerStream {
         }
     }
 
-    /** Returns whether the client reads so slowly that the streams of its connection should send nothing more. */
+    /** Returns whether the connection has so much response data queued that its streams should stop sending. */
     public boolean isConnectionCongested() {
         return session.isCongested();
     }
@@ -95,7 +95,7 @@ public final class ServerStream {
         session.whenResponsesFlow(task);
     }
 
-    /** Sends headers: a block of HPACK that uses no dynamic table. */
+    /** Sends an HPACK header block, which must not use the dynamic table. */
     public void sendHeaders(byte[] block) {
         if (!ended && trailers == null) {
             hasHeaders = true;
@@ -105,9 +105,9 @@ public final class ServerStream {
     }
 
     /**
-     * Sends a part of the body when the client's windows allow it. Takes over the array.
+     * Queues body data, to be sent when flow control allows. Takes ownership of the array.
      *
-     * @param onSent called when the part no longer waits for a window
+     * @param onSent called once all of the data has been handed to the connection
      */
     public void sendData(byte[] bytes, Runnable onSent) {
         if (ended || trailers != null) {
@@ -120,12 +120,15 @@ public final class ServerStream {
         output.sendData(this, bytes, onSent);
     }
 
-    /** Ends the response after all data. */
+    /** Ends the response once all queued data has been sent. */
     public void end() {
         end(NO_TRAILERS);
     }
 
-    /** Ends the response after all data with trailers: a block of HPACK that uses no dynamic table. */
+    /**
+     * Ends the response with trailers once all queued data has been sent. The HPACK block must not use the dynamic
+     * table.
+     */
     public void end(byte[] block) {
         if (!ended && trailers == null) {
             trailers = block;
@@ -135,7 +138,7 @@ public final class ServerStream {
         }
     }
 
-    /** Ends the stream at once with RST_STREAM. Data that waits is lost. */
+    /** Aborts the stream immediately with RST_STREAM, discarding any queued data. */
     public void reset(int errorCode) {
         if (!ended) {
             output.send(Frame.ofNumbers(Frame.RST_STREAM, id, errorCode));
@@ -143,7 +146,7 @@ public final class ServerStream {
         }
     }
 
-    /** Sends data that had to wait for the stream's window. */
+    /** Resumes sending data that was blocked by the stream's flow-control window. */
     void resume() {
         output.resume(this);
     }
@@ -153,7 +156,7 @@ public final class ServerStream {
         return trailers != null && trailers.length == 0;
     }
 
-    /** Notes that a frame has taken the last data. */
+    /** Called when the data queue has drained. Finishes the response if {@link #end} has been called. */
     void dataSent() {
         byte[] last = trailers;
         if (last != null && last.length == 0) {
@@ -163,12 +166,12 @@ public final class ServerStream {
         }
     }
 
-    /** Notes that a frame has taken data. */
+    /** Called for each DATA frame sent, to update the ping limit. */
     void noteDataSent() {
         session.answered();
     }
 
-    /** Lets the handler open the request. */
+    /** Passes the request to the handler, which returns the listener for its body. */
     void open(StreamHandler handler, StreamRequest request) {
         guarded(() -> listener = handler.open(request, this));
     }
@@ -177,7 +180,7 @@ public final class ServerStream {
         return ended;
     }
 
-    /** Returns whether the client has ended its side. */
+    /** Returns whether the client has half-closed the stream. */
     boolean isInputEnded() {
         return inputEnded;
     }
@@ -211,7 +214,7 @@ public final class ServerStream {
         }
     }
 
-    /** Ends the response in a valid way but without trailers, as Go's server does when it shuts down. */
+    /** Ends the stream cleanly but without trailers, as Go's server does when it shuts down. */
     void endWithoutStatus() {
         if (hasHeaders) {
             output.send(new Frame(Frame.DATA, Frame.END_STREAM, id, NO_TRAILERS));
@@ -234,7 +237,7 @@ public final class ServerStream {
         finish();
     }
 
-    /** Like etcd, tells a client that is still sending to stop. */
+    /** Closes the stream. Like etcd, sends RST_STREAM with NO_ERROR if the client is still sending. */
     private void finish() {
         if (!ended && !inputEnded) {
             output.send(Frame.ofNumbers(Frame.RST_STREAM, id, ErrorCode.NO_ERROR));

@@ -2,10 +2,10 @@ package dev.pinwheel.etcd.embedded.wire.server;
 
 import java.nio.ByteBuffer;
 
-/** Handles what a client sends, in one version of HTTP. Used on the server's thread only. */
+/** The protocol handler for one connection: HTTP/1 or HTTP/2. Used on the server's thread only. */
 interface Session {
 
-    /** Handles these bytes, and copies those that have to wait. */
+    /** Processes received bytes. Any that cannot be processed yet must be copied, because the buffer is reused. */
     void receive(ByteBuffer in);
 
     /** Handles the end of the input. */
@@ -14,13 +14,13 @@ interface Session {
     /** Returns whether the connection should stop reading for now. */
     boolean isFull();
 
-    /** Continues after the connection has sent bytes. */
+    /** Called after the connection has written output, to resume work that was blocked by backpressure. */
     void proceed();
 
-    /** Passes all bytes to the connection, which is about to close. */
+    /** Hands any buffered output to the connection, which is about to close. */
     default void flush() {}
 
-    /** Asks the client to open no more requests here, and closes the connection when the current ones are complete. */
+    /** Asks the client to stop sending new requests, and closes the connection once the current ones are complete. */
     void goAway();
 
     /** Handles the end of the connection. */

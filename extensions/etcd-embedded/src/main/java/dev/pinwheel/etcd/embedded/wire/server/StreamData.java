@@ -4,7 +4,7 @@ import java.io.ByteArrayOutputStream;
 import java.util.ArrayDeque;
 import java.util.Queue;
 
-/** The part of a body that waits for the client's windows. */
+/** A stream's queued response data, waiting for flow control to allow it to be sent. */
 final class StreamData {
     private final Queue<Part> parts = new ArrayDeque<>(2);
     private int sentOfFirst;
@@ -23,7 +23,7 @@ final class StreamData {
         return size;
     }
 
-    /** Returns whether the stream is in the queue of those that may send. */
+    /** Returns whether the stream is in {@link Http2Output}'s round-robin queue. */
     boolean isInTurn() {
         return inTurn;
     }
@@ -32,7 +32,9 @@ final class StreamData {
         inTurn = isInTurn;
     }
 
-    /** Moves this many bytes to a frame, and the tasks of the complete parts to a queue. */
+    /**
+     * Moves {@code count} bytes into {@code frame}, and adds the callback of each fully written part to {@code onSent}.
+     */
     void moveTo(ByteArrayOutputStream frame, int count, Queue<Runnable> onSent) {
         int left = count;
         while (left > 0) {

@@ -11,6 +11,6 @@ public interface StreamListener {
     /** Handles the end of the body. */
     void endInput();
 
-    /** Handles a reset by the client or the end of the connection before the response was complete. */
+    /** Called if the client resets the stream, or the connection closes, before the response is complete. */
     void cancelled();
 }

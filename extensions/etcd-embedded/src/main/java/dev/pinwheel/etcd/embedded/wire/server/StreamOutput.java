@@ -10,7 +10,7 @@ import java.util.Set;
 
 /** Sends a response in HTTP/2. */
 record StreamOutput(ServerStream stream, ServerRequest request, int maxPendingBytes) implements ResponseOutput {
-    /** Headers about the connection, which HTTP/2 forbids. */
+    /** Connection-specific headers, which HTTP/2 forbids. */
     private static final Set<String> FORBIDDEN = Set.of("connection", "keep-alive", "transfer-encoding", "upgrade");
 
     @Override

@@ -9,10 +9,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The head of a request that came by HTTP/2.
+ * The headers of an HTTP/2 request.
  *
- * @param authority the host and port that the client named; may be empty
- * @param headers with names in lower case
+ * @param authority the {@code :authority} pseudo-header; may be empty
+ * @param headers the regular headers, with lowercase names
  */
 public record StreamRequest(String method, String path, String authority, Headers headers) {
     private static final String METHOD = ":method";
@@ -20,7 +20,7 @@ public record StreamRequest(String method, String path, String authority, Header
     private static final String SCHEME = ":scheme";
     private static final String AUTHORITY = ":authority";
 
-    /** Returns the request with these fields, or empty if they break the rules of HTTP/2. */
+    /** Builds a request from decoded header fields. Returns empty if they are not valid in HTTP/2. */
     static Optional<StreamRequest> of(List<Header> fields) {
         Map<String, String> pseudo = new HashMap<>();
         List<Header> headers = new ArrayList<>(fields.size());
@@ -45,7 +45,7 @@ public record StreamRequest(String method, String path, String authority, Header
                 : Optional.empty();
     }
 
-    /** Returns whether the client sends a gRPC call. */
+    /** Returns whether this request is a gRPC call. */
     public boolean isGrpc() {
         return headers.first("content-type").orElse("").startsWith("application/grpc");
     }

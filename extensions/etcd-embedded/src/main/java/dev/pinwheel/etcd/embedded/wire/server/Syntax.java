@@ -14,7 +14,9 @@ final class Syntax {
         return !text.isEmpty() && text.chars().allMatch(Syntax::isTokenCharacter);
     }
 
-    /** Returns whether the text is a path, a URL, or the star of {@code OPTIONS}. */
+    /**
+     * Returns whether {@code text} is a valid request target: a path, a URL, or the asterisk used by {@code OPTIONS}.
+     */
     static boolean isTarget(String text) {
         boolean starts = text.startsWith("/")
                 || text.equals("*")

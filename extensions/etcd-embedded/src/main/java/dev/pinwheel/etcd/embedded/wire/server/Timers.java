@@ -6,7 +6,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Tasks with a delay. Used on the server's thread only. */
+/** A queue of delayed tasks. Used on the server's thread only. */
 final class Timers {
     private final TreeSet<Timer> timers = new TreeSet<>(
             Comparator.<Timer>comparingLong(timer -> timer.nanos).thenComparingLong(timer -> timer.number));
@@ -15,9 +15,10 @@ final class Timers {
 
     record Timer(long nanos, long number, Runnable task) {}
 
-    /** Adds a task that runs {@code delay} after {@code from}, a value of {@link #now}, and returns its timer. */
+    /** Schedules a task for {@code delay} after {@code from}, which must come from {@link #now}. Returns its timer. */
     Timer add(long from, Duration delay, Runnable task) {
-        long nanos = Math.min(TimeUnit.NANOSECONDS.convert(delay), Long.MAX_VALUE / 2); // The sum must not overflow.
+        // Cap the delay, so that adding it to the start time cannot overflow.
+        long nanos = Math.min(TimeUnit.NANOSECONDS.convert(delay), Long.MAX_VALUE / 2);
         Timer timer = new Timer(from + nanos, count++, task);
         timers.add(timer);
         return timer;
@@ -27,7 +28,7 @@ final class Timers {
         timers.remove(timer);
     }
 
-    /** Runs the due tasks, except those that they add. */
+    /** Runs the tasks that are due. Any tasks that they schedule wait for the next call. */
     void runDue() {
         long now = now();
         long firstNew = count;
@@ -37,7 +38,10 @@ final class Timers {
         }
     }
 
-    /** Returns the time until the next task, at least 1; 0 if there is none, as selectors expect. */
+    /**
+     * Returns the timeout for {@code Selector.select}: the milliseconds until the next task (at least 1), or 0 to block
+     * indefinitely if there is none.
+     */
     long millisToNext() {
         Timer next = first();
         return next == null ? 0 : Math.max(1, (next.nanos - now() + 999_999) / 1_000_000);

@@ -14,7 +14,7 @@ import javax.net.ssl.SSLEngineResult.Status;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 
-/** A socket with TLS. Each read continues the handshake. */
+/** A TLS socket. Reads drive the handshake. */
 final class TlsSocket implements NonBlockingSocket {
     private static final byte HANDSHAKE_RECORD = 22;
     private static final ByteBuffer EMPTY = ByteBuffer.allocate(0).asReadOnlyBuffer();
@@ -38,7 +38,7 @@ final class TlsSocket implements NonBlockingSocket {
     @Override
     public int read(ByteBuffer into) throws IOException {
         if (failed) {
-            return channel.read(received.clear()) < 0 ? -1 : 0; // The content does not matter after a failure.
+            return channel.read(received.clear()) < 0 ? -1 : 0; // Discard all input after a TLS failure.
         }
         int before = into.position();
         int count;
@@ -120,7 +120,7 @@ final class TlsSocket implements NonBlockingSocket {
                 more = processNext(into);
             }
         } catch (SSLException failure) {
-            // Continues to send the alert. If the server closed the socket now, the client might not read it.
+            // Send the alert and keep the socket open. If it were closed now, the client might never read the alert.
             failed = true;
             sendAlert();
         } finally {
@@ -144,7 +144,7 @@ final class TlsSocket implements NonBlockingSocket {
         return result.getStatus() == Status.OK;
     }
 
-    // Like etcd, sends no response to a client without TLS.
+    // Like etcd, drops the connection without a response if the client is not speaking TLS.
     private void requireTls() throws IOException {
         if (!started && received.hasRemaining()) {
             started = true;
@@ -192,7 +192,7 @@ final class TlsSocket implements NonBlockingSocket {
         try {
             return engine.wrap(bytes, toSend);
         } finally {
-            toSend.flip(); // It is empty after an exception.
+            toSend.flip(); // Leaves the buffer empty if wrap() threw.
         }
     }
 }

@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Finds out which version of HTTP a client speaks: by ALPN, or without TLS by its first bytes. */
+/** Detects the client's HTTP version: from ALPN with TLS, or from its first bytes in cleartext. */
 final class VersionNegotiation implements Session {
     static final String HTTP_2 = "h2";
     private static final ByteBuffer EMPTY = ByteBuffer.allocate(0).asReadOnlyBuffer();

@@ -34,7 +34,7 @@ final class WriteQueue {
         return items.isEmpty();
     }
 
-    /** Returns the number of bytes that are not sent. */
+    /** Returns the number of unsent bytes. */
     long size() {
         return size;
     }

@@ -5,7 +5,7 @@ public enum Access {
     READ,
     WRITE;
 
-    /** How much of the tree a request needs. */
+    /** Whether a request needs access to a single node or to its whole subtree. */
     public enum Extent {
         NODE,
         TREE

@@ -6,7 +6,8 @@ import java.util.function.IntConsumer;
 
 /** The users and roles of a cluster, and whether authentication is enabled. Thread-safe. */
 public final class Accounts {
-    // etcd keeps accounts in its store, and first creates three directories and the entry for "enabled".
+    // The number of indexes that etcd consumes before the first account change. It keeps accounts in its store, and
+    // first creates three directories and the "enabled" key.
     private static final int INITIAL_CHANGES = 4;
 
     private final Users users = new Users();
@@ -14,13 +15,16 @@ public final class Accounts {
     private boolean enabled;
     private int changes;
 
-    /** A change of the accounts. */
+    /** A change to the accounts. */
     @FunctionalInterface
     public interface Change<T> {
         T apply(Accounts accounts) throws AuthException;
     }
 
-    /** Applies a change, then reports how many indexes etcd needs for it. A refused change can need some, too. */
+    /**
+     * Applies a change, then passes the number of store indexes that etcd would consume for it to {@code
+     * internalChanges}. Even a rejected change can consume indexes.
+     */
     public <T> T change(Change<T> change, IntConsumer internalChanges) throws AuthException {
         int count = 0;
         try {
@@ -46,7 +50,7 @@ public final class Accounts {
         return enabled;
     }
 
-    /** Enables authentication. Creates a role for guests with all permissions, unless there is one. */
+    /** Enables authentication. If there is no guest role, creates one with full permissions. */
     public synchronized void enable() throws AuthException {
         if (enabled) {
             throw new AuthException(409, "already enabled");
@@ -154,7 +158,7 @@ public final class Accounts {
         if (!enabled) {
             return true;
         }
-        // Like etcd, treats a caller as a guest if the certificate names no user.
+        // Like etcd, treat the caller as a guest if the certificate's common name is not a known user.
         boolean isGuest = caller instanceof Caller.Guest
                 || (caller instanceof Caller.Certified certified && !users.has(certified.commonName()));
         if (isGuest) {

@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.embedded.api.v2.auth;
 
 import java.io.Serial;
 
-/** Refuses a request for users or roles, with etcd's status and message. */
+/** Thrown to reject a user or role request, with etcd's HTTP status and message. */
 public final class AuthException extends Exception {
     @Serial
     private static final long serialVersionUID = 1;

@@ -16,7 +16,7 @@ public sealed interface Caller {
         }
     }
 
-    /** A client certificate without a password. Its common name may belong to no user. */
+    /** A caller identified only by a client certificate. Its common name might not match any user. */
     record Certified(String commonName) implements Caller {}
 
     /** An Authorization header that cannot be read. */

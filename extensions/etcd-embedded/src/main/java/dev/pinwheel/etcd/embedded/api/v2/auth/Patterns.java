@@ -6,9 +6,9 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * Paths to which a role has access. A trailing asterisk stands for all paths that start like this.
+ * The paths that a role can access. A trailing asterisk makes a pattern a prefix match.
  *
- * @param list empty if the client sent none; etcd does not treat that like an empty list
+ * @param list absent if the client sent no list, which etcd distinguishes from an empty list
  */
 public record Patterns(Optional<List<String>> list) {
 
@@ -37,7 +37,7 @@ public record Patterns(Optional<List<String>> list) {
         return of(List.copyOf(sum));
     }
 
-    /** Ignores revoked patterns that the role does not have. */
+    /** Returns a copy without the {@code revoked} patterns, ignoring any that are not present. */
     Patterns revoke(Patterns revoked) {
         TreeSet<String> rest = new TreeSet<>(all());
         revoked.all().forEach(rest::remove);
@@ -54,7 +54,7 @@ public record Patterns(Optional<List<String>> list) {
         return all().stream().map(Patterns::octets).anyMatch(pattern -> coversAllBelow(pattern, path));
     }
 
-    // Paths have one character per byte.
+    // Converts a pattern to one character per byte, so that it can be compared with paths.
     private static String octets(String pattern) {
         return Bytes.utf8(pattern).octets();
     }

@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.embedded.api.v2.auth;
 
-/** The permissions of a role for keys. */
+/** A role's read and write permissions on keys. */
 public record Permissions(Patterns read, Patterns write) {
 
     public static final Permissions NONE = new Permissions(Patterns.NOT_GIVEN, Patterns.NOT_GIVEN);

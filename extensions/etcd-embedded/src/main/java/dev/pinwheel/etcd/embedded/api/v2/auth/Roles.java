@@ -12,7 +12,7 @@ final class Roles {
     private final Map<String, Role> byName =
             new TreeMap<>(Comparator.comparing((String name) -> Bytes.utf8(name).octets()));
 
-    /** Returns the roles by name, without those that start with an underscore. */
+    /** Returns the roles sorted by name, omitting names that start with an underscore. */
     List<Role> listed() {
         Map<String, Role> all = new TreeMap<>(byName);
         all.put(Role.ROOT_NAME, Role.ROOT);

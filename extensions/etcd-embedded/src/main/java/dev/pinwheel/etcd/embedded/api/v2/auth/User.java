@@ -9,13 +9,13 @@ import java.util.TreeSet;
 /**
  * A user.
  *
- * @param roles the names of the user's roles, whether these exist or not; empty if the client has not sent a list,
- *     which etcd does not treat like an empty list
+ * @param roles the names of the user's roles, which do not have to exist. Absent if the client sent no list, which etcd
+ *     distinguishes from an empty list
  */
 public record User(String name, Password password, Optional<List<String>> roles) {
     static final String ROOT_NAME = "root";
 
-    /** Returns the roles of this user. The user root always has the role root. */
+    /** Returns this user's roles. The root user always has the root role. */
     public List<String> effectiveRoles() {
         return withRootRole().roles().orElse(List.of());
     }

@@ -12,7 +12,7 @@ final class Users {
     private final Map<String, User> byName =
             new TreeMap<>(Comparator.comparing((String name) -> Bytes.utf8(name).octets()));
 
-    /** Returns the users by name, without those that start with an underscore. */
+    /** Returns the users sorted by name, omitting names that start with an underscore. */
     List<User> listed() {
         return byName.values().stream()
                 .filter(user -> !user.name().startsWith("_"))
@@ -32,7 +32,7 @@ final class Users {
         return user.withRootRole();
     }
 
-    /** Returns the user if the password is right, or if the certificate names one. */
+    /** Returns the user that the caller's password or certificate authenticates, if any. */
     Optional<User> authenticated(Caller caller) {
         if (caller instanceof Caller.Certified certified) {
             return Optional.ofNullable(byName.get(certified.commonName()));

@@ -8,13 +8,15 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Refuses what the sender of a request may not do. Permits everything while authentication is disabled.
+ * Checks a caller's permissions and throws if they are insufficient. Allows everything while authentication is
+ * disabled.
  *
- * @param sender the name from the token or the client's certificate, perhaps not that of a user; empty without either
+ * @param sender the name from the token or client certificate, which might not match any user; empty if the request has
+ *     neither
  */
 public record AccessCheck(Accounts accounts, Optional<String> sender) {
 
-    /** Returns whether the sender needs permissions for keys. */
+    /** Returns whether key permissions apply: authentication is enabled and the caller lacks the root role. */
     public boolean isRestricted() {
         return accounts.isEnabled()
                 && !sender.flatMap(accounts::find).map(User::isRoot).orElse(false);
@@ -38,7 +40,7 @@ public record AccessCheck(Accounts accounts, Optional<String> sender) {
         }
     }
 
-    /** Requires the user itself, or root. */
+    /** Requires the caller to be the named user or to have the root role. */
     public void requireUser(String name) {
         if (!sender.equals(Optional.of(name))) {
             requireRoot();

@@ -4,10 +4,10 @@ import dev.pinwheel.etcd.embedded.state.Bytes;
 import dev.pinwheel.etcd.embedded.state.v3.Interval;
 
 /**
- * The right to use some keys.
+ * A permission on a key or key range.
  *
- * @param type 0 for reading, 1 for writing, 2 for both; other numbers permit nothing
- * @param rangeEnd empty for a single key, a zero byte for all following keys
+ * @param type 0 for read, 1 for write, 2 for both; any other value grants nothing
+ * @param rangeEnd empty for a single key, or a zero byte for no upper bound
  */
 public record Permission(int type, Bytes key, Bytes rangeEnd) {
     private static final int READ = 0;

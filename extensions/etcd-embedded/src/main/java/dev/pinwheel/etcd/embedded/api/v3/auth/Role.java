@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 record Role(String name, List<Permission> permissions) {
     static final String ROOT = "root";
 
-    /** Returns the role with one more permission, which replaces one for the same range. */
+    /** Returns a copy with the permission added, replacing any existing permission for the same range. */
     Role with(Permission permission) {
         List<Permission> changed = new ArrayList<>(permissions);
         changed.replaceAll(old -> old.hasRange(permission.key(), permission.rangeEnd()) ? permission : old);

@@ -9,7 +9,7 @@ import java.util.TreeSet;
 /**
  * A user.
  *
- * @param password empty for users that only certificates identify
+ * @param password empty if the user can only authenticate with a certificate
  */
 record User(String name, Optional<Password> password, SortedSet<String> roles) {
     static final String ROOT = "root";
@@ -30,7 +30,7 @@ record User(String name, Optional<Password> password, SortedSet<String> roles) {
         return new User(name, password, fewer);
     }
 
-    /** Returns the user with a new password, unless the user has none. */
+    /** Returns a copy with the new password. A user that was created without a password stays passwordless. */
     User with(Password newPassword) {
         return new User(name, password.map(old -> newPassword), roles);
     }

@@ -1,4 +1,4 @@
-/** The users, roles and tokens of the v3 API. Those of the v2 API are separate. */
+/** The users, roles and tokens of the v3 API. The v2 API has its own accounts. */
 @NullMarked
 package dev.pinwheel.etcd.embedded.api.v3.auth;
 

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.SortedMap;
 
 /**
- * Writes a database of bbolt, the library that etcd uses: a file of pages with a B+ tree for each bucket, and one for
- * the names of the buckets.
+ * Writes a database file in the format of bbolt, etcd's storage engine. The file's pages hold one B+ tree per bucket,
+ * plus a root tree of bucket names.
  */
 final class DatabaseWriter {
     private static final int PAGE_SIZE = 4_096;
@@ -35,7 +35,7 @@ final class DatabaseWriter {
 
     private DatabaseWriter() {}
 
-    /** An entry of a page: of a bucket, or the first key of a lower page. */
+    /** An entry in a page: a key-value pair in a leaf page, or a child page and its first key in a branch page. */
     private record Element(int flags, Bytes key, Bytes value, long page) {
 
         int size() {
@@ -43,7 +43,7 @@ final class DatabaseWriter {
         }
     }
 
-    /** Returns the file. The entries of each bucket must be sorted by their bytes. */
+    /** Returns the file's contents. Each bucket's entries must be sorted by key, in byte order. */
     static byte[] write(SortedMap<String, List<BucketEntry>> buckets) {
         DatabaseWriter writer = new DatabaseWriter();
         List<Element> names = new ArrayList<>();
@@ -51,7 +51,7 @@ final class DatabaseWriter {
             long root = writer.writeTree(bucket.getValue().stream()
                     .map(entry -> new Element(0, entry.key(), entry.value(), 0))
                     .toList());
-            // Followed by a sequence that etcd never uses.
+            // A bucket header is the root page ID followed by a sequence number, which etcd never uses.
             byte[] value = new byte[2 * Long.BYTES];
             little(value).putLong(root);
             names.add(new Element(IS_BUCKET, Bytes.utf8(bucket.getKey()), Bytes.of(value), 0));
@@ -67,7 +67,7 @@ final class DatabaseWriter {
         return file.toByteArray();
     }
 
-    /** Writes a tree from the leaves up, and returns its highest page. */
+    /** Writes a tree from the leaves up, and returns the ID of its root page. */
     private long writeTree(List<Element> entries) {
         List<Element> level = writeLevel(LEAF, entries);
         while (level.size() > 1) {
@@ -76,7 +76,7 @@ final class DatabaseWriter {
         return level.get(0).page();
     }
 
-    /** Writes elements into pages, and returns an element for each page. */
+    /** Writes one level of a tree, and returns the parent level's elements: one per page written. */
     private List<Element> writeLevel(int kind, List<Element> elements) {
         List<Element> pages = new ArrayList<>();
         int start = 0;
@@ -121,7 +121,10 @@ final class DatabaseWriter {
         return written;
     }
 
-    /** Returns one of the two pages that describe the file. The transaction number tells which one is newer. */
+    /**
+     * Returns one of the two meta pages. {@code number} is both its page ID and its transaction ID, which bbolt uses to
+     * pick the newer page.
+     */
     private byte[] meta(int number, long root) {
         byte[] bytes = new byte[PAGE_SIZE];
         ByteBuffer page = startPage(bytes, number, META, 0);

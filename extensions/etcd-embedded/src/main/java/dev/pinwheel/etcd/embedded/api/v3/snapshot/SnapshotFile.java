@@ -15,14 +15,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/** Puts the keys and leases of a member into the buckets where etcd looks for them. Users and roles are missing. */
+/** Writes a member's keys and leases to the buckets where etcd expects them. Users and roles are not included. */
 public final class SnapshotFile {
     private SnapshotFile() {}
 
     /**
-     * Returns the file.
+     * Returns the contents of the snapshot file.
      *
-     * @param encoder returns a key and its value in protobuf
+     * @param encoder encodes a key-value pair as protobuf
      */
     public static byte[] of(
             Snapshot.Content content,
@@ -42,7 +42,7 @@ public final class SnapshotFile {
     private static List<BucketEntry> changes(List<KeyValue> changes, Function<KeyValue, ProtoWriter.Content> encoder) {
         List<BucketEntry> entries = new ArrayList<>();
         long revision = 0;
-        long number = 0; // Within the revision.
+        long number = 0; // The sub-revision: the change's position within its revision.
         for (KeyValue change : changes) {
             number = change.modRevision() == revision ? number + 1 : 0;
             revision = change.modRevision();

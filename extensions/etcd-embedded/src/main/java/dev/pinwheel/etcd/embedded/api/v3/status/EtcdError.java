@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.embedded.api.v3.status;
 
 import dev.pinwheel.etcd.embedded.wire.grpc.GrpcStatus;
 
-/** The errors of etcd, except those of the store, see {@link dev.pinwheel.etcd.embedded.state.v3.RequestError}. */
+/** etcd's errors, except for store errors, which are in {@link dev.pinwheel.etcd.embedded.state.v3.RequestError}. */
 public enum EtcdError {
     MEMBERS_NOT_STARTED(2, "re-configuration failed due to not enough started members"),
     UNKNOWN_METHOD(2, "unknown method"),

@@ -1,4 +1,4 @@
-/** The errors of the v3 API, with the codes and texts of etcd. */
+/** The errors of the v3 API, with etcd's codes and messages. */
 @NullMarked
 package dev.pinwheel.etcd.embedded.api.v3.status;
 
