@@ -116,8 +116,8 @@ public final class EmbeddedEtcd implements AutoCloseable {
             version = Optional.of(Stream.of(EtcdVersion.values())
                     .filter(known -> known.minor().equals(minor))
                     .findFirst()
-                    .orElseThrow(
-                            () -> new IllegalArgumentException("version must be 3.4, 3.5, 3.6 or 3.7: \"" + minor + "\"")));
+                    .orElseThrow(() ->
+                            new IllegalArgumentException("version must be 3.4, 3.5, 3.6 or 3.7: \"" + minor + "\"")));
             return this;
         }
 

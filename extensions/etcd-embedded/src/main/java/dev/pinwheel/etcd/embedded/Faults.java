@@ -142,7 +142,8 @@ public final class Faults {
             }
             if (fault instanceof Fault.Refuse && target.count().isPresent()) {
                 throw new IllegalArgumentException(
-                        "refuse() cannot be combined with next(), because a member never sees refused connections." + " Use always() and cancel(), or resetOnConnect()");
+                        "refuse() cannot be combined with next(), because a member never sees refused connections."
+                                + " Use always() and cancel(), or resetOnConnect()");
             }
             return activeFaults.add(target, fault);
         }

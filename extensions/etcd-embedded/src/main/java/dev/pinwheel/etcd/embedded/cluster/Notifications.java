@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Collects callbacks while the cluster's lock is held, so that they can run after it is released. Each {@link
- * Announcer} is called only once, even if it was added repeatedly.
+ * Collects callbacks while the cluster's lock is held, so that they can run after it is released. Each
+ * {@link Announcer} is called only once, even if it was added repeatedly.
  */
 final class Notifications {
     private final Set<Announcer> announcers = new LinkedHashSet<>();

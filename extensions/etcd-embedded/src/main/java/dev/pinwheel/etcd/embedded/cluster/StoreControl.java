@@ -75,6 +75,7 @@ public final class StoreControl {
                 .leader()
                 .filter(leader -> !leader.holdsBack())
                 .orElseThrow(() -> new IllegalStateException("cannot " + action
-                        + ": the cluster has no leader, or its leader is held back. Wait until leader() is present," + " or call catchUp() on the leader"));
+                        + ": the cluster has no leader, or its leader is held back. Wait until leader() is present,"
+                        + " or call catchUp() on the leader"));
     }
 }

@@ -133,7 +133,8 @@ public final class CertificateAuthority implements OldServerTlsSource {
             return creation.run();
         } catch (GeneralSecurityException | IOException missing) {
             throw new IllegalStateException(
-                    "cannot create certificates. Use a JDK that includes the java.base and jdk.crypto.ec modules", missing);
+                    "cannot create certificates. Use a JDK that includes the java.base and jdk.crypto.ec modules",
+                    missing);
         }
     }
 }

@@ -85,7 +85,8 @@ final class Extensions {
             }
         }
         if (!DNS_NAME.matcher(host).matches()) {
-            throw new IllegalArgumentException("host must be a DNS name or an IP address: \"" + host + "\". For example, use localhost, *.test, 127.0.0.1 or ::1");
+            throw new IllegalArgumentException("host must be a DNS name or an IP address: \"" + host
+                    + "\". For example, use localhost, *.test, 127.0.0.1 or ::1");
         }
         return Der.implicit(DNS_NAME_NUMBER, host.getBytes(StandardCharsets.US_ASCII));
     }

@@ -55,7 +55,10 @@ final class EmbeddedEtcdCommandTest {
             List<String> help = output.lines().toList();
 
             assertThat(help.get(0)).startsWith("usage: bin/embedded-etcd [--members N]");
-            assertThat(Pattern.compile("--[a-z-]+").matcher(help.get(0)).results().map(MatchResult::group))
+            assertThat(Pattern.compile("--[a-z-]+")
+                            .matcher(help.get(0))
+                            .results()
+                            .map(MatchResult::group))
                     .allSatisfy(option -> assertThat(help)
                             .as("the description of %s", option)
                             .anyMatch(line -> line.matches(" +" + option + "( [A-Z]+)? {2,}\\w.+")));

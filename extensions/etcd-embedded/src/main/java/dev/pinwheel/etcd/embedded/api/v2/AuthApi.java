@@ -197,8 +197,8 @@ final class AuthApi {
     }
 
     /**
-     * Extracts the user or role name, which must be the only path segment after {@code parent}, and passes it to {@code
-     * endpoint}. Like etcd, validates the path before the method.
+     * Extracts the user or role name, which must be the only path segment after {@code parent}, and passes it to
+     * {@code endpoint}. Like etcd, validates the path before the method.
      */
     private static Response withName(
             Request request, String path, String parent, BiFunction<Request, String, Response> endpoint) {

@@ -66,8 +66,8 @@ public final class Membership {
     public Member start(long id, String name, List<String> clientUrls) {
         synchronized (lock) {
             Member started = Optional.ofNullable(members.get(id))
-                    .orElseThrow(
-                            () -> new IllegalStateException("cannot start member " + Long.toHexString(id) + ": a client removed it"))
+                    .orElseThrow(() -> new IllegalStateException(
+                            "cannot start member " + Long.toHexString(id) + ": a client removed it"))
                     .startedAs(name, clientUrls);
             members.put(id, started);
             return started;

@@ -135,8 +135,7 @@ public final class Store {
         try {
             tree.remove(entry);
         } catch (KeysException impossible) {
-            throw new IllegalStateException(
-                    "expired node is missing from the tree: " + entry.key(), impossible);
+            throw new IllegalStateException("expired node is missing from the tree: " + entry.key(), impossible);
         }
     }
 }

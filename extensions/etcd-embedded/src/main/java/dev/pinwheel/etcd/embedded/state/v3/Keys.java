@@ -28,8 +28,8 @@ final class Keys {
     }
 
     /**
-     * Returns the revisions of each key in a range, including deleted keys. See {@link Range} for the meaning of {@code
-     * rangeEnd}.
+     * Returns the revisions of each key in a range, including deleted keys. See {@link Range} for the meaning of
+     * {@code rangeEnd}.
      */
     Collection<Revisions> in(Bytes key, Bytes rangeEnd) {
         if (rangeEnd.isEmpty()) {
@@ -39,8 +39,8 @@ final class Keys {
     }
 
     /**
-     * Returns the first revision at or after {@code revision} that changes a key in the interval, or {@code
-     * Long.MAX_VALUE} if there is none.
+     * Returns the first revision at or after {@code revision} that changes a key in the interval, or
+     * {@code Long.MAX_VALUE} if there is none.
      */
     long nextChange(Interval interval, long revision) {
         return interval.of(all).values().stream()

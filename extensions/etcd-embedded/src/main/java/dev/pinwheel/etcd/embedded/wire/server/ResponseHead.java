@@ -5,9 +5,9 @@ import dev.pinwheel.etcd.embedded.request.Headers;
 /**
  * The status line and headers of a response.
  *
- * <p>The server adds {@code Date} and the body length. If the headers already contain {@code Content-Length} or {@code
- * Transfer-Encoding}, it sends the body as is, so a test can declare a wrong length. {@code Connection: close} closes
- * the connection after the response.
+ * <p>The server adds {@code Date} and the body length. If the headers already contain {@code Content-Length} or
+ * {@code Transfer-Encoding}, it sends the body as is, so a test can declare a wrong length. {@code Connection: close}
+ * closes the connection after the response.
  *
  * @param reason may be empty; one character per byte
  */

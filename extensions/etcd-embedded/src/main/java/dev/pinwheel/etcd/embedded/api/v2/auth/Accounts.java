@@ -22,8 +22,8 @@ public final class Accounts {
     }
 
     /**
-     * Applies a change, then passes the number of store indexes that etcd would consume for it to {@code
-     * internalChanges}. Even a rejected change can consume indexes.
+     * Applies a change, then passes the number of store indexes that etcd would consume for it to
+     * {@code internalChanges}. Even a rejected change can consume indexes.
      */
     public <T> T change(Change<T> change, IntConsumer internalChanges) throws AuthException {
         int count = 0;
