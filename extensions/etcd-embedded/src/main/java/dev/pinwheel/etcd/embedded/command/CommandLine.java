@@ -11,15 +11,30 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The arguments of the command. The members, the port and the version are not checked.
+ * The parsed command line. The member count, port and version are not validated until {@link #start}.
  *
- * @param version of etcd; empty for the default
+ * @param version the etcd version; empty for the default
  * @param tls the directory for the certificates; empty for cleartext
  * @param authenticatesClients whether clients need a certificate
  */
 record CommandLine(int members, int port, Optional<String> version, Optional<Path> tls, boolean authenticatesClients) {
     static final String USAGE = "usage: bin/embedded-etcd [--members N] [--port P] [--version 3.4|3.5|3.6|3.7]"
             + " [--tls DIR [--client-cert-auth]]";
+
+    /** The output of {@code --help}. {@code bin/embedded-etcd} has a copy, so that it can print it without a build. */
+    static final String HELP = USAGE + "\n" + """
+            Runs an in-memory etcd cluster for tests on 127.0.0.1.
+            Prints "ready URL,URL,..." once all members are up, and runs until Ctrl-C or SIGTERM.
+              --members N         number of members (default: 1)
+              --port P            port of the first member; the others use P+1, P+2, ... (default: any free ports)
+              --version V         etcd version to emulate; 3.4 and 3.5 also serve the v2 API
+                                  (default: 3.6, but with the v2 API)
+              --tls DIR           serve HTTPS, and write ca.pem, client.pem and client-key.pem to DIR for clients;
+                                  fails if any of these files already exists
+              --client-cert-auth  require clients to present a certificate (only with --tls)
+              --help              print this help and exit
+            Exit status: 2 for invalid arguments, 1 if the cluster cannot start (for example, a port is in use).
+            """;
 
     /**
      * Parses the arguments.
@@ -32,7 +47,7 @@ record CommandLine(int members, int port, Optional<String> version, Optional<Pat
             line = line.with(rest.next(), rest);
         }
         if (line.authenticatesClients() && line.tls().isEmpty()) {
-            throw new IllegalArgumentException("option --client-cert-auth needs --tls\n" + USAGE);
+            throw new IllegalArgumentException("option --client-cert-auth requires --tls\n" + USAGE);
         }
         return line;
     }
@@ -75,7 +90,7 @@ record CommandLine(int members, int port, Optional<String> version, Optional<Pat
             return Integer.parseInt(text);
         } catch (NumberFormatException notANumber) {
             throw new IllegalArgumentException(
-                    "option " + option + " has the value " + text + ", which is not a number\n" + USAGE, notANumber);
+                    "option " + option + " must be a number: \"" + text + "\"\n" + USAGE, notANumber);
         }
     }
 
@@ -85,13 +100,13 @@ record CommandLine(int members, int port, Optional<String> version, Optional<Pat
             return Path.of(text);
         } catch (InvalidPathException notAPath) {
             throw new IllegalArgumentException(
-                    "option " + option + " has the value " + text + ", which is not a path\n" + USAGE, notAPath);
+                    "option " + option + " must be a valid path: \"" + text + "\"\n" + USAGE, notAPath);
         }
     }
 
     private static String value(String option, Iterator<String> rest) {
         if (!rest.hasNext()) {
-            throw new IllegalArgumentException("option " + option + " has no value\n" + USAGE);
+            throw new IllegalArgumentException("option " + option + " requires a value\n" + USAGE);
         }
         return rest.next();
     }

@@ -65,7 +65,7 @@ public final class CertificateSpec {
      */
     public static CertificateSpec client(String commonName) {
         if (commonName.isBlank()) {
-            throw new IllegalArgumentException("commonName is blank; give the client a name");
+            throw new IllegalArgumentException("commonName must not be blank");
         }
         return new CertificateSpec(Purpose.CLIENT, commonName, List.of(), DAY.negated(), YEAR);
     }
@@ -107,12 +107,12 @@ public final class CertificateSpec {
         return hosts;
     }
 
-    /** Seen from the moment of issue. */
+    /** Returns the start of the validity period, relative to the time of issue. */
     Duration validFrom() {
         return validFrom;
     }
 
-    /** Seen from the moment of issue. */
+    /** Returns the end of the validity period, relative to the time of issue. */
     Duration validUntil() {
         return validUntil;
     }

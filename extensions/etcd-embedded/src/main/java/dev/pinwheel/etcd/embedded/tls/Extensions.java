@@ -77,7 +77,7 @@ final class Extensions {
     private static byte[] name(String host) {
         if (IP_ADDRESS.matcher(host).matches()) {
             try {
-                // Never asks a name server, because this is an address.
+                // A valid IP literal is parsed without a DNS lookup.
                 return Der.implicit(
                         IP_ADDRESS_NUMBER, InetAddress.getByName(host).getAddress());
             } catch (UnknownHostException wrong) {
@@ -85,9 +85,8 @@ final class Extensions {
             }
         }
         if (!DNS_NAME.matcher(host).matches()) {
-            throw new IllegalArgumentException("host \"" + host
-                    + "\" is neither a DNS name nor an IP address; give one such as localhost, *.test,"
-                    + " 127.0.0.1 or ::1");
+            throw new IllegalArgumentException("host must be a DNS name or an IP address: \"" + host
+                    + "\". For example, use localhost, *.test, 127.0.0.1 or ::1");
         }
         return Der.implicit(DNS_NAME_NUMBER, host.getBytes(StandardCharsets.US_ASCII));
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.embedded.Waits;
 import dev.pinwheel.etcd.testing.Ports;
+import dev.pinwheel.etcd.testing.Project;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -13,10 +14,13 @@ import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,14 +49,33 @@ final class EmbeddedEtcdCommandTest {
     }
 
     @Test
-    void help_printsTheUsage() throws Exception {
+    void help_explainsEveryOption_andMatchesTheScript() throws Exception {
         Process process = run("--help");
         try (BufferedReader output = process.inputReader(StandardCharsets.UTF_8)) {
-            assertThat(output.readLine()).startsWith("usage: bin/embedded-etcd [--members N]");
+            List<String> help = output.lines().toList();
+
+            assertThat(help.get(0)).startsWith("usage: bin/embedded-etcd [--members N]");
+            assertThat(Pattern.compile("--[a-z-]+")
+                            .matcher(help.get(0))
+                            .results()
+                            .map(MatchResult::group))
+                    .allSatisfy(option -> assertThat(help)
+                            .as("the description of %s", option)
+                            .anyMatch(line -> line.matches(" +" + option + "( [A-Z]+)? {2,}\\w.+")));
+            assertThat(help).isEqualTo(scriptHelp());
             assertThat(process.waitFor()).isZero();
         } finally {
             process.destroyForcibly();
         }
+    }
+
+    /** Returns the comment at the top of the script, which is what its {@code --help} prints. */
+    private static List<String> scriptHelp() throws IOException {
+        return Files.readAllLines(Project.file("bin/embedded-etcd")).stream()
+                .skip(1)
+                .takeWhile(line -> line.startsWith("# "))
+                .map(line -> line.substring(2))
+                .toList();
     }
 
     @Test
@@ -100,7 +123,7 @@ final class EmbeddedEtcdCommandTest {
         }
         assertThatThrownBy(() -> CommandLine.parse(arguments).start())
                 .isInstanceOf(UncheckedIOException.class)
-                .hasMessageContaining("ca.pem exists and is not overwritten");
+                .hasMessageContaining("ca.pem already exists");
     }
 
     @Test
@@ -117,12 +140,12 @@ final class EmbeddedEtcdCommandTest {
             delimiter = '|',
             value = {
                 "--halp | unknown option --halp",
-                "--members | option --members has no value",
-                "--members many | which is not a number",
-                "--members 0 | members must be at least 1 but is 0",
-                "--port 65536 | port is 65536; give one from 1 to 65535",
-                "--tls | option --tls has no value",
-                "--client-cert-auth | option --client-cert-auth needs --tls",
+                "--members | option --members requires a value",
+                "--members many | option --members must be a number: \"many\"",
+                "--members 0 | members must be at least 1: 0",
+                "--port 65536 | port must be between 0 and 65535: 65536",
+                "--tls | option --tls requires a value",
+                "--client-cert-auth | option --client-cert-auth requires --tls",
             })
     void wrongCommandLine_isRefusedWithAReason(String args, String message) {
         assertThatThrownBy(() -> CommandLine.parse(args.split(" ", -1)).start())
