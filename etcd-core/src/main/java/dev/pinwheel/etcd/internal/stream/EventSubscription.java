@@ -38,7 +38,7 @@ final class EventSubscription<E> implements Flow.Subscription, Source.Listener<E
         if (more > 0) {
             fetch(demand.more(more));
         } else {
-            endWith(new IllegalArgumentException("request(" + more + "); ask for at least one event (§3.9)"));
+            endWith(new IllegalArgumentException("the number of requested events must be positive (Reactive Streams rule 3.9): " + more));
         }
     }
 

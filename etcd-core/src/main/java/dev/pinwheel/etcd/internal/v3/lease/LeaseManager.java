@@ -28,7 +28,7 @@ import java.util.function.Supplier;
 
 /** Grants leases, keeps them alive, and revokes them when they are no longer needed. Thread-safe. */
 public final class LeaseManager implements KeyLeases {
-    private static final String REVOKED = "this client has revoked it";
+    private static final String REVOKED = "this client revoked it";
 
     private final GrpcStreams streams;
     private final Pauses pauses;
@@ -126,7 +126,7 @@ public final class LeaseManager implements KeyLeases {
         CompletableFuture<LeaseTiming> result = new CompletableFuture<>();
         Function<Calls, CompletableFuture<LeaseTiming>> round =
                 within -> unlessClosed(() -> RenewalRound.start(streams, id, result));
-        new Retries("the renewal of " + LeaseOperations.name(id), calls).run(result, pauses, round, renewed -> {});
+        new Retries("renewal of " + LeaseOperations.name(id), calls).run(result, pauses, round, renewed -> {});
         return result;
     }
 
@@ -151,7 +151,7 @@ public final class LeaseManager implements KeyLeases {
             if (wasRevoking || takeOver.isRevoked().get()) {
                 lease.lose(REVOKED);
             } else if (!lostHandles(id).isEmpty()) {
-                lease.lose("an earlier handle was lost, so this client revokes it");
+                lease.lose("an earlier handle for the same lease was lost, so this client is revoking it");
             }
             return lease;
         } finally {

@@ -22,7 +22,7 @@ import java.util.Optional;
 /** Builds the calls of etcd's service {@code Lease}. It starts none of them. */
 public final class LeaseOperations {
     /** The name of a grant in messages. */
-    static final String GRANT = "the grant of a lease";
+    static final String GRANT = "lease grant";
 
     private LeaseOperations() {}
 
@@ -102,7 +102,7 @@ public final class LeaseOperations {
                 V3Names.LEASE_RPC_REVOKE,
                 LeaseMessages.revoke(id),
                 CallKind.RETRY_SAFE_WRITE,
-                "the end of " + name(id),
+                "revocation of " + name(id),
                 message -> End.REVOKED);
         return new ApiCall<>(revoke.request(), (request, response) -> {
             try {
@@ -133,7 +133,7 @@ public final class LeaseOperations {
                 V3Names.LEASE_RPC_TIME_TO_LIVE,
                 LeaseMessages.timeToLive(id, withKeys),
                 CallKind.READ,
-                "the state of " + name(id),
+                "TTL lookup for " + name(id),
                 message -> LeaseMessages.timeToLive(namespace, message));
     }
 
@@ -142,12 +142,12 @@ public final class LeaseOperations {
                 V3Names.LEASE_RPC_LEASES,
                 LeaseMessages.list(),
                 CallKind.READ,
-                "the list of leases",
+                "list leases",
                 LeaseMessages::ids);
     }
 
     public static RefusedException missing(long id) {
-        return new RefusedException(Reason.LEASE_NOT_FOUND, name(id) + " does not exist; it has ended, or never began");
+        return new RefusedException(Reason.LEASE_NOT_FOUND, name(id) + " not found: it expired, was revoked, or never existed");
     }
 
     /** Returns the name of a lease for messages, with its id as etcdctl shows it. */

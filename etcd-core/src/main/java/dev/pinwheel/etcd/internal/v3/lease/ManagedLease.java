@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.lease;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.pinwheel.etcd.internal.runtime.Durations;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.internal.v3.wire.LeaseMessages.Renewal;
@@ -255,7 +256,7 @@ public final class ManagedLease {
     }
 
     private void onInternalError(Throwable thrown) {
-        lose("the client has failed: " + thrown);
+        lose("internal client error: " + thrown);
         Futures.log(thrown);
     }
 
@@ -314,14 +315,14 @@ public final class ManagedLease {
     }
 
     public void onEndedByEtcd() {
-        lose("etcd has ended it");
+        lose("it expired or was revoked");
     }
 
     private void loseUnanswered() {
         String reason;
         synchronized (this) {
             reason = refusal.orElse(
-                    "no renewal has succeeded for " + timing.silence().toMillis() + " ms");
+                    "no renewal has succeeded for " + Durations.text(timing.silence()));
         }
         lose(reason);
     }

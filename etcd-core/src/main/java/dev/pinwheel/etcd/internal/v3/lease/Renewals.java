@@ -113,7 +113,7 @@ final class Renewals {
             ByteArrayOutputStream messages = new ByteArrayOutputStream();
             unanswered.keySet().forEach(id -> messages.writeBytes(LeaseMessages.renew(id)));
             Request request =
-                    GrpcCalls.stream(V3Names.LEASE_RPC_KEEP_ALIVE, "the renewal of " + unanswered.size() + " leases");
+                    GrpcCalls.stream(V3Names.LEASE_RPC_KEEP_ALIVE, "renewal of " + unanswered.size() + (unanswered.size() == 1 ? " lease" : " leases"));
             try {
                 GrpcStream opened = streams.open(endpoint, request, this);
                 stream = opened;
@@ -127,19 +127,19 @@ final class Renewals {
 
         @Override
         public void received(byte[] message) {
-            GrpcStream open = requireNonNull(stream, "messages are fetched after the stream was opened");
+            GrpcStream open = requireNonNull(stream, "received a message before the stream was opened");
             try {
                 Renewal answer = LeaseMessages.renewal(message);
                 List<Due> answered = unanswered.remove(answer.id());
                 if (answered == null) {
-                    throw new MalformedMessageException("the renewal of a lease that was not asked for");
+                    throw new MalformedMessageException("the server renewed a lease that was not in the request");
                 }
                 answered.forEach(due -> due.lease().onRenewalResponse(due.sentAt(), answer));
                 if (unanswered.isEmpty()) {
                     open.finish();
                 }
             } catch (MalformedMessageException invalid) {
-                String reason = "the response to its renewal was invalid: " + invalid.getMessage();
+                String reason = "the renewal response was invalid: " + invalid.getMessage();
                 unanswered.values().forEach(handles -> refuse(handles, reason));
                 unanswered.clear();
                 open.close();
@@ -166,7 +166,7 @@ final class Renewals {
                 rest.remove();
                 refuse(
                         refused,
-                        "etcd refuses to renew it: " + end.exception().get().getMessage());
+                        "it could not be renewed: " + end.exception().get().getMessage());
             }
         }
 

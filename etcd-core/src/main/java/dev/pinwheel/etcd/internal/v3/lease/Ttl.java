@@ -15,7 +15,7 @@ public final class Ttl {
     public static Duration require(Duration ttl) {
         if (ttl.isNegative() || ttl.isZero() || ttl.compareTo(MAX) > 0) {
             throw new IllegalArgumentException(
-                    "ttl is " + ttl + "; give a time above zero, and at most " + MAX.toSeconds() + " s");
+                    "ttl must be positive and at most " + MAX.toSeconds() + " s: " + ttl);
         }
         return Duration.ofSeconds(ttl.plusNanos(999_999_999).toSeconds());
     }

@@ -68,7 +68,7 @@ public record BlockingLeases(LeaseServices services, Calls calls, String namespa
     }
 
     private LeaseTiming renewOnce(long id) {
-        String what = "the renewal of " + LeaseOperations.name(id);
+        String what = "renewal of " + LeaseOperations.name(id);
         return calls.observe(V3Names.LEASE_RENEW, what, on -> {
             try {
                 return on.await(

@@ -48,9 +48,9 @@ final class ExclusiveKeyRules implements KeyRules {
         if (state.seen().filter(entry -> entry.createRevision() == now.token()).isEmpty()) {
             now.lose("it was deleted");
         } else if (state.finding() == Finding.TAKEN) {
-            now.lose("another process has written it");
+            now.lose("another process overwrote it");
         } else if (state.finding() != Finding.CURRENT) {
-            now.lose("it has an older value, as after a restore");
+            now.lose("it reverted to an older value, possibly because a backup was restored");
         }
     }
 

@@ -153,8 +153,8 @@ final class KeyClaim {
         if (blocked.entry().leaseId() == 0) {
             fail(new RefusedException(
                     Reason.ALREADY_EXISTS,
-                    put.keyBytes() + " cannot be claimed: it exists without a lease, so it never expires; delete it, or"
-                            + " claim another key"));
+                    "cannot claim " + put.keyBytes() + ": it exists without a lease, so it will never expire."
+                            + " Delete it, or claim a different key"));
         } else if (limit.isExpired()) {
             result.complete(Optional.empty());
         } else {
@@ -228,6 +228,6 @@ final class KeyClaim {
 
     @Override
     public String toString() {
-        return "the claim of " + put.keyBytes();
+        return "claim " + put.keyBytes();
     }
 }

@@ -8,6 +8,7 @@ import dev.pinwheel.etcd.RefusedException.Reason;
 import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
+import dev.pinwheel.etcd.internal.runtime.Durations;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Mailbox;
 import dev.pinwheel.etcd.internal.runtime.Timer;
@@ -27,7 +28,6 @@ import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -81,7 +81,7 @@ final class ManagedKey {
         this.host = host;
         this.first = put;
         this.rules = rules;
-        this.retries = new Retries("writing the " + this + " again", calls);
+        this.retries = new Retries("rewriting the " + this, calls);
         this.watch = new KeyWatch(
                 services, host.requests().watched(calls), host.isShared(), event -> true, mailbox, this::advance);
         this.key = new ObservedKey(host, put.valueBytes(), watch, rules);
@@ -128,9 +128,8 @@ final class ManagedKey {
     private void limitWait(PendingUpdate update, Deadline until) {
         Runnable giveUp = () -> {
             if (!update.hasBegun() && updates.remove(update)) {
-                String text = "the update of the " + this + " was not sent within its deadline of "
-                        + TimeUnit.MILLISECONDS.convert(until.allowed())
-                        + " ms, because its session still waits for etcd";
+                String text = "updating the " + this + " exceeded its " + Durations.text(until.allowed())
+                        + " deadline. The update was not sent because the session is still waiting for etcd";
                 update.fail(new DeadlineExceededException(text, Outcome.NOT_APPLIED));
             }
         };
@@ -311,7 +310,7 @@ final class ManagedKey {
         }
         if (Refusals.is(failure, Reason.LEASE_NOT_FOUND)) {
             with.onEndedByEtcd();
-            onLeaseLost(with, "etcd has ended its lease");
+            onLeaseLost(with, "its lease expired or was revoked");
             return true;
         }
         return false;

@@ -87,7 +87,7 @@ final class ManagedSession {
     }
 
     static IllegalStateException closedException() {
-        return new IllegalStateException("the session or its client is closed; open another session");
+        return new IllegalStateException("the session or its client is closed");
     }
 
     /**
@@ -119,8 +119,9 @@ final class ManagedSession {
         if (logsIn && count > MAX_KEYS_WITH_LOGIN && !hasWarnedOfSize.getAndSet(true)) {
             LOG.log(
                     Level.WARNING,
-                    "a session has more than " + MAX_KEYS_WITH_LOGIN + " keys; unless its user is root, etcd checks"
-                            + " each of them at each write, which can stall the cluster; use several sessions");
+                    "a session has more than " + MAX_KEYS_WITH_LOGIN + " keys. Unless the user is root, etcd checks"
+                            + " permissions for all of them on every write, which can stall the cluster."
+                            + " Spread the keys across several sessions");
         }
     }
 
@@ -161,8 +162,9 @@ final class ManagedSession {
         if (mayFence.getAndSet(false)) {
             LOG.log(
                     Level.WARNING,
-                    "a session has to give up its lease if a key is closed after a write without a response; to avoid"
-                            + " that, run: etcdctl role grant-permission --prefix ROLE readwrite "
+                    "the etcd user lacks permission for marker keys, so a session must give up its lease if one of"
+                            + " its keys is closed after a write that got no response. To avoid this, run:"
+                            + " etcdctl role grant-permission --prefix ROLE readwrite "
                             + services.guards().prefix().utf8());
         }
     }
@@ -213,7 +215,7 @@ final class ManagedSession {
     /** Makes a lost session alive again if it has a lease and no key is missing. Runs in the mailbox. */
     void checkRestored() {
         if (state == State.LOST && missing.isEmpty() && lease.isAlive() && !isClosed()) {
-            LOG.log(Level.INFO, "a session is alive again, with a new lease");
+            LOG.log(Level.INFO, "a session recovered with a new lease");
             become(State.ALIVE);
         }
     }

@@ -49,7 +49,7 @@ final class ObservedKey {
 
     /** Returns the position of the last write. */
     WatchPosition position() {
-        return requireNonNull(position, "set by the first write");
+        return requireNonNull(position, "the key has not been written yet");
     }
 
     void onLeaseGranted(long leaseId) {
@@ -102,7 +102,7 @@ final class ObservedKey {
      * the watch nor the rules, because the key is closed.
      */
     void afterWrite(Executor mailbox, Runnable action) {
-        Write write = requireNonNull(lastWrite, "set when the write began");
+        Write write = requireNonNull(lastWrite, "no write has been started");
         Futures.whenDone(
                 write.answer(),
                 (answer, failure) -> mailbox.execute(() -> {
@@ -149,7 +149,7 @@ final class ObservedKey {
             return true;
         }
         if (answer.entry().equals(state.seen())) {
-            throw new IllegalStateException("the server denies that the key is unchanged, but shows the same key");
+            throw new IllegalStateException("the server reported that the key had changed, but returned it unchanged");
         }
         see((answer.isRepeated() ? state.perhapsWritten(put.valueBytes()) : state).found(answer.entry()), answer);
         return state.has(put.valueBytes());

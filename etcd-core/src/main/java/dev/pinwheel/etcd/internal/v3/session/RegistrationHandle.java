@@ -44,11 +44,11 @@ final class RegistrationHandle implements Registration {
     static Put require(Put put, String method) {
         if (put.keepsValue()) {
             throw new IllegalArgumentException(
-                    put + " keeps the value, but a registration writes one; give it with Put.of");
+                    "the Put passed to " + method + "() must have a value: " + put + ". Create it with Put.of");
         }
         if (put.leaseId() != 0 || put.keepsLease() || put.ttl().isPresent()) {
-            throw new IllegalArgumentException(put + " has a lease or a time to live, but " + method
-                    + "() grants the lease; pass a Put without one");
+            throw new IllegalArgumentException("the Put passed to " + method
+                    + "() must not have a lease or TTL, because the client manages the lease: " + put);
         }
         return put;
     }
@@ -77,7 +77,7 @@ final class RegistrationHandle implements Registration {
 
     /** Updates the key's value, and blocks until the write has ended. */
     static void update(ManagedKey key, Bytes value) {
-        String what = "the update of the " + key;
+        String what = "updating the " + key;
         key.calls()
                 .observe(
                         V3Names.LEASE_UPDATE,

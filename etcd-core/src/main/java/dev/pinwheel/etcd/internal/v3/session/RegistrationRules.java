@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RegistrationRules implements KeyRules {
     private static final System.Logger LOG = System.getLogger("dev.pinwheel.etcd");
-    private static final String AGAIN = "; it is written again as soon as possible";
+    private static final String AGAIN = ". The client will rewrite the key as soon as possible";
 
     private final Bytes key;
     private final ClientEvents events;
@@ -36,9 +36,9 @@ final class RegistrationRules implements KeyRules {
         switch (finding) {
             case CURRENT -> onCurrent();
             case MISSING -> reportLoss(finding, "the key was deleted" + AGAIN);
-            case OUTDATED -> reportLoss(finding, "the key has an older value, as after a restore" + AGAIN);
+            case OUTDATED -> reportLoss(finding, "the key reverted to an older value, possibly because a backup was restored" + AGAIN);
             case TAKEN ->
-                reportLoss(finding, "another process has written the key; it is written again once it is absent");
+                reportLoss(finding, "another process overwrote the key. The client will rewrite it once it is deleted");
         }
     }
 
@@ -50,7 +50,7 @@ final class RegistrationRules implements KeyRules {
     @Override
     public void abort(Throwable reason) {
         if (reported != null) {
-            events.registrationLost(key, reason.getMessage() + "; register the key again", isLogged.getAsBoolean());
+            events.registrationLost(key, reason.getMessage() + ". Register the key again", isLogged.getAsBoolean());
         }
     }
 
@@ -60,8 +60,9 @@ final class RegistrationRules implements KeyRules {
             hasWarned = true;
             LOG.log(
                     Level.WARNING,
-                    "the user may not read the registered key " + key + ", so the client does not notice if it is"
-                            + " deleted or replaced, and a late write can undo an update; grant the right to read it");
+                    "the etcd user lacks read permission for registered key " + key
+                            + ", so the client will not notice if it is deleted or overwritten, and a delayed write"
+                            + " can undo an update. Grant the user read permission for the key");
         }
     }
 
@@ -83,7 +84,7 @@ final class RegistrationRules implements KeyRules {
 
     @Override
     public RuntimeException closedException() {
-        return new IllegalStateException(this + " is closed; register the key again");
+        return new IllegalStateException(this + " is closed. Register the key again");
     }
 
     @Override

@@ -70,8 +70,8 @@ final class SessionHandle implements Session {
             throw new IllegalStateException(
                     other.get().isBeingClaimed()
                             ? "another thread is claiming " + key.name()
-                                    + " in this session; end that claim first, or register another key"
-                            : "the session has " + key.name() + " already; update that key, or close it first");
+                                    + " in this session. Cancel that claim first, or register a different key"
+                            : "the session already has key " + key.name() + ". Update that key, or close it first");
         }
         return key.managedKey().start(within);
     }
@@ -84,7 +84,7 @@ final class SessionHandle implements Session {
     @Override
     public Optional<ExclusiveKey> tryClaim(Put put, Duration atMost) {
         if (atMost.isNegative()) {
-            throw new IllegalArgumentException("atMost is " + atMost + "; give zero to try once, or a longer time");
+            throw new IllegalArgumentException("atMost must not be negative: " + atMost + ". Use zero to try once");
         }
         return claim(RegistrationHandle.require(put, "tryClaim"), Optional.of(atMost));
     }

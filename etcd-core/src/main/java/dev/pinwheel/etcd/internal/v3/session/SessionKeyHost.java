@@ -90,7 +90,7 @@ final class SessionKeyHost implements KeyHost {
         if (caller.isEmpty() || lease.isDone()) {
             return lease;
         }
-        String what = "the wait of the session for " + (earlier.isDone() ? "a lease" : "the deletion of " + name);
+        String what = "waiting for the session to " + (earlier.isDone() ? "obtain a lease" : "delete " + name);
         return caller.get().startInBackground(BackgroundWork.bounded(what, () -> lease));
     }
 
@@ -140,7 +140,7 @@ final class SessionKeyHost implements KeyHost {
         if (!hasWarned) {
             hasWarned = true;
             session.log()
-                    .warn("writing " + name + " again fails, and is repeated until it succeeds: "
+                    .warn("rewriting " + name + " failed and will be retried until it succeeds: "
                             + refusal.getMessage());
         }
         if (Refusals.is(refusal, Reason.PERMISSION_DENIED)) {

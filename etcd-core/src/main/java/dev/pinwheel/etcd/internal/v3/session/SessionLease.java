@@ -47,7 +47,7 @@ final class SessionLease {
         this.leases = session.services().leases();
         this.calls = session.calls();
         this.ttl = ttl;
-        this.retries = new Retries("the grant of a new lease for a session", calls);
+        this.retries = new Retries("replacing a session's lease", calls);
     }
 
     boolean isAlive() {

@@ -51,6 +51,6 @@ final class ConsumerSubscriber implements Flow.Subscriber<WatchEvent> {
 
     @Override
     public void onComplete() {
-        future.fail(new IllegalStateException("the watch has completed, which no watch does"));
+        future.fail(new IllegalStateException("the watch completed unexpectedly"));
     }
 }

@@ -34,7 +34,7 @@ record MemberVersion(boolean losesDeletions, boolean defersNotifications) {
 
     private static final Pattern NUMBERS = Pattern.compile("([0-9]{1,9})\\.([0-9]{1,9})\\.([0-9]{1,9})");
     private static final ApiCall<MemberVersion> STATUS =
-            MemberCalls.status(CallKind.LOCAL_READ, "the status").map(status -> of(status.version()));
+            MemberCalls.status(CallKind.LOCAL_READ, "status request").map(status -> of(status.version()));
 
     /** Reads a version such as "3.5.17". */
     static MemberVersion of(String text) {

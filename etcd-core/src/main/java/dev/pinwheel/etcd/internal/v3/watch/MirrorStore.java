@@ -137,7 +137,7 @@ final class MirrorStore implements Source.Listener<WatchEvent> {
         if (isOpen()) {
             isClosed = true;
         }
-        end = Optional.of(() -> new IllegalStateException("the mirror is closed; open another"));
+        end = Optional.of(() -> new IllegalStateException("the mirror is closed"));
         listeners.forEach(Runnable::run);
     }
 

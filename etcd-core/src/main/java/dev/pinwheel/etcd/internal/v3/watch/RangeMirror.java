@@ -100,12 +100,12 @@ final class RangeMirror implements Mirror {
         boolean isOfCluster =
                 position.clusterId().isEmpty() || position.clusterId().equals(cluster);
         if (position.api() != ApiVersion.V3 || !isOfCluster) {
-            throw new IllegalArgumentException(position + " is not a position of this cluster, " + cluster
-                    + ", in the v3 API; give that of a response or an event of this client");
+            throw new IllegalArgumentException("position must be a v3 position of cluster " + cluster + ": " + position
+                    + ". Use the position of a response or event from this client");
         }
         try {
             calls.await(BackgroundWork.bounded(
-                    "waiting until " + watch + " includes " + position, () -> watch.whenReached(position.revision())));
+                    "waiting for " + watch + " to reach " + position, () -> watch.whenReached(position.revision())));
         } finally {
             Reference.reachabilityFence(this);
         }

@@ -114,7 +114,7 @@ final class ServerWatches {
             one = requested.values().iterator().next();
             requested.remove(one.id());
         } else {
-            throw new MalformedMessageException("the response creates a watch that was not requested");
+            throw new MalformedMessageException("the server created a watch that was not requested");
         }
         if (server == Server.PROXY) {
             notifications.distrust(); // A proxy does not answer progress requests.

@@ -51,7 +51,7 @@ final class SortedEntries extends AbstractList<KeyValue> implements RandomAccess
     @Override
     public KeyValue get(int index) {
         if (index < 0 || index >= size()) {
-            throw new IndexOutOfBoundsException("index " + index + " of " + size() + " entries");
+            throw new IndexOutOfBoundsException("index " + index + " is out of bounds for " + size() + " entries");
         }
         int found = Arrays.binarySearch(starts, index);
         int block = found >= 0 ? found : -found - 2;

@@ -31,19 +31,19 @@ final class WatchExceptions {
 
     static RuntimeException clientClosed(WatchedRange range) {
         return new CallCancelledException(
-                "the watch of " + range + " was cancelled, because the client was closed", Outcome.NOT_APPLIED);
+                "watch on " + range + " was cancelled because the client was closed", Outcome.NOT_APPLIED);
     }
 
     static RuntimeException internalError(WatchedRange range, Throwable cause) {
         return new CallCancelledException(
-                "the watch of " + range + " was cancelled, because the client threw " + cause,
+                "watch on " + range + " was cancelled because of an internal client error: " + cause,
                 Outcome.NOT_APPLIED,
                 cause);
     }
 
     static GrpcStream.End tooLarge(WatchedRange range, URI target, int bodyLimit) {
-        String message = "the watch of " + range + " has ended, because a change is longer than the body limit of "
-                + bodyLimit + " bytes; raise bodyLimit in the builder, and watch again from the last position";
+        String message = "watch on " + range + " failed because a change is longer than the body limit of "
+                + bodyLimit + " bytes. Increase bodyLimit in the builder, then resume from the last position";
         return new GrpcStream.End(
                 GrpcStream.End.Kind.REFUSED,
                 () -> new InvalidResponseException(
@@ -54,19 +54,18 @@ final class WatchExceptions {
         long to = gap.position().revision();
         String lost = switch (gap.reason()) {
             case HISTORY_CLEARED ->
-                "changes of the revisions " + gap.from() + " to " + to
-                        + " may be lost, because the cluster has compacted its history";
+                "revisions " + gap.from() + " to " + to + " because etcd compacted its history";
             case OTHER_CLUSTER ->
-                "changes from revision " + gap.from() + " on may be lost, because another cluster responds, "
-                        + gap.position().clusterId() + " at revision " + to;
+                "changes starting at revision " + gap.from() + " because a different cluster responded (ID "
+                        + gap.position().clusterId() + ", revision " + to + ")";
             case WENT_BACK ->
-                "changes from revision " + gap.from() + " on may be lost, because the cluster, now at revision " + to
-                        + ", has another history: it was restored from a backup or has started again without its data,"
-                        + " or the watch started after its present";
+                "changes starting at revision " + gap.from() + " because the cluster, now at revision " + to
+                        + ", has a different history. Either it was restored from a backup, it restarted without its"
+                        + " data, or the watch started ahead of the cluster's revision";
         };
         return new WatchGapException(
-                "watch of " + range + ": " + lost
-                        + "; read the range and watch from there, or ask for snapshotAfterGap(), which does that",
+                "watch on " + range + " may have missed " + lost
+                        + ". Reread the range and watch from there, or use snapshotAfterGap()",
                 gap.from(),
                 gap.reason(),
                 gap.position());

@@ -18,7 +18,7 @@ public record WatchedRange(
     /** Rejects a range whose end equals its start, because no key can be in it. */
     public WatchedRange {
         if (keys.end().equals(keys.start())) {
-            throw new IllegalArgumentException("the range " + keys + " has no keys, so nothing can change in it");
+            throw new IllegalArgumentException("cannot watch an empty range (its start equals its end): " + keys);
         }
     }
 

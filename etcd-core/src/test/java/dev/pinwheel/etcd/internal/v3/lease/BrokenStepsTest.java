@@ -24,7 +24,7 @@ class BrokenStepsTest {
                 CompletableFuture<String> loss = new CompletableFuture<>();
                 lease.addLossListener(loss::complete);
                 lease.onRenewalFailed(timing.sentAt()); // Sets the timer for the next renewal.
-                assertThat(loss.get(10, TimeUnit.SECONDS)).contains("the client has failed");
+                assertThat(loss.get(10, TimeUnit.SECONDS)).contains("internal client error");
                 assertThat(lease.isAlive()).isFalse();
             }
         }

@@ -99,7 +99,7 @@ class OutageTimesTest {
         ClientListener counting = new ClientListener() {
             @Override
             public void attemptFailed(EndpointEvent event) {
-                attempts.addAndGet(event.call().startsWith("the end of lease") ? 1 : 0);
+                attempts.addAndGet(event.call().startsWith("revocation of lease") ? 1 : 0);
             }
         };
         World.run(ONE_MEMBER, world -> {

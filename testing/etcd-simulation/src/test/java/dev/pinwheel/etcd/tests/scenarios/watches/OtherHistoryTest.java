@@ -168,8 +168,8 @@ class OtherHistoryTest {
             fill(world, "other", "2", 5);
 
             assertThatThrownBy(() -> watcher.next(ofSeconds(10)))
-                    .hasMessageContaining("the cluster, now at revision 6, has another history")
-                    .hasMessageContaining("started again without its data");
+                    .hasMessageContaining("the cluster, now at revision 6, has a different history")
+                    .hasMessageContaining("restarted without its data");
         });
     }
 

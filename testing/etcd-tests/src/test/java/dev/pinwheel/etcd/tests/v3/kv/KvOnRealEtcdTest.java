@@ -187,7 +187,7 @@ class KvOnRealEtcdTest {
             lost.join();
 
             Put put = Put.of("a", "1").withLease(lease);
-            String reason = "was lost: this client has revoked it (20";
+            String reason = "was lost: this client revoked it (20";
             assertRefused(() -> client.kv().put(put), Reason.LEASE_NOT_FOUND, reason);
             assertThat(client.async().kv().put(put))
                     .failsWithin(Duration.ofSeconds(10))

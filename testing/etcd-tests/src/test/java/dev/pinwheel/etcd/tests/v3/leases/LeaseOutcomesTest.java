@@ -154,7 +154,7 @@ class LeaseOutcomesTest {
             assertThat(loss)
                     .succeedsWithin(Duration.ofSeconds(20))
                     .asString()
-                    .contains("the response to its renewal was invalid");
+                    .contains("the renewal response was invalid");
         }
     }
 

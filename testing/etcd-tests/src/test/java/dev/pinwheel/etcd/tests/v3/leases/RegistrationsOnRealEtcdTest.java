@@ -107,7 +107,7 @@ class RegistrationsOnRealEtcdTest {
         try (Registration me = register("1")) {
             me.update("2");
             kv.delete("me");
-            awaitEvents("the key was deleted; it is written again as soon as possible", "restored");
+            awaitEvents("the key was deleted. The client will rewrite the key as soon as possible", "restored");
             KeyValue again = kv.get("me").orElseThrow();
             assertThat(again.value()).isEqualTo("2");
             assertThat(me.position().revision()).isEqualTo(again.modRevision());
@@ -121,7 +121,7 @@ class RegistrationsOnRealEtcdTest {
             try (Registration other = SERVER.client().leases().register(Put.of("me", "other"), TTL)) {
                 KeyValue taken = kv.get("me").orElseThrow();
                 await().until(() -> events.size() == 1);
-                assertThat(events.get(0)).contains("another process has written");
+                assertThat(events.get(0)).contains("another process overwrote");
                 await().during(Duration.ofMillis(300)).until(() -> kv.get("me"), Optional.of(taken)::equals);
                 SERVER.client().leases().revoke(lease);
             }
@@ -149,7 +149,7 @@ class RegistrationsOnRealEtcdTest {
         try (RealEtcdCommand etcd = RealEtcdCommand.start(V3Clients.VERSION, "--auth");
                 EtcdClient root = LeaseMishapsTest.client(etcd, "root", "root");
                 EtcdClient app = LeaseMishapsTest.client(etcd, "app", "app");
-                LeaseMishapsTest.Warnings warnings = LeaseMishapsTest.Warnings.collect("may not read")) {
+                LeaseMishapsTest.Warnings warnings = LeaseMishapsTest.Warnings.collect("lacks read permission")) {
             root.auth().roles().add("app");
             root.auth().roles().grant("app", PermissionType.WRITE, KeyRange.prefix("app/"));
             root.auth().users().add("app", "app");

@@ -132,12 +132,12 @@ class SessionsOnRealEtcdTest {
                 .withMessageContaining("close it first");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> session.claim(put.withTtl(TTL)).close())
-                .withMessageContaining("pass a Put without one");
+                .withMessageContaining("must not have a lease or TTL");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> session.tryClaim(put, TTL.negated()).orElseThrow());
         assertThatThrownBy(() -> session.claim(Put.of("data", "2")).close())
                 .isInstanceOf(RefusedException.class)
-                .hasMessageContaining("never expires");
+                .hasMessageContaining("will never expire");
 
         session.close();
         assertThat(session.state()).isEqualTo(State.CLOSED);

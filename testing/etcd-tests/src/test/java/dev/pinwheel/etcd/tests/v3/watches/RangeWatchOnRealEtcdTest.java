@@ -163,7 +163,7 @@ class RangeWatchOnRealEtcdTest {
                 Watcher watcher = client.kv().watch(KeyRange.all(), WatchOptions.after(1_000_000))) {
             assertThatThrownBy(() -> next(watcher))
                     .isInstanceOf(WatchGapException.class)
-                    .hasMessageContaining("or the watch started after its present");
+                    .hasMessageContaining("or the watch started ahead of the cluster's revision");
         }
     }
 
