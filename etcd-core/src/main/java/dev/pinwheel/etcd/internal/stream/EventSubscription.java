@@ -29,7 +29,7 @@ final class EventSubscription<E> implements Flow.Subscription, Source.Listener<E
     }
 
     void start() {
-        signals.execute(() -> tell(to -> to.onSubscribe(this)));
+        signals.execute(() -> signalSubscriber(to -> to.onSubscribe(this)));
         Futures.guard(source::start, this::endWith);
     }
 
@@ -51,7 +51,7 @@ final class EventSubscription<E> implements Flow.Subscription, Source.Listener<E
     @Override
     public void event(E event) {
         signals.execute(() -> {
-            if (tell(to -> to.onNext(event))) {
+            if (signalSubscriber(to -> to.onNext(event))) {
                 fetch(demand.handledOne());
             }
         });
@@ -95,10 +95,10 @@ final class EventSubscription<E> implements Flow.Subscription, Source.Listener<E
     }
 
     /** Returns whether the subscription goes on. */
-    private boolean tell(Consumer<Flow.Subscriber<? super E>> signal) {
-        Flow.Subscriber<? super E> told = subscriber.get();
-        if (told != null) {
-            Futures.guard(() -> signal.accept(told), this::subscriberThrew);
+    private boolean signalSubscriber(Consumer<Flow.Subscriber<? super E>> signal) {
+        Flow.Subscriber<? super E> current = subscriber.get();
+        if (current != null) {
+            Futures.guard(() -> signal.accept(current), this::subscriberThrew);
         }
         return subscriber.get() != null;
     }

@@ -227,7 +227,7 @@ public final class LeaseManager implements KeyLeases {
 
     /** Registers a request to be cancelled if the client switches to another cluster; see {@link #loseAll}. */
     public <T> CompletableFuture<T> inThisCluster(CompletableFuture<T> request) {
-        return revocations.untilForgotten(request);
+        return revocations.cancelOnClusterSwitch(request);
     }
 
     /** Returns whether {@link #close} has begun. */

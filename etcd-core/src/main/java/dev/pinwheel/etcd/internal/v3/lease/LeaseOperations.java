@@ -75,41 +75,41 @@ public final class LeaseOperations {
      * error.
      */
     public static Steps<Boolean> revoke(long id) {
-        return requestEnd(id)
-                .then(first -> first == End.REVOKED
+        return requestRevoke(id)
+                .then(first -> first == RevokeResult.REVOKED
                         ? Steps.done(true)
-                        : confirmEnd(id, first).map(second -> second != End.MISSING || first != End.MISSING));
+                        : confirmMissing(id, first).map(second -> second != RevokeResult.MISSING || first != RevokeResult.MISSING));
     }
 
     /** What etcd has said to a revocation. */
-    private enum End {
+    private enum RevokeResult {
         REVOKED,
         MISSING,
         /** The lease was not found, but an earlier attempt without a response may have revoked it. */
         MISSING_AFTER_DOUBT
     }
 
-    private static Steps<End> confirmEnd(long id, End first) {
+    private static Steps<RevokeResult> confirmMissing(long id, RevokeResult first) {
         return read(id, Namespace.NONE, false)
-                .then(found -> found.isPresent() ? requestEnd(id) : Steps.done(first))
+                .then(found -> found.isPresent() ? requestRevoke(id) : Steps.done(first))
                 .then(Steps::done, failure -> {
-                    throw first == End.MISSING ? failure : WorkFailures.unknown(failure);
+                    throw first == RevokeResult.MISSING ? failure : WorkFailures.unknown(failure);
                 });
     }
 
-    private static ApiCall<End> requestEnd(long id) {
-        ApiCall<End> revoke = GrpcCalls.of(
+    private static ApiCall<RevokeResult> requestRevoke(long id) {
+        ApiCall<RevokeResult> revoke = GrpcCalls.of(
                 V3Names.LEASE_RPC_REVOKE,
                 LeaseMessages.revoke(id),
                 CallKind.RETRY_SAFE_WRITE,
                 "revocation of " + name(id),
-                message -> End.REVOKED);
+                message -> RevokeResult.REVOKED);
         return new ApiCall<>(revoke.request(), (request, response) -> {
             try {
                 return revoke.reader().read(request, response);
             } catch (RefusedException refused) {
                 if (refused.reason() == Reason.LEASE_NOT_FOUND) {
-                    return response.isRepeated() ? End.MISSING_AFTER_DOUBT : End.MISSING;
+                    return response.isRepeated() ? RevokeResult.MISSING_AFTER_DOUBT : RevokeResult.MISSING;
                 }
                 throw refused;
             }

@@ -34,8 +34,8 @@ public record LeaseTiming(
         int failures,
         boolean isLost) {
     private static final int RENEWALS_PER_TTL = 3;
-    private static final int ANSWERS_PER_TTL = 6;
-    private static final long MAX_WAIT = Duration.ofSeconds(2).toNanos();
+    private static final int TIMEOUTS_PER_TTL = 6;
+    private static final long MAX_RENEWAL_TIMEOUT = Duration.ofSeconds(2).toNanos();
     private static final int MARGINS_PER_TTL = 10;
     private static final long MIN_MARGIN = Duration.ofMillis(500).toNanos();
 
@@ -97,11 +97,11 @@ public record LeaseTiming(
     /** Returns the state after sending a renewal. The next renewal is due if this one gets no response in time. */
     LeaseTiming sending(long now) {
         long first = firstSentAt - answeredAt > 0 ? firstSentAt : now;
-        return new LeaseTiming(granted, renewedAt, answeredAt, first, now, now + maxWait(), failures, isLost);
+        return new LeaseTiming(granted, renewedAt, answeredAt, first, now, now + renewalTimeout(), failures, isLost);
     }
 
-    private long maxWait() {
-        return Math.min(ttl() / ANSWERS_PER_TTL, MAX_WAIT);
+    private long renewalTimeout() {
+        return Math.min(ttl() / TIMEOUTS_PER_TTL, MAX_RENEWAL_TIMEOUT);
     }
 
     /**
@@ -121,7 +121,7 @@ public record LeaseTiming(
             return this;
         }
         long pause = BackOff.RECONNECTS.pause(failures).toNanos();
-        long next = now + Math.min(pause, maxWait());
+        long next = now + Math.min(pause, renewalTimeout());
         return new LeaseTiming(granted, renewedAt, answeredAt, firstSentAt, sentAt, next, failures + 1, isLost);
     }
 

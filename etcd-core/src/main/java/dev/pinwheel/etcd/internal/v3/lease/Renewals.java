@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
  * leases.
  */
 final class Renewals {
-    private static final Duration COLLECTED_FOR = Duration.ofMillis(10);
-    private static final int MAX_TOGETHER = 100;
+    private static final Duration BATCH_WINDOW = Duration.ofMillis(10);
+    private static final int MAX_BATCH_SIZE = 100;
     private static final Duration MAX_STREAM_TIME = Duration.ofSeconds(10);
 
     private final GrpcStreams streams;
@@ -53,9 +53,9 @@ final class Renewals {
     /**
      * The key for grouping renewals: those with the same target can share a stream.
      *
-     * @param alone the id of a lease that needs a stream of its own, or 0
+     * @param isolatedLeaseId the id of a lease that needs a stream of its own, or 0
      */
-    private record Target(URI endpoint, long alone) {}
+    private record Target(URI endpoint, long isolatedLeaseId) {}
 
     Renewals(GrpcStreams streams) {
         this.streams = streams;
@@ -66,7 +66,7 @@ final class Renewals {
         waiting.add(new Due(lease, sentAt));
         if (isCollecting.compareAndSet(false, true)) {
             try {
-                streams.options().timer().after(COLLECTED_FOR, this::send);
+                streams.options().timer().after(BATCH_WINDOW, this::send);
             } catch (Throwable thrown) {
                 isCollecting.set(false); // Otherwise no lease would ever be renewed again.
                 throw thrown;
@@ -88,8 +88,8 @@ final class Renewals {
                 .collect(Collectors.groupingBy(one -> new Target(
                         one.lease().chooseEndpoint(endpoints),
                         one.lease().isRefused() ? one.lease().id() : 0)));
-        byTarget.forEach((target, leases) -> IntStream.iterate(0, i -> i < leases.size(), i -> i + MAX_TOGETHER)
-                .mapToObj(i -> leases.subList(i, Math.min(leases.size(), i + MAX_TOGETHER)))
+        byTarget.forEach((target, leases) -> IntStream.iterate(0, i -> i < leases.size(), i -> i + MAX_BATCH_SIZE)
+                .mapToObj(i -> leases.subList(i, Math.min(leases.size(), i + MAX_BATCH_SIZE)))
                 .forEach(part -> new RenewalStream(part).open(target.endpoint())));
     }
 

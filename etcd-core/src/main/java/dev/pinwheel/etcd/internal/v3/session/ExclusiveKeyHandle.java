@@ -42,7 +42,7 @@ final class ExclusiveKeyHandle extends LockHandle implements ExclusiveKey {
         String name = new String(key.name().toByteArray(), StandardCharsets.UTF_8);
         session.calls()
                 .events()
-                .lockLost(name, "the " + key.managedKey(), reason, session.log().hasRoom());
+                .lockLost(name, "the " + key.managedKey(), reason, session.log().tryAcquire());
     }
 
     @Override

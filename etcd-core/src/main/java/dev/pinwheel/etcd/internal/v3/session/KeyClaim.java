@@ -83,7 +83,7 @@ final class KeyClaim {
     CompletableFuture<Optional<SessionKeyHost>> start() {
         session.claims().add(this);
         Futures.whenDone(result, (won, failure) -> {
-            giveUpTry(); // Do not wait for the mailbox, because the caller may claim the key again at once.
+            cancelAttempt(); // Do not wait for the mailbox, because the caller may claim the key again at once.
             mailbox.execute(this::stop);
         });
         mailbox.execute(this::begin);
@@ -210,7 +210,7 @@ final class KeyClaim {
         session.claims().remove(this);
         cancelBackOff();
         watch.stop();
-        giveUpTry();
+        cancelAttempt();
     }
 
     private void cancelBackOff() {
@@ -220,7 +220,7 @@ final class KeyClaim {
         }
     }
 
-    private void giveUpTry() {
+    private void cancelAttempt() {
         if (state instanceof Trying trying) {
             trying.attempt().managedKey().discard();
         }

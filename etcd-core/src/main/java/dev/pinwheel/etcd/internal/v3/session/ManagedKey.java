@@ -62,7 +62,7 @@ final class ManagedKey {
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
 
     /** Stops new requests at once. Any thread can set it, before the mailbox makes the key {@code CLOSED}. */
-    private volatile boolean isGivenUp;
+    private volatile boolean isClosing;
 
     // Only the mailbox's tasks use the fields below.
     private final Queue<PendingUpdate> updates = new ArrayDeque<>();
@@ -147,7 +147,7 @@ final class ManagedKey {
 
     /** Returns whether the key is neither closed nor permanently lost. Never blocks. */
     boolean isOpen() {
-        return !isGivenUp && !rules.isLost();
+        return !isClosing && !rules.isLost();
     }
 
     /** Sends the next request, if one is needed and none is in flight. The updates of callers come first. */
@@ -238,7 +238,7 @@ final class ManagedKey {
         update.onSending();
         send(key.write(put, with, caller, calls), answer -> onUpdateResponse(update, put, answer), failure -> {
             update.onRequestEnded(WorkFailures.mayBeApplied(failure));
-            if (!recoverAtOnce(put, with, failure)) {
+            if (!recoverImmediately(put, with, failure)) {
                 retryOrFail(update, failure);
             }
         });
@@ -280,7 +280,7 @@ final class ManagedKey {
     }
 
     private void onRewriteFailed(Put put, ManagedLease with, Throwable failure) {
-        if (recoverAtOnce(put, with, failure)) {
+        if (recoverImmediately(put, with, failure)) {
             return;
         }
         if (failure instanceof RefusedException) {
@@ -303,7 +303,7 @@ final class ManagedKey {
      * Records a failed write, and goes on without a pause if the lease has ended or the user may lack the permission to
      * read. Returns false for any other failure.
      */
-    private boolean recoverAtOnce(Put put, ManagedLease with, Throwable failure) {
+    private boolean recoverImmediately(Put put, ManagedLease with, Throwable failure) {
         if (key.onWriteFailed(put, failure)) {
             advance();
             return true;
@@ -392,7 +392,7 @@ final class ManagedKey {
     }
 
     private void giveUp() {
-        isGivenUp = true;
+        isClosing = true;
         rules.close();
     }
 

@@ -105,7 +105,7 @@ final class ManagedSession {
             if (earlier != null && earlier.managedKey().isOpen()) {
                 return Optional.of(earlier);
             } else if (earlier != null) {
-                key.comeAfter(earlier);
+                key.waitForRemovalOf(earlier);
             }
             keys.put(key.name(), key);
             count = keys.size();

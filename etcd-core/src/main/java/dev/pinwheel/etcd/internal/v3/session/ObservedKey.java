@@ -145,13 +145,13 @@ final class ObservedKey {
         onWriteEnded(answer.isRepeated());
         permissions.forgetWriteCheck();
         if (answer.isWritten()) {
-            see(state.written(put, answer.position().revision()), answer);
+            updateState(state.written(put, answer.position().revision()), answer);
             return true;
         }
         if (answer.entry().equals(state.seen())) {
             throw new IllegalStateException("the server reported that the key had changed, but returned it unchanged");
         }
-        see((answer.isRepeated() ? state.perhapsWritten(put.valueBytes()) : state).found(answer.entry()), answer);
+        updateState((answer.isRepeated() ? state.perhapsWritten(put.valueBytes()) : state).found(answer.entry()), answer);
         return state.has(put.valueBytes());
     }
 
@@ -170,7 +170,7 @@ final class ObservedKey {
 
     void onReadResponse(Answer answer) {
         permissions.assumeReadAllowed();
-        see(state.found(answer.entry()), answer);
+        updateState(state.found(answer.entry()), answer);
     }
 
     void onReadFailed(Throwable failure) {
@@ -181,7 +181,7 @@ final class ObservedKey {
         }
     }
 
-    private void see(KeyState now, Answer answer) {
+    private void updateState(KeyState now, Answer answer) {
         if (answer.isWritten() || now.writtenAt() != state.writtenAt()) {
             position = new WatchPosition(ApiVersion.V3, answer.position().clusterId(), now.writtenAt());
         }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RegistrationRules implements KeyRules {
     private static final System.Logger LOG = System.getLogger("dev.pinwheel.etcd");
-    private static final String AGAIN = ". The client will rewrite the key as soon as possible";
+    private static final String WILL_REWRITE = ". The client will rewrite the key as soon as possible";
 
     private final Bytes key;
     private final ClientEvents events;
@@ -35,8 +35,8 @@ final class RegistrationRules implements KeyRules {
         Finding finding = state.finding();
         switch (finding) {
             case CURRENT -> onCurrent();
-            case MISSING -> reportLoss(finding, "the key was deleted" + AGAIN);
-            case OUTDATED -> reportLoss(finding, "the key reverted to an older value, possibly because a backup was restored" + AGAIN);
+            case MISSING -> reportLoss(finding, "the key was deleted" + WILL_REWRITE);
+            case OUTDATED -> reportLoss(finding, "the key reverted to an older value, possibly because a backup was restored" + WILL_REWRITE);
             case TAKEN ->
                 reportLoss(finding, "another process overwrote the key. The client will rewrite it once it is deleted");
         }
@@ -44,7 +44,7 @@ final class RegistrationRules implements KeyRules {
 
     @Override
     public void onLeaseLost(String reason) {
-        reportLoss(Finding.MISSING, reason + AGAIN);
+        reportLoss(Finding.MISSING, reason + WILL_REWRITE);
     }
 
     @Override
@@ -67,8 +67,8 @@ final class RegistrationRules implements KeyRules {
     }
 
     private void reportLoss(Finding finding, String reason) {
-        boolean isNews = reported == Finding.CURRENT || (finding == Finding.TAKEN && reported != Finding.TAKEN);
-        if (reported != null && isNews) {
+        boolean isNewLoss = reported == Finding.CURRENT || (finding == Finding.TAKEN && reported != Finding.TAKEN);
+        if (reported != null && isNewLoss) {
             reported = finding;
             events.registrationLost(key, reason, isLogged.getAsBoolean());
         }

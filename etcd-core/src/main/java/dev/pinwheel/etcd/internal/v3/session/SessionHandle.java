@@ -53,7 +53,7 @@ final class SessionHandle implements Session {
     public Registration register(Put put) {
         return session.calls().observe(V3Names.LEASE_REGISTER, put, on -> {
             KeyRules rules =
-                    new RegistrationRules(put.keyBytes(), session.calls().events(), session.log()::hasRoom);
+                    new RegistrationRules(put.keyBytes(), session.calls().events(), session.log()::tryAcquire);
             SessionKeyHost key = new SessionKeyHost(session, RegistrationHandle.require(put, "register"), rules);
             return on.await(new BackgroundWork<UpdateResult, Registration>(
                     key.managedKey().toString(),

@@ -69,7 +69,7 @@ final class SessionKeyHost implements KeyHost {
      * Delays the first write until an earlier key with the same name is removed. Otherwise that removal could delete
      * the new key.
      */
-    void comeAfter(SessionKeyHost other) {
+    void waitForRemovalOf(SessionKeyHost other) {
         earlier = other.gone;
     }
 
@@ -86,7 +86,7 @@ final class SessionKeyHost implements KeyHost {
     @Override
     public CompletableFuture<ManagedLease> lease(Optional<Calls> caller) {
         CompletableFuture<ManagedLease> lease = new CompletableFuture<>();
-        Futures.onSuccess(earlier, done -> session.lease().give(lease, caller.isPresent()));
+        Futures.onSuccess(earlier, done -> session.lease().supply(lease, caller.isPresent()));
         if (caller.isEmpty() || lease.isDone()) {
             return lease;
         }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The current lease of a session. After a loss, requests a new lease until etcd grants one. Only the session's mailbox
- * calls this class, except for {@link #give}, {@link #idForHolder} and {@link #isAlive}.
+ * calls this class, except for {@link #supply}, {@link #idForHolder} and {@link #isAlive}.
  */
 final class SessionLease {
     private final ManagedSession session;
@@ -29,7 +29,7 @@ final class SessionLease {
     private final Duration ttl;
     private final Retries retries;
     private final List<CompletableFuture<ManagedLease>> callers = new ArrayList<>();
-    private final List<CompletableFuture<ManagedLease>> others = new ArrayList<>();
+    private final List<CompletableFuture<ManagedLease>> backgroundWaiters = new ArrayList<>();
 
     /**
      * Represents the application as a holder of the lease, so that it gets time to stop before a lost lease is revoked.
@@ -85,16 +85,16 @@ final class SessionLease {
      * @param isForCaller whether a caller waits. If so, a missing lease is requested at once, and a failed grant fails
      *     {@code wanted}
      */
-    void give(CompletableFuture<ManagedLease> wanted, boolean isForCaller) {
+    void supply(CompletableFuture<ManagedLease> wanted, boolean isForCaller) {
         mailbox.execute(() -> {
             noticeLoss();
             if (lease != null) {
                 wanted.complete(lease);
             } else if (isForCaller) {
                 callers.add(wanted);
-                ask();
+                requestGrant();
             } else {
-                others.add(wanted);
+                backgroundWaiters.add(wanted);
             }
         });
     }
@@ -104,11 +104,11 @@ final class SessionLease {
         if (last != null && !last.isAlive()) {
             lease = null;
             session.onLeaseLost();
-            ask();
+            requestGrant();
         }
     }
 
-    private void ask() {
+    private void requestGrant() {
         if (grant == null && lease == null && !session.isClosed()) {
             next.cancel();
             grant = leases.grant(calls, ttl);
@@ -126,12 +126,12 @@ final class SessionLease {
             retries.succeeded();
             adopt(granted);
             session.checkRestored();
-            take(callers).forEach(wanted -> wanted.complete(granted));
-            take(others).forEach(wanted -> wanted.complete(granted));
+            drain(callers).forEach(wanted -> wanted.complete(granted));
+            drain(backgroundWaiters).forEach(wanted -> wanted.complete(granted));
         } else if (failure instanceof EtcdException known) {
-            next = leases.after(retries.pauseAfter(failure), () -> mailbox.execute(this::ask));
+            next = leases.after(retries.pauseAfter(failure), () -> mailbox.execute(this::requestGrant));
             String reason = "the session has no lease: " + RestatedFailures.headline(known);
-            take(callers)
+            drain(callers)
                     .forEach(wanted ->
                             wanted.completeExceptionally(RestatedFailures.of(known, reason, Outcome.NOT_APPLIED)));
         } else if (failure instanceof IllegalStateException) {
@@ -141,7 +141,7 @@ final class SessionLease {
         }
     }
 
-    private static <T> List<T> take(List<T> waiting) {
+    private static <T> List<T> drain(List<T> waiting) {
         List<T> all = List.copyOf(waiting);
         waiting.clear();
         return all;

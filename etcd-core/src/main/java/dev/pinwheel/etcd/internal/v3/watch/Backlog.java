@@ -18,8 +18,8 @@ final class Backlog {
     private static final long MEBIBYTE = 1024L * 1024;
     private static final long LARGE = MEBIBYTE;
     private static final long MAX_BYTES = 16 * MEBIBYTE;
-    private static final long MAX_BYTES_OF_ALL = 64 * MEBIBYTE;
-    private static final long BYTES_BESIDE_TEXT = 200;
+    private static final long MAX_TOTAL_BYTES = 64 * MEBIBYTE;
+    private static final long OVERHEAD_BYTES = 200;
 
     private record Waiting(WatchEvent event, long since) {}
 
@@ -27,31 +27,31 @@ final class Backlog {
     private final Source.Listener<WatchEvent> listener;
     private final Queue<Waiting> events = new ArrayDeque<>(1); // Most events are delivered at once.
     private final WatchLag lag;
-    private long wanted;
+    private long demand;
     private final AtomicLong bytes = new AtomicLong();
-    private final WaitingBytes bytesOfAll;
+    private final WaitingBytes totalBytes;
     private final Runnable whenMoved;
     private volatile WatchPosition position;
-    private Runnable takeMore = () -> {};
+    private Runnable onCaughtUp = () -> {};
 
     /**
      * Creates an empty backlog.
      *
      * @param whenMoved runs when the position has moved. Must not block
-     * @param bytesOfAll the sum of all backlogs of the client
+     * @param totalBytes the sum of all backlogs of the client
      */
     Backlog(
             Source.Listener<WatchEvent> listener,
             WatchPosition start,
             Runnable whenMoved,
-            WaitingBytes bytesOfAll,
+            WaitingBytes totalBytes,
             ClientRuntime runtime) {
         this.lag = new WatchLag(runtime);
         this.runtime = runtime;
         this.listener = listener;
         this.position = start;
         this.whenMoved = whenMoved;
-        this.bytesOfAll = bytesOfAll;
+        this.totalBytes = totalBytes;
     }
 
     /** Returns whether the backlog is so large that a dedicated stream should pause reading. */
@@ -65,10 +65,10 @@ final class Backlog {
      */
     boolean isFull() {
         long own = bytes.get();
-        long total = bytesOfAll.total();
+        long total = totalBytes.total();
         return own > MAX_BYTES
-                || (own > LARGE && total > MAX_BYTES_OF_ALL / 2)
-                || (own > 0 && total > MAX_BYTES_OF_ALL);
+                || (own > LARGE && total > MAX_TOTAL_BYTES / 2)
+                || (own > 0 && total > MAX_TOTAL_BYTES);
     }
 
     /**
@@ -77,7 +77,7 @@ final class Backlog {
      */
     void reserve(long count) {
         bytes.addAndGet(count);
-        bytesOfAll.add(count);
+        totalBytes.add(count);
     }
 
     /** Subtracts bytes that {@link #reserve} has added. */
@@ -87,7 +87,7 @@ final class Backlog {
 
     void add(WatchEvent event) {
         count(event, 1);
-        boolean hasToWait = events.size() >= wanted; // Read the clock only for the few events that have to wait.
+        boolean hasToWait = events.size() >= demand; // Read the clock only for the few events that have to wait.
         events.add(new Waiting(event, hasToWait ? runtime.nanoTime() : 0));
     }
 
@@ -102,7 +102,7 @@ final class Backlog {
 
     /** Adds to the number of events that the listener has requested. */
     void request(int more) {
-        wanted = more == Integer.MAX_VALUE ? Long.MAX_VALUE / 2 : wanted + more; // Effectively unlimited.
+        demand = more == Integer.MAX_VALUE ? Long.MAX_VALUE / 2 : demand + more; // Effectively unlimited.
     }
 
     WatchPosition position() {
@@ -119,7 +119,7 @@ final class Backlog {
 
     /** Registers an action that {@link #deliver} runs once, as soon as {@link #isLarge} is false. */
     void whenCaughtUp(Runnable action) {
-        takeMore = action;
+        onCaughtUp = action;
     }
 
     /**
@@ -127,8 +127,8 @@ final class Backlog {
      * when it has taken all queued events.
      */
     void deliver(WatchPosition received) {
-        while (wanted > 0 && !events.isEmpty()) {
-            wanted--;
+        while (demand > 0 && !events.isEmpty()) {
+            demand--;
             WatchEvent event = events.remove().event();
             count(event, -1);
             listener.event(event);
@@ -139,13 +139,13 @@ final class Backlog {
             lag.behindSince(events.element().since());
         }
         // Move the position only if the listener wants more, which shows that it has taken all delivered events.
-        if (wanted > 0) {
+        if (demand > 0) {
             moveTo(received);
         }
         if (!isLarge()) {
-            Runnable take = takeMore;
-            takeMore = () -> {};
-            take.run();
+            Runnable action = onCaughtUp;
+            onCaughtUp = () -> {};
+            action.run();
         }
     }
 
@@ -160,21 +160,21 @@ final class Backlog {
             count(put.entry(), sign);
             put.previous().ifPresent(previous -> count(previous, sign));
         } else if (event instanceof WatchEvent.Delete delete) {
-            reserve(sign * (BYTES_BESIDE_TEXT + delete.keyBytes().length()));
+            reserve(sign * (OVERHEAD_BYTES + delete.keyBytes().length()));
             delete.previous().ifPresent(previous -> count(previous, sign));
         } else {
-            reserve(sign * BYTES_BESIDE_TEXT); // A snapshot's entries do not count, as only one snapshot can wait.
+            reserve(sign * OVERHEAD_BYTES); // A snapshot's entries do not count, as only one snapshot can wait.
         }
     }
 
     private void count(KeyValue entry, int sign) {
         long size = sizeOf(entry);
         bytes.addAndGet(sign * size);
-        bytesOfAll.add(sign * (size - bytesOfAll.share(entry, sign)));
+        totalBytes.add(sign * (size - totalBytes.share(entry, sign)));
     }
 
     static long sizeOf(KeyValue entry) {
-        return BYTES_BESIDE_TEXT
+        return OVERHEAD_BYTES
                 + entry.keyBytes().length()
                 + entry.valueBytes().length();
     }

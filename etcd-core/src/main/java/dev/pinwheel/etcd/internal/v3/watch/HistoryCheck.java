@@ -23,7 +23,7 @@ final class HistoryCheck {
 
     /** Starts a read if an entry needs checking. If etcd does not answer, the next call of this method tries again. */
     void run() {
-        restoreDetector.doubted().ifPresent(sample -> {
+        restoreDetector.pendingCheck().ifPresent(sample -> {
             if (!isReading.getAndSet(true)) {
                 read(sample);
             }

@@ -44,9 +44,9 @@ final class KeyListener {
         store.whenChanged(storeListener);
         try {
             consumer.accept(pending.begin());
-        } catch (Throwable refused) {
-            fail(refused);
-            throw refused;
+        } catch (Throwable thrown) {
+            fail(thrown);
+            throw thrown;
         }
         onCallEnded();
         return end;
@@ -75,7 +75,7 @@ final class KeyListener {
             next.ifPresent(changes -> Futures.guard(() -> consumer.accept(changes), events::callbackFailed));
             onCallEnded();
         } else if (store.isClosed()) {
-            leave();
+            unregister();
             end.succeed(null);
         } else {
             fail(store.end().orElseThrow().get());
@@ -90,11 +90,11 @@ final class KeyListener {
     }
 
     private void fail(Throwable reason) {
-        leave();
+        unregister();
         end.fail(reason);
     }
 
-    private void leave() {
+    private void unregister() {
         store.forget(storeListener);
         pending.end();
     }

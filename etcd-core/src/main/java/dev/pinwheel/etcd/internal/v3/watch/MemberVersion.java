@@ -70,7 +70,7 @@ record MemberVersion(boolean losesDeletions, boolean defersNotifications) {
         }
         try {
             return STATUS.reader().read(STATUS.request(), response);
-        } catch (EtcdException | UnreadableResponseException notTold) {
+        } catch (EtcdException | UnreadableResponseException unreadable) {
             return UNKNOWN;
         }
     }

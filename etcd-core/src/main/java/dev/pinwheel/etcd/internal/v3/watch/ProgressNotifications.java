@@ -29,11 +29,11 @@ final class ProgressNotifications<W> {
     private static final long NOT_CREATED = Long.MAX_VALUE;
 
     @GuardedBy("this")
-    private final Map<W, Known> watches = new LinkedHashMap<>();
+    private final Map<W, WatchProgress> watches = new LinkedHashMap<>();
 
     /** The watches that wait for a notification which they have asked for. */
     @GuardedBy("this")
-    private final Map<W, Known> asking = new LinkedHashMap<>();
+    private final Map<W, WatchProgress> asking = new LinkedHashMap<>();
 
     @GuardedBy("this")
     private boolean isNextForAll = true;
@@ -57,14 +57,14 @@ final class ProgressNotifications<W> {
     @GuardedBy("this")
     private boolean isTrusted = true;
 
-    private static final class Known {
+    private static final class WatchProgress {
         private final long requestsBefore;
         private final long start;
         private long createdAt = NOT_CREATED;
         private long reported;
         private long awaited;
 
-        private Known(long requestsBefore, long start) {
+        private WatchProgress(long requestsBefore, long start) {
             this.requestsBefore = requestsBefore;
             this.start = start;
             this.reported = start - 1;
@@ -73,7 +73,7 @@ final class ProgressNotifications<W> {
 
     /** Records that the client is asking the member to create a watch from revision {@code start}. */
     synchronized void onCreating(W watch, long start) {
-        watches.put(watch, new Known(requests, start));
+        watches.put(watch, new WatchProgress(requests, start));
     }
 
     /** Records that the member has created a watch while its store was at {@code revision}. */
@@ -81,9 +81,9 @@ final class ProgressNotifications<W> {
         hasCreated = true;
         firstRevision = Math.min(firstRevision, revision);
         onStoreRevision(revision);
-        Known known = watches.get(watch);
-        if (known != null) {
-            known.createdAt = revision;
+        WatchProgress progress = watches.get(watch);
+        if (progress != null) {
+            progress.createdAt = revision;
         }
     }
 
@@ -128,10 +128,10 @@ final class ProgressNotifications<W> {
 
     /** Does the same as {@link #request()} for one watch, which waits for a revision. */
     synchronized boolean request(W watch, long revision) {
-        Known known = watches.get(watch);
-        if (known != null) {
-            known.awaited = Math.max(known.awaited, revision);
-            asking.put(watch, known);
+        WatchProgress progress = watches.get(watch);
+        if (progress != null) {
+            progress.awaited = Math.max(progress.awaited, revision);
+            asking.put(watch, progress);
         }
         return count();
     }
@@ -165,24 +165,24 @@ final class ProgressNotifications<W> {
         }
         onStoreRevision(revision);
         handled++;
-        Map<W, Known> concerned = isNextForAll ? watches : asking;
+        Map<W, WatchProgress> candidates = isNextForAll ? watches : asking;
         isNextForAll &= asking.isEmpty();
         if (!version.defersNotifications()) {
-            for (Known known : concerned.values()) {
-                if (revision > known.createdAt) {
-                    handled = Math.max(handled, known.requestsBefore + 1);
+            for (WatchProgress progress : candidates.values()) {
+                if (revision > progress.createdAt) {
+                    handled = Math.max(handled, progress.requestsBefore + 1);
                 }
             }
         }
         List<W> confirmed = new ArrayList<>();
-        concerned.forEach((watch, known) -> {
+        candidates.forEach((watch, progress) -> {
             // The member holds back a watch's changes until it has sent the "created" response.
-            if (known.createdAt != NOT_CREATED && handled > known.requestsBefore && revision > known.reported) {
-                known.reported = revision;
+            if (progress.createdAt != NOT_CREATED && handled > progress.requestsBefore && revision > progress.reported) {
+                progress.reported = revision;
                 confirmed.add(watch);
             }
         });
-        asking.values().removeIf(known -> known.reported >= known.awaited);
+        asking.values().removeIf(progress -> progress.reported >= progress.awaited);
         return confirmed;
     }
 
@@ -192,16 +192,16 @@ final class ProgressNotifications<W> {
      *
      * @param request the number of a progress request that should have been answered by now
      */
-    synchronized List<W> obstacles(long request) {
-        List<W> obstacles = new ArrayList<>();
+    synchronized List<W> blockers(long request) {
+        List<W> blockers = new ArrayList<>();
         long highest = highestRevision;
-        if (isTrusted && watches.values().stream().anyMatch(known -> known.reported < highest)) {
-            watches.forEach((watch, known) -> {
-                if (known.start == highest + 1 && known.requestsBefore < request) {
-                    obstacles.add(watch);
+        if (isTrusted && watches.values().stream().anyMatch(progress -> progress.reported < highest)) {
+            watches.forEach((watch, progress) -> {
+                if (progress.start == highest + 1 && progress.requestsBefore < request) {
+                    blockers.add(watch);
                 }
             });
         }
-        return obstacles;
+        return blockers;
     }
 }

@@ -97,9 +97,9 @@ final class RangeMirror implements Mirror {
     public void await(WatchPosition position) {
         store.requireOpen();
         String cluster = watch.position().clusterId();
-        boolean isOfCluster =
+        boolean isSameCluster =
                 position.clusterId().isEmpty() || position.clusterId().equals(cluster);
-        if (position.api() != ApiVersion.V3 || !isOfCluster) {
+        if (position.api() != ApiVersion.V3 || !isSameCluster) {
             throw new IllegalArgumentException("position must be a v3 position of cluster " + cluster + ": " + position
                     + ". Use the position of a response or event from this client");
         }

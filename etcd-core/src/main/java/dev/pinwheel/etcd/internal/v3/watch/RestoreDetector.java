@@ -24,14 +24,14 @@ final class RestoreDetector {
     private @Nullable Sample newest;
 
     /**
-     * The newest entry at the time when the latest stream began. Its check follows when the check of {@link #doubted}
+     * The newest entry at the time when the latest stream began. Its check follows when the check of {@link #pendingCheck}
      * has passed.
      */
     @GuardedBy("this")
     private @Nullable Sample beforeLastStream;
 
     @GuardedBy("this")
-    private @Nullable Sample doubted;
+    private @Nullable Sample pendingCheck;
 
     @GuardedBy("this")
     private int losses;
@@ -103,20 +103,20 @@ final class RestoreDetector {
     /** Marks the newest entry for a check, because a new stream may lead to a restored cluster. */
     synchronized void onNewStream() {
         beforeLastStream = newest;
-        if (doubted == null) {
-            doubted = newest;
+        if (pendingCheck == null) {
+            pendingCheck = newest;
         }
     }
 
     /** Returns the entry that needs checking, if any. */
-    synchronized Optional<Sample> doubted() {
-        return Optional.ofNullable(doubted);
+    synchronized Optional<Sample> pendingCheck() {
+        return Optional.ofNullable(pendingCheck);
     }
 
     /** Ends the check of an entry without reporting a restore: etcd has the entry, or has compacted its revision. */
     synchronized void accept(Sample sample) {
-        if (sample.equals(doubted)) {
-            doubted = sample.equals(beforeLastStream) ? null : beforeLastStream;
+        if (sample.equals(pendingCheck)) {
+            pendingCheck = sample.equals(beforeLastStream) ? null : beforeLastStream;
         }
     }
 
@@ -130,7 +130,7 @@ final class RestoreDetector {
     }
 
     private synchronized boolean countLoss(Sample sample, WatchPosition present) {
-        if (!sample.equals(doubted)) {
+        if (!sample.equals(pendingCheck)) {
             return false;
         }
         forget();
@@ -147,7 +147,7 @@ final class RestoreDetector {
      * cluster or a lagging member.
      */
     void onWentBack(WatchPosition present) {
-        doubted()
+        pendingCheck()
                 .filter(sample -> present.revision() < sample.revision()
                         || WatchState.differ(sample.clusterId(), present.clusterId()))
                 .ifPresent(sample -> onMissing(sample, present));
@@ -157,6 +157,6 @@ final class RestoreDetector {
     synchronized void forget() {
         newest = null;
         beforeLastStream = null;
-        doubted = null;
+        pendingCheck = null;
     }
 }

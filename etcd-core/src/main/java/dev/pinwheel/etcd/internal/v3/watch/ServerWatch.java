@@ -9,7 +9,7 @@ import dev.pinwheel.etcd.v3.watch.WatchOptions;
  */
 class ServerWatch {
     /** A member sends the changes of at most this many revisions in one response. */
-    private static final int REVISIONS_OF_A_RESPONSE = 1000;
+    private static final int MAX_REVISIONS_PER_RESPONSE = 1000;
 
     private final Watch watch;
     private final WatchOptions options;
@@ -99,11 +99,11 @@ class ServerWatch {
     }
 
     /**
-     * Returns whether a response may have been cut off at {@link #REVISIONS_OF_A_RESPONSE} revisions, so that changes
+     * Returns whether a response may have been cut off at {@link #MAX_REVISIONS_PER_RESPONSE} revisions, so that changes
      * up to {@code revision} are still to come.
      */
     boolean mayHaveMore(long lastChange, long revision) {
-        return lastChange >= next && lastChange < revision && revision - start() >= REVISIONS_OF_A_RESPONSE;
+        return lastChange >= next && lastChange < revision && revision - start() >= MAX_REVISIONS_PER_RESPONSE;
     }
 
     /**

@@ -33,7 +33,7 @@ final class ServerWatches {
     private Server server = Server.UNKNOWN;
 
     @GuardedBy("this")
-    private boolean isPinged;
+    private boolean isPingPending;
 
     private enum Server {
         UNKNOWN,
@@ -57,7 +57,7 @@ final class ServerWatches {
 
     /** Returns the watches that the member should create now. */
     synchronized List<ServerWatch> next() {
-        if (isPinged) {
+        if (isPingPending) {
             return List.of(); // Wait for the ping's response, which looks like the refusal of a watch.
         }
         List<ServerWatch> next = new ArrayList<>();
@@ -87,16 +87,16 @@ final class ServerWatches {
      * Returns whether to send a ping now. No ping is needed while an earlier ping or a create request is unanswered.
      */
     synchronized boolean beginPing() {
-        boolean isNeeded = !isPinged && requested.isEmpty();
-        isPinged |= isNeeded;
+        boolean isNeeded = !isPingPending && requested.isEmpty();
+        isPingPending |= isNeeded;
         return isNeeded;
     }
 
     /** Marks the pending ping as answered. Returns false if there is none, so that the response belongs to a watch. */
     synchronized boolean endPing() {
-        boolean wasPinged = isPinged;
-        isPinged = false;
-        return wasPinged;
+        boolean wasPending = isPingPending;
+        isPingPending = false;
+        return wasPending;
     }
 
     /**

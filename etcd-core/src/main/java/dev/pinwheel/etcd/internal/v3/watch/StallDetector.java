@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * clock. Thread-safe.
  */
 final class StallDetector {
-    private static final long FIRST_LIMIT = Duration.ofSeconds(30).toNanos();
-    private static final long MAX_LIMIT = Duration.ofMinutes(8).toNanos();
+    private static final long INITIAL_TIMEOUT = Duration.ofSeconds(30).toNanos();
+    private static final long MAX_TIMEOUT = Duration.ofMinutes(8).toNanos();
 
     /**
      * The interval between two reads adds at most this much to the duration of a stall. A longer interval means an
@@ -27,26 +27,26 @@ final class StallDetector {
     private long lastRead;
 
     @GuardedBy("this")
-    private long length;
+    private long stalledNanos;
 
     @GuardedBy("this")
-    private long limit = FIRST_LIMIT;
+    private long timeout = INITIAL_TIMEOUT;
 
     /** Records that a read has found the mirror outdated. Returns whether to load the range again. */
-    synchronized boolean isTooLong(MirrorStore.State outdated, long now) {
+    synchronized boolean shouldReload(MirrorStore.State outdated, long now) {
         if (outdated.position().equals(position)) {
-            length += Math.min(now - lastRead, MAX_STEP);
+            stalledNanos += Math.min(now - lastRead, MAX_STEP);
         } else {
             position = outdated.position();
-            length = 0;
-            limit = outdated.isSnapshot() ? limit : FIRST_LIMIT;
+            stalledNanos = 0;
+            timeout = outdated.isSnapshot() ? timeout : INITIAL_TIMEOUT;
         }
         lastRead = now;
-        if (length < limit) {
+        if (stalledNanos < timeout) {
             return false;
         }
-        length = 0;
-        limit = Math.min(2 * limit, MAX_LIMIT);
+        stalledNanos = 0;
+        timeout = Math.min(2 * timeout, MAX_TIMEOUT);
         return true;
     }
 }

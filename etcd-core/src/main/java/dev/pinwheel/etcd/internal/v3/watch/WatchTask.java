@@ -22,9 +22,9 @@ sealed interface WatchTask {
      * Read the cluster's revision, because a member is behind the watch. Either the member lags, or the cluster was
      * restored.
      *
-     * @param denials how many reads have found the whole cluster behind the watch
+     * @param lowerReads how many reads have found the whole cluster behind the watch
      */
-    record Verify(int denials) implements Read {
+    record Verify(int lowerReads) implements Read {
         @Override
         public boolean withEntries() {
             return false;

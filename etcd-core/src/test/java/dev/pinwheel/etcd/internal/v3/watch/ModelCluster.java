@@ -262,7 +262,7 @@ final class ModelCluster {
     }
 
     private void read(WatchTask.Read read) {
-        boolean isOld = isNextReadOld && read instanceof WatchTask.Verify verify && verify.denials() == 0;
+        boolean isOld = isNextReadOld && read instanceof WatchTask.Verify verify && verify.lowerReads() == 0;
         int present = isOld ? 1 : revision();
         isNextReadOld = false;
         if (read instanceof WatchTask.Verify && present + 1 >= state.next()) {

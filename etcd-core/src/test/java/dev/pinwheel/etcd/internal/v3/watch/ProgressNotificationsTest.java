@@ -66,9 +66,9 @@ class ProgressNotificationsTest {
         create("one", 10, 9);
         create("other", 10, 9);
         notifications.request();
-        assertThat(notifications.obstacles(1)).isEmpty();
+        assertThat(notifications.blockers(1)).isEmpty();
         create("behind", 5, 9);
         create("just opened", 10, 9);
-        assertThat(notifications.obstacles(1)).containsExactlyInAnyOrder("one", "other");
+        assertThat(notifications.blockers(1)).containsExactlyInAnyOrder("one", "other");
     }
 }

@@ -29,7 +29,7 @@ class RestoreDetectorTest {
     private Sample doubtedAfterPut(long revision) {
         restoreDetector.onEvents(List.of(put(revision, revision)), true, null, 0);
         restoreDetector.onNewStream();
-        return restoreDetector.doubted().orElseThrow();
+        return restoreDetector.pendingCheck().orElseThrow();
     }
 
     @Test
@@ -39,7 +39,7 @@ class RestoreDetectorTest {
         restoreDetector.onEvents(List.of(put(7, 7)), false, null, 0);
         restoreDetector.onNewStream();
 
-        assertThat(restoreDetector.doubted()).map(Sample::revision).contains(5L);
+        assertThat(restoreDetector.pendingCheck()).map(Sample::revision).contains(5L);
     }
 
     @Test
@@ -48,10 +48,10 @@ class RestoreDetectorTest {
         assertThat(doubtedAfterPut(6)).isEqualTo(first);
 
         restoreDetector.accept(first);
-        assertThat(restoreDetector.doubted()).map(Sample::revision).contains(6L);
-        restoreDetector.accept(restoreDetector.doubted().orElseThrow());
+        assertThat(restoreDetector.pendingCheck()).map(Sample::revision).contains(6L);
+        restoreDetector.accept(restoreDetector.pendingCheck().orElseThrow());
 
-        assertThat(restoreDetector.doubted()).isEmpty();
+        assertThat(restoreDetector.pendingCheck()).isEmpty();
         assertThat(notices).isZero();
     }
 
@@ -65,7 +65,7 @@ class RestoreDetectorTest {
         restoreDetector.onNewStream();
 
         assertThat(notices).isOne();
-        assertThat(restoreDetector.doubted()).isEmpty();
+        assertThat(restoreDetector.pendingCheck()).isEmpty();
     }
 
     @Test
@@ -75,7 +75,7 @@ class RestoreDetectorTest {
         restoreDetector.onWentBack(at("7", 5));
 
         assertThat(notices).isZero();
-        assertThat(restoreDetector.doubted()).contains(sample);
+        assertThat(restoreDetector.pendingCheck()).contains(sample);
     }
 
     @Test
@@ -86,6 +86,6 @@ class RestoreDetectorTest {
         restoreDetector.onNewStream();
 
         assertThat(notices).isZero();
-        assertThat(restoreDetector.doubted()).isEmpty();
+        assertThat(restoreDetector.pendingCheck()).isEmpty();
     }
 }
