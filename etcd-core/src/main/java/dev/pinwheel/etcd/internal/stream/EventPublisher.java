@@ -11,7 +11,7 @@ import java.util.function.Function;
 /**
  * Opens a source of events for each subscriber.
  *
- * @param opening creates a source that has not started, for a listener
+ * @param opening creates an unstarted source for the given listener
  */
 public record EventPublisher<E>(Executor callbacks, ClientRuntime runtime, Function<Source.Listener<E>, Source> opening)
         implements Flow.Publisher<E> {

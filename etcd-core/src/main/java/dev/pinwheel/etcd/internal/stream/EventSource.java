@@ -2,9 +2,9 @@ package dev.pinwheel.etcd.internal.stream;
 
 import dev.pinwheel.etcd.WatchPosition;
 
-/** The events of a watch, which has a position at any time. Thread-safe. */
+/** A {@link Source} of watch events that also tracks the watch's position. Thread-safe. */
 public interface EventSource extends Source {
 
-    /** How far the source has come. It does not pass an event before that is delivered. */
+    /** Returns the position that the source has reached. It never advances past an undelivered event. */
     WatchPosition position();
 }

@@ -11,7 +11,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The events of one subscriber. Signals come one at a time, on the executor for callbacks. */
+/** Connects one subscriber to its {@link Source}. Signals are delivered serially on the callback executor. */
 final class EventSubscription<E> implements Flow.Subscription, Source.Listener<E> {
     private final Source source;
     private final Demand demand = new Demand();
@@ -77,7 +77,7 @@ final class EventSubscription<E> implements Flow.Subscription, Source.Listener<E
         signals.execute(() -> end(to -> to.onError(reason)));
     }
 
-    /** A step of the subscription itself has thrown, and not the subscriber. */
+    /** Handles an exception thrown by the subscription's own code, rather than by the subscriber. */
     private void onInternalError(Throwable cause) {
         if (subscriber.get() == null) {
             Futures.log(cause);
@@ -94,7 +94,9 @@ final class EventSubscription<E> implements Flow.Subscription, Source.Listener<E
         }
     }
 
-    /** Returns whether the subscription goes on. */
+    /**
+     * Sends a signal to the subscriber, if it is still subscribed. Returns whether the subscription is still active.
+     */
     private boolean signalSubscriber(Consumer<Flow.Subscriber<? super E>> signal) {
         Flow.Subscriber<? super E> current = subscriber.get();
         if (current != null) {
@@ -103,7 +105,7 @@ final class EventSubscription<E> implements Flow.Subscription, Source.Listener<E
         return subscriber.get() != null;
     }
 
-    /** Cancels the subscription, as the rules of reactive streams say (§2.13). */
+    /** Cancels the subscription, as Reactive Streams rule 2.13 requires, and reports the exception as uncaught. */
     private void subscriberThrew(Throwable thrown) {
         cancel();
         Thread thread = Thread.currentThread();

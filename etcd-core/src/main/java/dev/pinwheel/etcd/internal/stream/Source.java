@@ -2,28 +2,31 @@ package dev.pinwheel.etcd.internal.stream;
 
 import java.util.function.Supplier;
 
-/** Produces as many events as it is asked for. Thread-safe. */
+/** Produces events on demand, never more than were requested. Thread-safe. */
 public interface Source {
 
-    /** Gets the events, one call at a time and none after the end. Must not block. */
+    /** Receives the events. It is never called concurrently or after the source has ended, and must not block. */
     interface Listener<E> {
 
-        /** Delivers an event: one for each that was requested. */
+        /** Called with the next event, at most once for each event requested. */
         void event(E event);
 
-        /** The source has delivered its last event. A watch has none. */
+        /** Called after a finite source has delivered its last event. A watch never completes. */
         default void completed() {}
 
-        /** The source has ended. The caller's thread makes the exception. */
+        /**
+         * Called when the source fails. {@code reason} is a supplier, so that the exception can be created on the
+         * thread that throws it.
+         */
         void ended(Supplier<RuntimeException> reason);
     }
 
-    /** Starts to produce events, without waiting for anything. */
+    /** Starts producing events. Does not block. */
     void start();
 
     /** Asks for more events. */
     void request(int events);
 
-    /** Ends the source. The listener hears nothing of it. */
+    /** Stops the source without notifying the listener. */
     void cancel();
 }

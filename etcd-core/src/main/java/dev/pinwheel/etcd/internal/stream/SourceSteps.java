@@ -9,9 +9,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the steps of one {@link Source} in order, and knows what the source is doing: one thing at a time, such as a
- * read, a pause or a poll. The results of anything else are dropped. Any thread may add steps; only steps may call the
- * other methods.
+ * Runs the steps of one {@link Source} serially, and tracks its <i>current work</i>: the single read, delay or poll in
+ * progress. Results from work that is no longer current are dropped. Any thread may call the {@code add} methods; the
+ * other methods may be called only from within a step.
  */
 public final class SourceSteps {
     private final Consumer<Throwable> onFailure;
@@ -22,9 +22,9 @@ public final class SourceSteps {
     private Timer.Task timeout = Timer.Task.NEVER;
 
     /**
-     * No step has run yet.
+     * Creates an idle instance.
      *
-     * @param onFailure gets what a step throws, and has to end the source
+     * @param onFailure receives any exception that a step throws, and must end the source
      */
     public SourceSteps(Consumer<Throwable> onFailure) {
         this.onFailure = onFailure;
@@ -39,7 +39,7 @@ public final class SourceSteps {
         });
     }
 
-    /** Adds a step that runs if the source is still doing this work. */
+    /** Adds a step that runs only if {@code work} is still the current work. */
     public void addIfCurrent(Object work, Runnable step) {
         add(() -> {
             if (work.equals(current)) {
@@ -48,12 +48,12 @@ public final class SourceSteps {
         });
     }
 
-    /** Adds a step that also runs after the end. */
+    /** Adds a step that runs even if the source has ended. */
     public void addCleanUp(Runnable step) {
         serial.execute(step);
     }
 
-    /** Adds a failure that has happened outside of the steps. */
+    /** Reports an exception from outside a step, which is handled as if a step had thrown it. */
     public void addFailure(Throwable cause) {
         serial.execute(() -> failed(cause));
     }
@@ -66,23 +66,25 @@ public final class SourceSteps {
         }
     }
 
-    /** Returns whether the source may begin other work. */
+    /** Returns whether the source can start new work: it has no current work and has not ended. */
     public boolean isIdle() {
         return !hasEnded && current == null;
     }
 
-    /** Returns what the source is doing; null if nothing. */
+    /** Returns the current work, or null if there is none. */
     public @Nullable Object current() {
         return current;
     }
 
-    /** The source begins some work, which {@code stop} ends early. */
+    /** Makes {@code work} the current work. {@code stop} is the action that cancels it. */
     public void doing(Object work, Runnable stop) {
         current = work;
         stopCurrent = stop;
     }
 
-    /** The source begins to wait for a future, and goes on with one of two steps. */
+    /**
+     * Makes a future the current work. When it completes, runs {@code then} on success or {@code orElse} on failure.
+     */
     public <T> void follow(CompletableFuture<T> work, Consumer<T> then, Consumer<Throwable> orElse) {
         doing(work, () -> work.cancel(true));
         Futures.whenDone(
@@ -97,7 +99,7 @@ public final class SourceSteps {
                 }));
     }
 
-    /** The source pauses before it begins other work. */
+    /** Runs {@code then} after a delay, or immediately if {@code time} is zero. The delay becomes the current work. */
     public void pause(Timer timer, Duration time, Runnable then) {
         if (time.isZero()) {
             then.run();
@@ -108,7 +110,7 @@ public final class SourceSteps {
         }
     }
 
-    /** Runs a step after a delay, if the source is still doing this work. Replaces the last such step. */
+    /** Runs a step after a delay, if {@code work} is still current. Cancels any step that was scheduled earlier. */
     public void after(Timer timer, Duration delay, Object work, Runnable step) {
         timeout.cancel();
         timeout = timer.after(delay, () -> addIfCurrent(work, step));
@@ -127,7 +129,7 @@ public final class SourceSteps {
         timeout = Timer.Task.NEVER;
     }
 
-    /** Stops the current work, and drops all later steps. Throws nothing. */
+    /** Cancels the current work, and drops all later steps except cleanup steps. Never throws. */
     public void end() {
         hasEnded = true;
         Futures.guard(this::stopCurrent, Futures::log);

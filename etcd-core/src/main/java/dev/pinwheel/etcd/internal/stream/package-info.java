@@ -1,6 +1,4 @@
-/**
- * Delivers the events of a watch: to a thread that waits for them, or to a subscriber. Works with events of any kind.
- */
+/** Delivers watch events, or events of any other type, to a blocking caller or a {@code Flow.Subscriber}. */
 @NullMarked
 package dev.pinwheel.etcd.internal.stream;
 

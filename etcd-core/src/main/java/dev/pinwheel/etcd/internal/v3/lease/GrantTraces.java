@@ -4,8 +4,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records where the application grants leases, for the report of one that it has not closed. A stack trace takes more
- * memory than its lease, so leases that are granted in a loop share one. Thread-safe.
+ * Captures the stack trace of each lease grant, for leak reports. A stack trace uses more memory than the lease itself,
+ * so consecutive grants from the same place share one. Thread-safe.
  */
 final class GrantTraces {
     private record Trace(List<StackTraceElement> frames, Throwable grantedHere) {}

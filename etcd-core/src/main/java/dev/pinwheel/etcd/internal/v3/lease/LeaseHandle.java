@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** The application's handle of a lease. Thread-safe. */
+/** The application's handle to a lease. Thread-safe. */
 public final class LeaseHandle implements Lease {
     private final LeaseServices services;
     private final Calls calls;
@@ -23,7 +23,7 @@ public final class LeaseHandle implements Lease {
         return services.leases().grantFor(calls, ttl, lease -> new LeaseHandle(services, calls, lease, here));
     }
 
-    /** The stack trace of {@code openedHere} shows where the application has asked for the lease. */
+    /** Creates the handle. {@code openedHere} records where the application requested the lease, for leak reports. */
     public LeaseHandle(LeaseServices services, Calls calls, ManagedLease lease, Throwable openedHere) {
         this.services = services;
         this.calls = calls;
@@ -50,7 +50,7 @@ public final class LeaseHandle implements Lease {
 
     @Override
     public void onLost(Runnable action) {
-        tracking.closed(); // Do not report a leak: the application may rely on the action alone.
+        tracking.closed(); // Disable leak detection: the application may drop the handle and rely only on this action.
         services.notices().after(notice, isClosed::get, action);
     }
 

@@ -41,14 +41,14 @@ public final class LeaseManager implements KeyLeases {
     private final GrantTraces traces = new GrantTraces();
 
     /**
-     * A lease that has to be revoked stays here until {@link Revocations} has its id, so that {@link #close} cannot
-     * miss the lease.
+     * The leases that this client manages. A lease that needs revoking is removed only after it has been handed to
+     * {@link Revocations}, so that {@link #close} cannot miss it.
      */
     private final LeasesById managed = new LeasesById();
 
     /**
-     * When a new lease is first renewed, as a random fraction of the usual interval. This spreads the load after an
-     * outage, when all clients get new leases at the same time.
+     * The delay before a new lease's first renewal, as a random fraction of the usual interval. This spreads the load
+     * after an outage, when all clients get new leases at the same time.
      */
     private final double firstRenewal;
 
@@ -59,7 +59,7 @@ public final class LeaseManager implements KeyLeases {
     private volatile boolean isClosed;
 
     /**
-     * A call of {@code keepAlive} that waits for its first renewal.
+     * A {@code keepAlive} call that is waiting for its first renewal.
      *
      * @param isRevoked whether this client has revoked the lease during that wait. A successful response can still
      *     arrive after the revocation
@@ -85,15 +85,16 @@ public final class LeaseManager implements KeyLeases {
         return traces;
     }
 
-    /** Sets the action that gets the id of each lease to which the application attaches a key. */
+    /** Sets a callback that receives the lease ID whenever the application attaches a key to a lease. */
     public void onAttaching(LongConsumer action) {
         whenAttaching = action;
     }
 
     /**
-     * Asks for a lease once, and keeps it alive. If the future is cancelled, revokes the lease once it is granted.
+     * Grants a lease with a single call, and keeps it alive. If the future is cancelled, revokes the lease once it is
+     * granted.
      *
-     * @param calls limits the time of the grant
+     * @param calls supplies the grant's deadline
      */
     public CompletableFuture<ManagedLease> grant(Calls calls, Duration ttl) {
         return unlessClosed(() -> grants.start(calls, ttl, this::manage, this::discard));
@@ -108,7 +109,7 @@ public final class LeaseManager implements KeyLeases {
                 this::discard);
     }
 
-    /** Like {@link #grantFor}, but does not keep the lease alive. The operation's result is the lease's id. */
+    /** Like {@link #grantFor}, but does not keep the lease alive. The operation's result is the lease's ID. */
     public Steps<Long> grantOnce(Calls calls, Duration ttl) {
         Function<Calls, CompletableFuture<Long>> grant =
                 within -> unlessClosed(() -> grants.start(within, ttl, (id, timing) -> id, revocations::later));
@@ -116,12 +117,12 @@ public final class LeaseManager implements KeyLeases {
                 GRANT, () -> new Retries(GRANT, calls).run(pauses, grant, revocations::later), Outcome.NOT_APPLIED);
     }
 
-    /** Runs a task after a pause. Closing the client ends the pause at once, so that no caller keeps waiting. */
+    /** Runs a task after a delay. Closing the client cuts the delay short, so that no caller is left waiting. */
     public Timer.Task after(Duration pause, Runnable task) {
         return pauses.after(pause, task);
     }
 
-    /** Renews a lease once. In an outage, tries again until the deadline of the calls. */
+    /** Renews a lease once. During an outage, retries until the deadline of {@code calls}. */
     public CompletableFuture<LeaseTiming> renewOnce(Calls calls, long id) {
         CompletableFuture<LeaseTiming> result = new CompletableFuture<>();
         Function<Calls, CompletableFuture<LeaseTiming>> round =
@@ -181,7 +182,8 @@ public final class LeaseManager implements KeyLeases {
                 this::onLeaseLost);
         managed.add(lease);
         if (isClosed) {
-            lease.onClientClosed(); // A contender may still get this lease, and must not hold a lock with it.
+            // Mark the lease as lost, because a contender may still receive it and must not use it to hold a lock.
+            lease.onClientClosed();
             grantedWhileClosing.add(id);
             revocations.later(id);
             managed.remove(lease);
@@ -201,7 +203,8 @@ public final class LeaseManager implements KeyLeases {
     }
 
     private void onLeaseLost(ManagedLease lease, String reason) {
-        // Only the first lost handle tells the others, so that the stack does not grow with their number.
+        // Only the first lost handle propagates the loss. Otherwise the recursion would be as deep as the number of
+        // handles.
         if (lostHandles(lease.id()).indexOf(lease) == 0) {
             managed.withId(lease.id()).forEach(handle -> handle.lose(reason));
         }
@@ -211,7 +214,9 @@ public final class LeaseManager implements KeyLeases {
         }
     }
 
-    /** Counts all open handles of a lease as lost, because this client revokes it, or may have done so (L1.14). */
+    /**
+     * Marks all open handles for a lease as lost, because this client is revoking it or may have revoked it (L1.14).
+     */
     public void onRevoked(long id) {
         markTakeOversRevoked(id);
         managed.withId(id).forEach(lease -> lease.lose(REVOKED));
@@ -235,7 +240,10 @@ public final class LeaseManager implements KeyLeases {
         return isClosed;
     }
 
-    /** Completes during {@link #close}, once no contender can get a lease. Dependent stages must not block. */
+    /**
+     * Returns a future that completes during {@link #close}, once no contender can get a lease. Dependent stages must
+     * not block.
+     */
     public CompletableFuture<Void> closing() {
         return closing;
     }
@@ -249,7 +257,7 @@ public final class LeaseManager implements KeyLeases {
      * Stops renewing a lease, and revokes it. A lost lease is revoked in the background, without waiting any longer for
      * its holders.
      *
-     * @param calls limits how long the result takes
+     * @param calls supplies the deadline for the returned future
      * @return whether etcd has confirmed that the lease is gone
      */
     public CompletableFuture<Boolean> end(ManagedLease lease, Calls calls) {
@@ -298,7 +306,7 @@ public final class LeaseManager implements KeyLeases {
     public boolean letExpire(ManagedLease lease) {
         boolean isFirst = lease.detach();
         if (isFirst) {
-            managed.remove(lease); // Remove only a detached lease, because revokeLost() must find a lost one.
+            managed.remove(lease); // A lost lease must stay in "managed", so that revokeLost() finds it.
         }
         return isFirst;
     }
@@ -347,7 +355,7 @@ public final class LeaseManager implements KeyLeases {
         closing.complete(null);
         Calls together = calls.withSharedDeadline();
         CompletableFuture<Void> revoked = revokeAll(last, together);
-        // Wait for the jobs first. Otherwise awaitClose could mistake the time without requests for an outage.
+        // Wait for the jobs first. Otherwise awaitClose could mistake this idle period for an outage.
         jobs.awaitEnds();
         together.awaitClose(revoked.thenCompose(done -> revokeLateGrants(together)));
     }
@@ -361,7 +369,7 @@ public final class LeaseManager implements KeyLeases {
                 .toArray(CompletableFuture[]::new));
     }
 
-    /** Revokes each lease as soon as its jobs have stopped, or at once if it has no jobs. */
+    /** Revokes each lease as soon as its jobs have stopped, or immediately if it has no jobs. */
     private CompletableFuture<Void> revokeAll(List<ManagedLease> last, Calls within) {
         Map<Long, CompletableFuture<Void>> endsOfJobs = jobs.ends();
         List<ManagedLease> withoutJobs = new ArrayList<>();
@@ -375,7 +383,7 @@ public final class LeaseManager implements KeyLeases {
             }
         }
         List<Long> ids = withoutJobs.stream()
-                .filter(lease -> !lease.isDetached()) // Another thread may have detached it meanwhile.
+                .filter(lease -> !lease.isDetached()) // Another thread may have just detached it.
                 .map(ManagedLease::id)
                 .toList();
         revoked.add(revocations.finish(ids, within));

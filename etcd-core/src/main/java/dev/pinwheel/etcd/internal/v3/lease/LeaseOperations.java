@@ -19,19 +19,19 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Builds the calls of etcd's service {@code Lease}. It starts none of them. */
+/** Builds calls to etcd's {@code Lease} service, without starting them. */
 public final class LeaseOperations {
-    /** The name of a grant in messages. */
+    /** How log and exception messages refer to a grant. */
     static final String GRANT = "lease grant";
 
     private LeaseOperations() {}
 
-    /** Returns a random lease id. The client chooses the ids itself, so that it can safely repeat a grant. */
+    /** Returns a random lease ID. The client chooses the IDs itself, so that it can safely retry a grant. */
     static long newId(ClientRuntime runtime) {
         return runtime.randomId() & Long.MAX_VALUE;
     }
 
-    /** Returns the call that grants a lease. It can be repeated, because the client chooses the id. */
+    /** Returns the call that grants a lease. It is safe to retry, because the client chooses the ID. */
     static ApiCall<Renewal> grant(long id, Duration ttl, Object subject) {
         return GrpcCalls.of(
                 V3Names.LEASE_RPC_GRANT,
@@ -41,7 +41,7 @@ public final class LeaseOperations {
                 LeaseMessages::granted);
     }
 
-    /** Grants a lease with the id that a prepared write refers to. Returns the time to live that etcd has chosen. */
+    /** Grants a lease with an ID that a prepared write already refers to. Returns the TTL that etcd granted. */
     static Steps<Duration> grantForWrite(long id, Duration ttl) {
         ApiCall<Renewal> grant = grant(id, ttl, GRANT);
         ApiCall<Optional<Duration>> granted = new ApiCall<>(grant.request(), (request, response) -> {
@@ -49,7 +49,7 @@ public final class LeaseOperations {
                 return Optional.of(grant.reader().read(request, response).ttl());
             } catch (RefusedException refused) {
                 if (refused.reason() == Reason.ALREADY_EXISTS && response.isRepeated()) {
-                    return Optional.empty(); // An earlier attempt has granted the lease.
+                    return Optional.empty(); // An earlier attempt granted the lease.
                 }
                 throw refused;
             }
@@ -57,9 +57,7 @@ public final class LeaseOperations {
         return granted.then(time -> time.map(Steps::done).orElseGet(() -> readOrGrant(id, ttl)));
     }
 
-    /**
-     * Reads the time to live of a lease that an earlier attempt has granted. Grants the lease again if it has ended.
-     */
+    /** Reads the TTL of a lease that an earlier attempt granted. Grants the lease again if it no longer exists. */
     private static Steps<Duration> readOrGrant(long id, Duration ttl) {
         return times(id).then(found -> Steps.done(found.granted()), failure -> {
             if (Refusals.is(failure, Reason.LEASE_NOT_FOUND)) {
@@ -70,9 +68,9 @@ public final class LeaseOperations {
     }
 
     /**
-     * Revokes a lease, and returns false if it certainly did not exist. etcd's errors carry no cluster id, so "not
-     * found" can come from the wrong cluster (C10). Therefore a read, whose response has the cluster id, confirms that
-     * error.
+     * Revokes a lease, and returns false if it definitely did not exist. A "not found" error could come from the wrong
+     * cluster (C10), because etcd's errors carry no cluster ID. It is therefore confirmed with a read, whose response
+     * does include the ID.
      */
     public static Steps<Boolean> revoke(long id) {
         return requestRevoke(id)
@@ -81,7 +79,7 @@ public final class LeaseOperations {
                         : confirmMissing(id, first).map(second -> second != RevokeResult.MISSING || first != RevokeResult.MISSING));
     }
 
-    /** What etcd has said to a revocation. */
+    /** etcd's response to a revoke request. */
     private enum RevokeResult {
         REVOKED,
         MISSING,
@@ -150,7 +148,7 @@ public final class LeaseOperations {
         return new RefusedException(Reason.LEASE_NOT_FOUND, name(id) + " not found: it expired, was revoked, or never existed");
     }
 
-    /** Returns the name of a lease for messages, with its id as etcdctl shows it. */
+    /** Returns the name of a lease for messages, with its ID as etcdctl shows it. */
     public static String name(long id) {
         return "lease " + Long.toHexString(id);
     }

@@ -5,24 +5,26 @@ import dev.pinwheel.etcd.internal.runtime.Timer;
 import java.time.Duration;
 
 /**
- * Decides when to renew a lease, and when it counts as lost (L1, L2). Immutable. All times are in nanoseconds of a
+ * Decides when to renew a lease, and when to consider it lost (L1, L2). Immutable. All times are nanoseconds on a
  * monotonic clock.
  *
- * <p>etcd cannot end the lease before {@code renewedAt} plus its time to live, because the client counts from sending a
- * renewal, and etcd from receiving it. The lease counts as lost some time before that, so that its holders can stop.
+ * <p>The lease cannot expire before {@code renewedAt} plus its TTL, because the client measures from when it sent a
+ * renewal, while etcd measures from when it received it. The lease is considered lost one safety margin earlier, so
+ * that its holders have time to stop.
  *
- * <p>{@code etcd grpc-proxy} can answer a renewal with the response to an earlier one (seen on 3.6.17). So an answer
- * proves only that one of the renewals since the last answer has reached etcd, and the time to live counts from the
- * first of these renewals.
+ * <p>{@code etcd grpc-proxy} can answer a renewal with the response to an earlier one (seen on 3.6.17). A response
+ * therefore proves only that one of the renewals sent since the previous response reached etcd, so the TTL is measured
+ * from the first of them.
  *
- * @param granted the time to live that etcd has granted
- * @param renewedAt the moment from which the time to live counts
- * @param answeredAt when the last answer arrived
- * @param firstSentAt when the first renewal since the last answer was sent; at most {@code answeredAt} if there was
+ * @param granted the TTL that etcd granted
+ * @param renewedAt the time from which the TTL is measured
+ * @param answeredAt when the last response arrived
+ * @param firstSentAt when the first renewal since the last response was sent; at most {@code answeredAt} if there was
  *     none
  * @param sentAt when the last renewal was sent
- * @param failures how many attempts have failed since the last answer
- * @param isLost whether the lease is lost, for good
+ * @param nextAt when the next renewal is due
+ * @param failures how many attempts have failed since the last response
+ * @param isLost whether the lease is lost, which is permanent
  */
 public record LeaseTiming(
         Duration granted,
@@ -59,17 +61,17 @@ public record LeaseTiming(
         return Timer.nanos(granted);
     }
 
-    /** Returns the time from which the lease counts as lost. */
+    /** Returns the time at which the lease is considered lost. */
     long lostAt() {
         return renewedAt + ttl() - margin();
     }
 
-    /** Returns the time that holders have to stop after a loss. */
+    /** Returns the safety margin: how long holders are given to stop after a loss. */
     long margin() {
         return Math.max(ttl() / MARGINS_PER_TTL, MIN_MARGIN);
     }
 
-    /** Returns the state at a later time. Nothing makes a lost lease alive again. */
+    /** Returns the state at {@code now}, which is lost once {@link #lostAt} is reached. A lost lease stays lost. */
     LeaseTiming at(long now) {
         return isLost || now - lostAt() < 0 ? this : lost();
     }
@@ -78,9 +80,7 @@ public record LeaseTiming(
         return new LeaseTiming(granted, renewedAt, answeredAt, firstSentAt, sentAt, nextAt, failures, true);
     }
 
-    /**
-     * Returns whether half of the time to live has passed. The renewal is then late, because it was due after a third.
-     */
+    /** Returns whether half of the TTL has elapsed. If so, the renewal is overdue, because it was due after a third. */
     boolean isHalfOver(long now) {
         return now - renewedAt >= ttl() / 2;
     }
@@ -113,8 +113,8 @@ public record LeaseTiming(
     }
 
     /**
-     * Returns the state after the failure of the renewal that was sent at {@code whenSent}. A retry is due after a
-     * short pause, unless a later renewal was sent already.
+     * Returns the state after the renewal sent at {@code whenSent} failed. A retry is due after a short backoff, unless
+     * a later renewal has already been sent.
      */
     LeaseTiming failed(long whenSent, long now) {
         if (whenSent != sentAt) {
@@ -125,7 +125,7 @@ public record LeaseTiming(
         return new LeaseTiming(granted, renewedAt, answeredAt, firstSentAt, sentAt, next, failures + 1, isLost);
     }
 
-    /** Returns how long the lease can go without a successful renewal before it counts as lost. */
+    /** Returns how long the lease can go without a successful renewal before it is considered lost. */
     Duration silence() {
         return Duration.ofNanos(lostAt() - renewedAt);
     }

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The managed leases of a client, by their ids. An id has one {@link ManagedLease} for each of its handles, and each
+ * A client's managed leases, indexed by lease ID. An ID has one {@link ManagedLease} for each of its handles, and each
  * {@code keepAlive} adds a handle. The returned lists are copies. Thread-safe.
  */
 final class LeasesById {

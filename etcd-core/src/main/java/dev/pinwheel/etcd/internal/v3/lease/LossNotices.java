@@ -8,18 +8,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 /**
- * Runs the application's actions for a lost lease or lock. They get their own threads, so that other callbacks cannot
- * delay them (E13). Idle threads end. Thread-safe.
+ * Runs the application's callbacks for a lost lease or lock. They have a dedicated thread pool, so that other callbacks
+ * cannot delay them (E13). Idle threads exit. Thread-safe.
  */
 public final class LossNotices implements AutoCloseable {
-    /** The limit is high, because each key of a session can have an action that blocks. Further actions queue. */
+    /**
+     * The limit is high because every key in a session can have a blocking callback. Additional callbacks are queued.
+     */
     private static final int MAX_THREADS = 1_024;
 
     private final ClientEvents events;
     private final ThreadPool threads;
     private volatile boolean isClosed;
 
-    /** Starts no thread until the first notice. */
+    /** Creates the pool. Threads are started on demand. */
     public LossNotices(ClientEvents events, ClientRuntime runtime) {
         this.events = events;
         this.threads = new ThreadPool(MAX_THREADS, runtime.threads("etcd-loss-notice"), runtime);
@@ -35,15 +37,15 @@ public final class LossNotices implements AutoCloseable {
         Futures.onSuccess(loss, reason -> run(notice));
     }
 
-    /** Runs a notice now, on another thread. */
+    /** Runs a callback on one of the pool's threads, unless the client is closed. */
     public void run(Runnable notice) {
         if (isClosed) {
-            return; // The application has closed the client itself, and needs no notice of that.
+            return; // Do not report losses that the application caused by closing the client.
         }
         try {
             threads.execute(() -> Futures.guard(notice, events::callbackFailed));
         } catch (Throwable noThread) {
-            events.callbackFailed(noThread); // The other notices must still be tried.
+            events.callbackFailed(noThread); // Do not rethrow, so that the remaining callbacks are still tried.
         }
     }
 

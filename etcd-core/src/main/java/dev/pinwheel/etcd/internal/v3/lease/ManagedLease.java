@@ -52,7 +52,7 @@ public final class ManagedLease {
     private final CompletableFuture<Void> revocable = new CompletableFuture<>();
     private volatile boolean isIdle;
 
-    // Nothing that can block is called while the monitor is held.
+    // Never call anything that can block while holding the monitor.
     @GuardedBy("this")
     private final Set<CompletableFuture<String>> holders = new LinkedHashSet<>(2);
 
@@ -68,7 +68,7 @@ public final class ManagedLease {
     @GuardedBy("this")
     private Timer.Task next = Timer.Task.NEVER;
 
-    /** The latest refusal of a renewal, or invalid response, since the last successful renewal. */
+    /** Describes the latest rejection or invalid response since the last successful renewal. */
     @GuardedBy("this")
     private Optional<String> refusal = Optional.empty();
 
@@ -99,23 +99,23 @@ public final class ManagedLease {
         return ttl;
     }
 
-    /** Returns the time that holders have to stop after a loss. */
+    /** Returns the safety margin: how long holders are given to stop after a loss. */
     public synchronized Duration margin() {
         return Duration.ofNanos(timing.margin());
     }
 
-    /** Returns how long the lease can still go without a renewal before it counts as lost. Works in every state. */
+    /** Returns the time left until the lease is considered lost, unless it is renewed. May be called in any state. */
     public synchronized Duration timeUntilLoss() {
         return Duration.ofNanos(Math.max(0, timing.lostAt() - timer.runtime().nanoTime()));
     }
 
     /**
-     * Adds a holder: code of the application that relies on the lease.
+     * Adds a holder: application code that relies on the lease.
      *
-     * @param notice completes with the reason of a loss, before the loss listeners run. Dependent stages must neither
+     * @param notice completes with the reason for a loss, before the loss listeners run. Dependent stages must neither
      *     block nor log
      */
-    @SuppressWarnings("CollectionUndefinedEquality") // A future equals only itself.
+    @SuppressWarnings("CollectionUndefinedEquality") // Futures are compared by identity.
     public void addHolder(CompletableFuture<String> notice) {
         synchronized (this) {
             holders.add(notice);
@@ -123,8 +123,8 @@ public final class ManagedLease {
         lossReason().ifPresent(notice::complete);
     }
 
-    /** Removes a holder that has stopped. After the last holder, a lost lease may be revoked. */
-    @SuppressWarnings("CollectionUndefinedEquality") // A future equals only itself.
+    /** Removes a holder that has stopped. Once the last holder is removed, a lost lease may be revoked. */
+    @SuppressWarnings("CollectionUndefinedEquality") // Futures are compared by identity.
     public void removeHolder(CompletableFuture<String> notice) {
         synchronized (this) {
             if (!holders.remove(notice) || !holders.isEmpty()) {
@@ -146,7 +146,10 @@ public final class ManagedLease {
         }
     }
 
-    /** Returns whether the lease is certain to exist. */
+    /**
+     * Returns whether the lease is {@code Alive} and, by the client's clock, cannot have expired. If its time has run
+     * out, reports the loss on this thread. A revocation by another client is noticed only from a later response.
+     */
     public boolean isAlive() {
         synchronized (this) {
             if (!(state instanceof Alive)) {
@@ -161,7 +164,7 @@ public final class ManagedLease {
         return false;
     }
 
-    /** Returns whether the lease is alive, and has more than half of its time to live left. */
+    /** Returns whether the lease is alive, and has more than half of its TTL left. */
     public boolean isRenewedInTime() {
         synchronized (this) {
             if (timing.isHalfOver(timer.runtime().nanoTime())) {
@@ -171,12 +174,12 @@ public final class ManagedLease {
         return isAlive();
     }
 
-    /** Returns whether the lease is alive or lost, but was not ended on purpose. */
+    /** Returns whether the state is {@code Alive} or {@code Lost}, rather than {@code Ended} or {@code Detached}. */
     synchronized boolean isOpen() {
         return state instanceof Alive || state instanceof Lost;
     }
 
-    /** Returns whether the lease waits unused in the pool. The loss of such a lease is not reported. */
+    /** Returns whether the lease is idle in the pool, waiting to be reused. Losing an idle lease is not reported. */
     boolean isIdle() {
         return isIdle;
     }
@@ -222,7 +225,7 @@ public final class ManagedLease {
 
     /**
      * Sends a renewal if one is due, and schedules the next check. Reports the loss instead if the lease has run out,
-     * as after a long pause of the process (L1).
+     * for example after a long process pause (L1).
      */
     void renewIfDue() {
         long now = timer.runtime().nanoTime();
@@ -260,7 +263,10 @@ public final class ManagedLease {
         Futures.log(thrown);
     }
 
-    /** Chooses the endpoint for the next renewal: the best one that has not been tried since the last answer. */
+    /**
+     * Chooses the endpoint for the next renewal: the best one that has not been tried since the last successful
+     * renewal.
+     */
     synchronized URI chooseEndpoint(List<URI> endpoints) {
         if (tried.containsAll(endpoints)) {
             tried.clear();
@@ -273,8 +279,8 @@ public final class ManagedLease {
     }
 
     /**
-     * Returns whether etcd has refused the last renewal. A refusal ends the whole stream, so such a lease needs a
-     * stream of its own.
+     * Returns whether a renewal was rejected or got an invalid response since the last successful one. Either ends the
+     * whole stream, so this lease must then be renewed on its own stream.
      */
     synchronized boolean isRefused() {
         return refusal.isPresent();
@@ -306,7 +312,7 @@ public final class ManagedLease {
         }
     }
 
-    /** Schedules another renewal, and remembers the reason for the message of a later loss. */
+    /** Schedules a retry, and saves {@code reason} to report if the lease is later lost. */
     void onRenewalRefused(long sentAt, String reason) {
         synchronized (this) {
             refusal = Optional.of(reason);
@@ -344,7 +350,7 @@ public final class ManagedLease {
         Futures.guard(() -> whenLost.accept(this, reason), Futures::log);
     }
 
-    /** Tells all holders of the loss. Returns false if there is no holder. */
+    /** Notifies all holders of the loss. Returns false if there is no holder. */
     private boolean notifyHolders(String message) {
         List<CompletableFuture<String>> notices = holders();
         notices.forEach(notice -> notice.complete(message));

@@ -28,11 +28,10 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the renewals that are due at about the same time together, on a short-lived stream (L2). Thread-safe.
+ * Batches renewals that are due at about the same time onto one short-lived stream (L2). Thread-safe.
  *
- * <p>A stream that stays open would be worse: a member answers its messages one after the other, and ends the stream
- * when it refuses one renewal. An open stream also has to be probed, which costs more than the renewals of a few
- * leases.
+ * <p>A long-lived stream would be worse: a member handles a stream's messages sequentially, and ends the stream if it
+ * rejects any renewal. An open stream also has to be probed, which costs more than renewing a few leases.
  */
 final class Renewals {
     private static final Duration BATCH_WINDOW = Duration.ofMillis(10);
@@ -46,14 +45,14 @@ final class Renewals {
     /**
      * A renewal to send.
      *
-     * @param sentAt when the renewal was queued, which the lease counts as the time of sending
+     * @param sentAt when the renewal was queued, which the lease treats as the send time
      */
     private record Due(ManagedLease lease, long sentAt) {}
 
     /**
      * The key for grouping renewals: those with the same target can share a stream.
      *
-     * @param isolatedLeaseId the id of a lease that needs a stream of its own, or 0
+     * @param isolatedLeaseId the ID of a lease that needs a stream of its own, or 0
      */
     private record Target(URI endpoint, long isolatedLeaseId) {}
 
@@ -61,14 +60,14 @@ final class Renewals {
         this.streams = streams;
     }
 
-    /** Queues a renewal. The lease is later told of the response or the failure. */
+    /** Queues a renewal. The lease is called back with the response or the failure. */
     void add(ManagedLease lease, long sentAt) {
         waiting.add(new Due(lease, sentAt));
         if (isCollecting.compareAndSet(false, true)) {
             try {
                 streams.options().timer().after(BATCH_WINDOW, this::send);
             } catch (Throwable thrown) {
-                isCollecting.set(false); // Otherwise no lease would ever be renewed again.
+                isCollecting.set(false); // Reset the flag, or no lease would ever be renewed again.
                 throw thrown;
             }
         }
@@ -82,7 +81,8 @@ final class Renewals {
                 due.add(next);
             }
         }
-        // Read the endpoints last, so that a lease granted after setEndpoints never gets the previous ones (C12).
+        // Read the endpoints after draining the queue, so that a lease granted after setEndpoints is never renewed on
+        // the old endpoints (C12).
         List<URI> endpoints = streams.endpoints();
         Map<Target, List<Due>> byTarget = due.stream()
                 .collect(Collectors.groupingBy(one -> new Target(
@@ -95,10 +95,11 @@ final class Renewals {
 
     /**
      * One stream, and the leases that it renews. A member answers the renewals in order, but a proxy may reorder them.
-     * The request stays open until all responses have arrived, because a proxy stops answering when the request ends.
+     * The client half-closes the stream only after all responses have arrived, because a proxy stops responding at that
+     * point.
      */
     private final class RenewalStream implements GrpcStream.Listener {
-        /** The unanswered renewals, by lease id. All handles of one lease share one message and its response. */
+        /** The unanswered renewals, by lease ID. All handles of one lease share one message and its response. */
         private final Map<Long, List<Due>> unanswered;
 
         private @Nullable GrpcStream stream;
@@ -121,7 +122,7 @@ final class Renewals {
                 opened.send(messages.toByteArray());
                 opened.fetch(Long.MAX_VALUE);
             } catch (IllegalStateException closed) {
-                Futures.log(closed); // The client ends all leases when it is closed.
+                Futures.log(closed); // No retry is needed: a closed client ends all its leases.
             }
         }
 
@@ -156,8 +157,8 @@ final class Renewals {
         }
 
         /**
-         * Attributes a refusal to the first unanswered lease, because a member handles the renewals in order. The other
-         * leases only have to try again.
+         * Attributes a rejection to the first unanswered lease, because a member handles the renewals in order. The
+         * other leases simply retry.
          */
         private void refuseFirst(GrpcStream.End end) {
             Iterator<List<Due>> rest = unanswered.values().iterator();

@@ -74,7 +74,8 @@ public record BlockingLeases(LeaseServices services, Calls calls, String namespa
                 return on.await(
                         BackgroundWork.bounded(what, () -> services.leases().renewOnce(on, id)));
             } catch (EtcdException failure) {
-                // The outcome is unknown, because a failed stream does not tell whether the renewal has arrived.
+                // Unless etcd rejected the renewal, the outcome is unknown: it may have arrived before the stream
+                // failed.
                 throw failure instanceof RefusedException ? failure : WorkFailures.unknown(failure);
             }
         });

@@ -10,14 +10,14 @@ import dev.pinwheel.etcd.v3.lease.ExclusiveKey;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 
-/** The application's handle of an exclusive key. Thread-safe. */
+/** The application's handle to an exclusive key. Thread-safe. */
 final class ExclusiveKeyHandle extends LockHandle implements ExclusiveKey {
     private final ManagedKey key;
 
     @SuppressWarnings("UnusedVariable") // Keeps the session reachable, so that it is not reported as a leak.
     private final SessionHandle session;
 
-    /** The stack trace of {@code openedHere} shows where the application has claimed the key. */
+    /** Creates the handle. {@code openedHere} records where the application claimed the key, for leak reports. */
     ExclusiveKeyHandle(SessionHandle session, SessionKeyHost won, Throwable openedHere) {
         super(session.managedSession().services(), holdOf(won), () -> remove(won));
         this.key = won.managedKey();

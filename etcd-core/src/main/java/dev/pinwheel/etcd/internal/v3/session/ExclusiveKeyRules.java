@@ -34,7 +34,7 @@ final class ExclusiveKeyRules implements KeyRules {
         return true;
     }
 
-    /** Returns the hold, once the ownership has begun. */
+    /** Returns the {@link Hold} that represents ownership of the key, or empty if the key has not been acquired yet. */
     Optional<Hold> hold() {
         return Optional.ofNullable(hold);
     }

@@ -12,7 +12,7 @@ import dev.pinwheel.etcd.v3.lease.Leases.Registration;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** The API for leases with futures. Thread-safe. */
+/** The asynchronous API for leases. Thread-safe. */
 public record FutureLeases(LeaseServices services, Calls calls, String namespace) implements AsyncLeases {
 
     @Override

@@ -20,7 +20,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Waits for an exclusive key. Each try is a new {@link ManagedKey}, which ends if the key exists already. Thread-safe.
+ * Acquires an exclusive key, waiting while someone else holds it. Each attempt uses a new {@link ManagedKey}, which
+ * closes if the key already exists. Thread-safe.
  *
  * <pre>
  * Waiting ⇄ Trying → the session holds the key
@@ -28,22 +29,25 @@ import org.jspecify.annotations.Nullable;
  *         BackingOff
  * </pre>
  *
- * <p>When the {@link WaitLimit} expires, the claim finishes its current try, or makes a last one. A cancellation ends
- * the claim in any state. So does closing the session or the client.
+ * <p>When the {@link WaitLimit} expires, the claim finishes its current attempt, or makes a last one. A cancellation
+ * ends the claim in any state. So does closing the session or the client.
  */
 final class KeyClaim {
     private sealed interface State {}
 
-    /** Waits for nothing: before the first state, between two states, and after the last try. */
+    /** Nothing is pending. This is the state initially, during transitions, and after the last attempt. */
     private record Idle() implements State {}
 
-    /** Waits for the result of a try to create the key. */
+    /** An attempt to create the key is in flight. */
     private record Trying(SessionKeyHost attempt) implements State {}
 
-    /** Waits until the existing key is deleted, or is no longer attached to a lease. */
+    /**
+     * Waits until the existing key is deleted or detached from its lease. If this same session owns that key, waits for
+     * the session to remove it.
+     */
     private record Waiting() implements State {}
 
-    /** Pauses after a failed try. */
+    /** Backs off after a failed attempt. */
     private record BackingOff(Timer.Task retry) implements State {}
 
     private final ManagedSession session;
@@ -59,10 +63,10 @@ final class KeyClaim {
     private final Retries retries;
     private final WaitLimit limit;
 
-    /** The latest key of the same session that has blocked this claim. Its removal starts another try. */
+    /** The key in this same session that most recently blocked the claim. Removing it triggers another attempt. */
     private Optional<SessionKeyHost> blockerInSession = Optional.empty();
 
-    /** Whether an earlier try may have created the key. */
+    /** Whether an earlier attempt may have created the key. */
     private boolean isInDoubt;
 
     KeyClaim(ManagedSession session, Put put, Optional<Duration> atMost) {
@@ -79,11 +83,15 @@ final class KeyClaim {
         this.limit = new WaitLimit(session.calls(), atMost);
     }
 
-    /** Returns the key, or nothing if the time is up. Cancelling the result ends the wait, and leaves no key. */
+    /**
+     * Starts the claim. The future completes with the key, or with empty if the wait times out. Cancelling it stops the
+     * wait and removes any key that the claim created.
+     */
     CompletableFuture<Optional<SessionKeyHost>> start() {
         session.claims().add(this);
         Futures.whenDone(result, (won, failure) -> {
-            cancelAttempt(); // Do not wait for the mailbox, because the caller may claim the key again at once.
+            // Cancel on this thread rather than in the mailbox, because the caller may claim the key again immediately.
+            cancelAttempt();
             mailbox.execute(this::stop);
         });
         mailbox.execute(this::begin);
@@ -98,7 +106,10 @@ final class KeyClaim {
         tryNow();
     }
 
-    /** Returns whether an event calls for another try. The holder's updates do not, because each try costs a write. */
+    /**
+     * Returns whether an event should trigger another attempt. Updates by the current holder do not, because each
+     * attempt costs a write.
+     */
     private static boolean endsWait(WatchEvent event) {
         return !(event instanceof WatchEvent.Put put) || put.entry().leaseId() == 0;
     }
@@ -189,8 +200,8 @@ final class KeyClaim {
     }
 
     /**
-     * Fails the claim: {@link #tryNow} finds the session closed, and reports that. If a try is already running, this
-     * method does nothing, because the closing session fails that try by discarding its {@link ManagedKey}.
+     * Fails the claim: {@link #tryNow} finds the session closed, and reports that. If an attempt is already running,
+     * this method does nothing, because the closing session fails that attempt by discarding its {@link ManagedKey}.
      */
     void onSessionClosed() {
         mailbox.execute(this::tryNow);

@@ -8,16 +8,16 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Gives a {@link ManagedKey} its leases, and sends its requests: {@link StandaloneKeyHost} with leases of its own, and
- * {@link SessionKeyHost} with those of a session.
+ * Supplies a {@link ManagedKey} with leases, and sends its requests. {@link StandaloneKeyHost} grants leases for that
+ * key alone, while {@link SessionKeyHost} uses the session's lease.
  */
 interface KeyHost {
 
-    /** Returns the requests for the key. */
+    /** Returns the factory for this key's requests. */
     KeyRequests requests();
 
     /**
-     * Returns whether the key shares a session's lease. Such a key needs the permission to read, and its periodic reads
+     * Returns whether the key shares a session's lease. If so, the key requires read permission, and its periodic reads
      * are batched with those of the session's other keys.
      */
     boolean isShared();
@@ -25,7 +25,7 @@ interface KeyHost {
     /**
      * Returns a lease that the client keeps alive.
      *
-     * @param caller the calls with the deadline of a waiting caller; empty in the background
+     * @param caller supplies the deadline if a caller is waiting; empty for background work
      */
     CompletableFuture<ManagedLease> lease(Optional<Calls> caller);
 
@@ -36,23 +36,27 @@ interface KeyHost {
     CompletableFuture<Answer> read();
 
     /**
-     * Tells the host that the key needs no write on this lease: it is current, or another process has taken it. A lost
-     * session is alive again when all its keys have settled.
+     * Called when the key has <i>settled</i>, meaning that it does not need to be written on this lease: it is either
+     * current or taken by another process. A lost session recovers once all its keys have settled.
      */
     default void onSettled(ManagedLease lease) {}
 
-    /** Tells the host that etcd has refused a write in the background. The key tries again by itself. */
+    /** Called when etcd rejects a background rewrite. The {@link ManagedKey} retries automatically. */
     default void onRewriteRefused(ManagedLease lease, Throwable refusal) {}
 
-    /** Gives back a lease that has arrived only after the key was closed. */
+    /** Releases a lease that was granted after the key was closed. */
     default void discard(ManagedLease lease) {}
 
-    /** Asks the host not to revoke the lease, because the first write has failed but may have replaced a value. */
+    /**
+     * Leaves the lease to expire instead of revoking it. Called when the first write failed but may have overwritten an
+     * existing key, which a revocation would delete.
+     */
     default void letExpire(ManagedLease lease) {}
 
     /**
-     * Removes the key, so that no write under way can bring it back. The result completes when a member has answered,
-     * or the deadline for calls has passed. It is false if etcd has shown that the key was lost before.
+     * Removes the key in such a way that no write in flight can recreate it. The future completes when a member
+     * responds or the call deadline passes. Its value is false if the response shows that the key had already been
+     * lost.
      *
      * @param mayArriveLate whether a delayed write could still create the key, or attach it to the lease
      */

@@ -1,49 +1,47 @@
 package dev.pinwheel.etcd.internal.v3.session;
 
 /**
- * Decides whether a registration writes with a condition, or with a plain put. Only the mailbox of the
- * {@link ManagedKey} calls it.
+ * Decides whether a registration uses a conditional write or a plain put. Only the mailbox of the {@link ManagedKey}
+ * calls it.
  *
- * <p>A condition needs the right to read, so a user who may only write needs a plain put. But a denied condition can
- * also mean that the user's role was revoked for a moment, and a plain put could then take the key of another process.
- * So a rewrite in the background takes three steps (L8.2):
+ * <p>A conditional write requires read permission, so a write-only user needs a plain put. But a denied conditional
+ * write can also mean that the user's role was revoked for a moment, and a plain put could then overwrite another
+ * process's key. A background rewrite therefore takes three steps (L8.2):
  *
  * <ol>
- *   <li>It checks that etcd allows a write without effect.
- *   <li>It tries the condition again.
- *   <li>Only if etcd denies that, it sends a plain put.
+ *   <li>Check that etcd allows a no-op write (the <i>write check</i>).
+ *   <li>Retry the conditional write.
+ *   <li>Send a plain put only if etcd denies the conditional write again.
  * </ol>
  */
 final class KeyPermissions {
     private boolean mayRead = true;
 
-    /** Whether etcd has allowed the write without effect (step 1). Each such check is valid for only one write. */
+    /** Whether the write check (step 1) has passed. Each check is valid for only one write. */
     private boolean isWriteChecked;
 
-    /** Returns whether the next write has a condition. */
+    /** Returns whether the user is assumed to have read permission, in which case the next write is conditional. */
     boolean mayRead() {
         return mayRead;
     }
 
-    /** Returns whether a rewrite in the background has to check the permission to write first (step 1). */
+    /** Returns whether a background rewrite must run the write check first (step 1). */
     boolean needsWriteCheck() {
         return !mayRead && !isWriteChecked;
     }
 
-    /**
-     * Records that etcd has allowed a test write that changes nothing, and lets the next write be conditional again.
-     */
+    /** Records that etcd allowed the no-op write, and makes the next write conditional again (step 2). */
     void onWriteCheckPassed() {
         isWriteChecked = true;
         mayRead = true;
     }
 
-    /** Discards the result of the write check, after a write has ended or the key has got a new lease. */
+    /** Discards the result of the write check. Called when a write finishes or the key gets a new lease. */
     void forgetWriteCheck() {
         isWriteChecked = false;
     }
 
-    /** Lets the next write have a condition: a read has succeeded, or it is time to try again. */
+    /** Makes the next write conditional. Called when a read succeeds, or when it is time to retest read permission. */
     void assumeReadAllowed() {
         mayRead = true;
     }
@@ -53,15 +51,15 @@ final class KeyPermissions {
     }
 
     /**
-     * Records that etcd has denied a write or a write check. Returns true if the write had a condition: the user may
-     * then lack only the permission to read, so the caller tries again at once.
+     * Records that etcd denied a write or a write check. Returns true if the write was conditional. In that case only
+     * read permission may be missing, so the caller should retry immediately.
      */
     boolean onWriteDenied() {
         boolean hadCondition = mayRead;
         if (hadCondition) {
             onReadDenied();
         } else {
-            // The user may not write. The role may come back with both permissions, so start from the beginning.
+            // The user lacks write permission. Start over, because the role may be restored with both permissions.
             assumeReadAllowed();
             forgetWriteCheck();
         }

@@ -13,15 +13,15 @@ import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.kv.Txn;
 import java.util.Optional;
 
-/** Builds the calls that read and write one managed key. It starts none of them. */
+/** Builds the calls that read and write one managed key, without starting them. */
 record KeyRequests(KvOperations operations, Bytes key) {
 
     /**
-     * What a response says about the key.
+     * The state of the key according to a response.
      *
-     * @param isWritten whether this attempt has written it
-     * @param entry the key as etcd has it; empty if it is absent, or if this attempt has written it
-     * @param isRepeated whether an earlier attempt may have written it
+     * @param isWritten whether this attempt wrote the key
+     * @param entry the key's entry in etcd; empty if the key is absent or this attempt wrote it
+     * @param isRepeated whether an earlier attempt may have written the key
      */
     record Answer(boolean isWritten, Optional<KeyValue> entry, WatchPosition position, boolean isRepeated) {
 
@@ -51,14 +51,14 @@ record KeyRequests(KvOperations operations, Bytes key) {
     }
 
     /**
-     * Tests the right to write, without changing or reading anything. A transaction without conditions never takes its
-     * second branch, but etcd checks the rights for both.
+     * Tests for write permission without changing or reading anything. A transaction without conditions never runs its
+     * {@code otherwise} branch, but etcd checks permissions for both branches.
      */
     ApiCall<Txn.Result> checkWrite(Put put) {
         return operations.commitRepeatably(Txn.when().otherwise(put));
     }
 
-    /** Returns a plain put. Unlike a conditional write, it needs no permission to read. */
+    /** Returns a plain put. Unlike a conditional write, it does not require read permission. */
     ApiCall<Answer> put(Put put) {
         return operations.put(put).map(result -> new Answer(true, Optional.empty(), result.position(), false));
     }

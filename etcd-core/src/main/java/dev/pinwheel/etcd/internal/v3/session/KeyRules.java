@@ -10,10 +10,10 @@ import java.util.Optional;
  */
 interface KeyRules {
     /**
-     * Begins the ownership of the key, after etcd has answered the first write. Returns false if an exclusive key
-     * cannot be held, because someone else has written it or the lease is lost.
+     * Takes ownership of the key after etcd has responded to the first write. Returns false if an exclusive key cannot
+     * be held, because someone else has written it or the lease is lost.
      *
-     * @param whenLost runs if the key is later lost for good
+     * @param whenLost runs if the key is later lost permanently
      */
     default boolean begin(KeyState state, Optional<ManagedLease> lease, Runnable whenLost) {
         return true;
@@ -29,7 +29,7 @@ interface KeyRules {
 
     void onLeaseLost(String reason);
 
-    /** Warns that the user lacks the permission to read the key. */
+    /** Warns that the user lacks read permission for the key. */
     default void cannotRead() {}
 
     /** Records that the client no longer maintains the key. */

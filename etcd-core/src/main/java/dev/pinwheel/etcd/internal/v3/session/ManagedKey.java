@@ -32,8 +32,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Keeps a key in etcd, with one request at a time. It sends the <i>updates</i> for which callers wait, and
- * <i>rewrites</i> the key in the background when its {@link KeyState} asks for that. The {@link KeyHost} supplies the
+ * Keeps a key in etcd, sending one request at a time. It sends <i>updates</i> on behalf of waiting callers, and
+ * <i>rewrites</i> the key in the background when its {@link KeyState} requires it. The {@link KeyHost} supplies the
  * leases, and the {@link KeyRules} decide whether a loss is final. Thread-safe.
  *
  * <pre>
@@ -41,15 +41,15 @@ import java.util.function.Function;
  * </pre>
  *
  * <p>If the first write fails, is blocked or is cancelled, the key goes straight to {@code CLOSED}. Closing the session
- * or the client closes the key, too.
+ * or the client also closes the key.
  */
 final class ManagedKey {
     private enum Phase {
-        /** The first write has not succeeded yet. The key sends nothing in the background. */
+        /** The first write has not succeeded yet. No background requests are sent. */
         CREATING,
         /** The key was written, and the client watches it for changes. */
         MAINTAINING,
-        /** The key accepts no more updates. Its removal from etcd may still be under way. */
+        /** The key accepts no more updates. Its removal from etcd may still be in progress. */
         CLOSED
     }
 
@@ -61,7 +61,7 @@ final class ManagedKey {
     private final Mailbox mailbox = new Mailbox(this::onInternalError);
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
 
-    /** Stops new requests at once. Any thread can set it, before the mailbox makes the key {@code CLOSED}. */
+    /** Stops new requests immediately. Any thread may set this flag; the mailbox moves to {@code CLOSED} afterwards. */
     private volatile boolean isClosing;
 
     // Only the mailbox's tasks use the fields below.
@@ -86,7 +86,7 @@ final class ManagedKey {
                 services, host.requests().watched(calls), host.isShared(), event -> true, mailbox, this::advance);
         this.key = new ObservedKey(host, put.valueBytes(), watch, rules);
         if (host.isShared()) {
-            retries.logNothing(); // The session limits what its keys log.
+            retries.logNothing(); // SessionLog rate-limits the logging for a session's keys instead.
         }
     }
 
@@ -103,7 +103,7 @@ final class ManagedKey {
 
     /**
      * Queues a caller's update, which is retried in an outage until its deadline. For a registration, the update also
-     * overwrites the value of another process.
+     * overwrites a value written by another process.
      */
     CompletableFuture<UpdateResult> update(Bytes value, Calls within) {
         PendingUpdate update = new PendingUpdate(value, new Retries("writing the " + this, within));
@@ -123,7 +123,7 @@ final class ManagedKey {
 
     /**
      * Fails an update that is still queued at its deadline. In an outage, the background request ahead of the update
-     * can wait without a limit, for the session's lease or for a batch.
+     * can wait indefinitely for the session's lease or for a batch.
      */
     private void limitWait(PendingUpdate update, Deadline until) {
         Runnable giveUp = () -> {
@@ -150,7 +150,7 @@ final class ManagedKey {
         return !isClosing && !rules.isLost();
     }
 
-    /** Sends the next request, if one is needed and none is in flight. The updates of callers come first. */
+    /** Sends the next request, if one is needed and none is in flight. Updates take priority over background work. */
     private void advance() {
         if (!isOpen()) {
             return;
@@ -251,7 +251,9 @@ final class ManagedKey {
         } else if (!hasValue) {
             update.onRequestEnded(answer.isRepeated());
         } else if (phase == Phase.CREATING && lease.isEmpty()) {
-            update.onRequestEnded(true); // The key will end with the lost lease, so write it again with a new lease.
+            // The key will be deleted along with the lost lease, so keep the update queued to rewrite it on a new
+            // lease.
+            update.onRequestEnded(true);
         } else {
             phase = Phase.MAINTAINING;
             update.done().complete(new Written());
@@ -293,15 +295,15 @@ final class ManagedKey {
         return Put.of(host.requests().key(), value).withLease(with.id());
     }
 
-    /** Records the response, and returns whether the key has the value of the put now. */
+    /** Records the response, and returns whether the key now has the put's value. */
     private boolean onWriteResponse(Put put, Answer answer) {
         retries.succeeded();
         return key.onWriteResponse(put, answer);
     }
 
     /**
-     * Records a failed write, and goes on without a pause if the lease has ended or the user may lack the permission to
-     * read. Returns false for any other failure.
+     * Records a failed write. If the lease no longer exists or the user may lack read permission, continues without a
+     * backoff and returns true. Returns false for any other failure.
      */
     private boolean recoverImmediately(Put put, ManagedLease with, Throwable failure) {
         if (key.onWriteFailed(put, failure)) {
@@ -316,7 +318,7 @@ final class ManagedKey {
         return false;
     }
 
-    /** Retries an update during an outage, until its deadline. Passes any other failure to the caller at once. */
+    /** Retries an update during an outage, until its deadline. Passes any other failure to the caller immediately. */
     private void retryOrFail(PendingUpdate update, Throwable failure) {
         if (failure instanceof IllegalStateException clientClosed) {
             onClientClosed(clientClosed);
@@ -411,8 +413,8 @@ final class ManagedKey {
             }
         } finally {
             if (isAwaited) {
-                // Wait for the write. If it were cancelled, it could still create the key, so the removal would need a
-                // fence.
+                // Wait for the write in flight instead of cancelling it. A cancelled write could still create the key,
+                // so the removal would need a marker key to block it (see SessionKeyHost).
                 key.afterWrite(mailbox, () -> release(last));
             } else {
                 release(last);

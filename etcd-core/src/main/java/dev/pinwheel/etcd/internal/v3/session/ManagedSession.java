@@ -32,15 +32,16 @@ final class ManagedSession {
     private static final System.Logger LOG = System.getLogger("dev.pinwheel.etcd");
 
     /**
-     * A session with a login warns above this number of keys. At each put, etcd checks the user's permission for every
-     * key of the lease, unless the user is root.
+     * If the client has credentials, a session logs a warning when it exceeds this many keys. On every put, etcd checks
+     * the user's permission for every key attached to the lease, unless the user is root.
      */
     private static final int MAX_KEYS_WITH_LOGIN = 1_000;
 
     private final LeaseServices services;
     private final Calls calls;
     private final Namespace namespace;
-    private final KvOperations operations = KvOperations.of(""); // Fences belong to no namespace.
+    // No namespace is applied here, because fences (marker keys) live outside it. requestsFor() adds it to other keys.
+    private final KvOperations operations = KvOperations.of("");
     private final Mailbox mailbox = new Mailbox(this::onInternalError);
     private final Set<KeyClaim> claims = new OrderedSet<>();
     private final SessionLease lease;
@@ -54,7 +55,7 @@ final class ManagedSession {
     private volatile State state = State.ALIVE;
     private volatile boolean isClosed;
 
-    /** The latest key of each name. Earlier keys with the same name are closed or lost. */
+    /** The most recently added key for each name. Earlier keys with the same name are closed or lost. */
     @GuardedBy("this")
     private final Map<Bytes, SessionKeyHost> keys = new HashMap<>();
 
@@ -178,7 +179,7 @@ final class ManagedSession {
         return isClosed;
     }
 
-    /** Tells a listener of the present state, and of each later one. */
+    /** Calls the listener with the current state, and again on every state change. */
     void listen(Consumer<State> listener) {
         mailbox.execute(() -> {
             listeners.add(listener);
@@ -193,7 +194,10 @@ final class ManagedSession {
         become(State.LOST);
     }
 
-    /** Stops counting a key as missing, because it needs no write on the new lease, or etcd denies that write. */
+    /**
+     * Removes a key from {@link #missing}, because it does not need to be written on the new lease, or because etcd
+     * denied that write.
+     */
     void onSettled(SessionKeyHost key, ManagedLease on) {
         if (state == State.LOST) {
             mailbox.execute(() -> {
@@ -204,7 +208,7 @@ final class ManagedSession {
         }
     }
 
-    /** Stops counting a key as missing, because it is closed. */
+    /** Removes a closed key from {@link #missing}. */
     void onKeyClosed(SessionKeyHost key) {
         mailbox.execute(() -> {
             missing.remove(key);
@@ -234,8 +238,7 @@ final class ManagedSession {
     }
 
     /**
-     * Ends the session. The result completes when etcd has answered the revocation of its lease, or the deadline for
-     * calls has passed.
+     * Closes the session. The future completes when etcd responds to the lease revocation, or the call deadline passes.
      */
     CompletableFuture<Void> close() {
         discard();

@@ -32,7 +32,7 @@ final class ObservedKey {
     private final KeyPermissions permissions = new KeyPermissions();
     private volatile @Nullable WatchPosition position;
     private KeyState state;
-    private boolean isAttaching; // A write is under way that would attach the key to the lease.
+    private boolean isAttaching; // Whether a write in flight would attach the key to the lease.
     private boolean isAttachingInDoubt;
     private @Nullable Write lastWrite;
 
@@ -68,8 +68,8 @@ final class ObservedKey {
     }
 
     /**
-     * Lets a new update use a condition again, if it is time to retest a denied permission to read. The periodic read
-     * usually tests that permission, but frequent updates can keep the read from running.
+     * Makes a new update conditional again if read permission was denied and is due to be retested. The periodic read
+     * normally retests it, but frequent updates can starve that read.
      */
     void onUpdateBegins() {
         if (!permissions.mayRead() && watch.beginCheck()) {
@@ -78,7 +78,7 @@ final class ObservedKey {
     }
 
     /**
-     * Writes the key: with a condition if the user may read it, and otherwise with a plain put.
+     * Writes the key conditionally if the user has read permission, and otherwise with a plain put.
      *
      * @param calls sends the plain put if there is no {@code caller}
      */
@@ -92,14 +92,14 @@ final class ObservedKey {
         return answer;
     }
 
-    /** Whether a write is under way that would attach the key to the lease. */
+    /** Returns whether a write in flight would attach the key to the lease. */
     boolean isAttaching() {
         return isAttaching;
     }
 
     /**
-     * Records the result of the write in flight when it arrives, and then runs an action in the mailbox. Tells neither
-     * the watch nor the rules, because the key is closed.
+     * Records the result of the write in flight when it arrives, and then runs an action in the mailbox. Does not
+     * notify the watch or the rules, because the key is closed.
      */
     void afterWrite(Executor mailbox, Runnable action) {
         Write write = requireNonNull(lastWrite, "no write has been started");
@@ -140,7 +140,7 @@ final class ObservedKey {
         return state.seen().isPresent() || !permissions.mayRead();
     }
 
-    /** Records the response to a write. Returns whether the key has the value of the put now. */
+    /** Records the response to a write. Returns whether the key now has the put's value. */
     boolean onWriteResponse(Put put, Answer answer) {
         onWriteEnded(answer.isRepeated());
         permissions.forgetWriteCheck();
@@ -156,8 +156,8 @@ final class ObservedKey {
     }
 
     /**
-     * Records a failed write. Returns true if the user may lack only the permission to read, so that the caller should
-     * try again at once.
+     * Records a failed write. Returns true if only read permission may be missing, in which case the caller should
+     * retry immediately.
      */
     boolean onWriteFailed(Put put, Throwable failure) {
         noteFailure(put, failure);

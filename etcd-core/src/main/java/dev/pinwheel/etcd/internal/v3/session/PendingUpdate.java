@@ -29,12 +29,15 @@ final class PendingUpdate {
         return retries;
     }
 
-    /** Returns the future of the caller, who may cancel it. */
+    /** Returns the future that the caller waits on. The caller may cancel it. */
     CompletableFuture<UpdateResult> done() {
         return done;
     }
 
-    /** Marks the update as begun. Returns the calls for its requests, which share the update's deadline. */
+    /**
+     * Marks the update as started. Returns the {@link Calls} to send its requests with, so that they share its
+     * deadline.
+     */
     Calls begin() {
         hasBegun = true;
         return retries.calls();
@@ -54,7 +57,9 @@ final class PendingUpdate {
         isInDoubt |= mayBeApplied;
     }
 
-    /** Returns whether one of the requests may have been applied. */
+    /**
+     * Returns {@code UNKNOWN} if any of the update's requests may have been applied, and {@code NOT_APPLIED} otherwise.
+     */
     Outcome outcome() {
         return isInDoubt || isSending ? Outcome.UNKNOWN : Outcome.NOT_APPLIED;
     }

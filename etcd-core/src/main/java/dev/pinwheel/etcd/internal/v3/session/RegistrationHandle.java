@@ -16,7 +16,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The application's handle of a registration. Thread-safe. */
+/** The application's handle to a registration. Thread-safe. */
 final class RegistrationHandle implements Registration {
     private final ManagedKey key;
     private final Runnable whenClosed;
@@ -40,7 +40,7 @@ final class RegistrationHandle implements Registration {
                 Outcome.UNKNOWN);
     }
 
-    /** Checks that a put has nothing but a key and a value. */
+    /** Checks that a put specifies a value, and neither a lease nor a TTL. */
     static Put require(Put put, String method) {
         if (put.keepsValue()) {
             throw new IllegalArgumentException(
@@ -75,7 +75,7 @@ final class RegistrationHandle implements Registration {
         update(key, value);
     }
 
-    /** Updates the key's value, and blocks until the write has ended. */
+    /** Updates the key's value, and blocks until the write completes. */
     static void update(ManagedKey key, Bytes value) {
         String what = "updating the " + key;
         key.calls()

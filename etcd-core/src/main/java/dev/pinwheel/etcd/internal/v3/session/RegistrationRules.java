@@ -18,11 +18,12 @@ final class RegistrationRules implements KeyRules {
     private final Bytes key;
     private final ClientEvents events;
     private final BooleanSupplier isLogged;
-    private @Nullable Finding reported; // Null until the key was written for the first time.
+    private @Nullable Finding reported; // Null until the first write succeeds.
     private boolean hasWarned;
 
     /**
-     * Creates the rules for a key. Listeners get every report, but the log gets one only if {@code isLogged} allows it.
+     * Creates the rules for a key. Listeners are notified of every loss and recovery, while {@code isLogged}
+     * rate-limits the log messages.
      */
     RegistrationRules(Bytes key, ClientEvents events, BooleanSupplier isLogged) {
         this.key = key;

@@ -20,7 +20,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** The application's handle of a session. Thread-safe. */
+/** The application's handle to a session. Thread-safe. */
 final class SessionHandle implements Session {
     private final ManagedSession session;
     private final UnclosedResources.Tracking tracking;
@@ -28,8 +28,8 @@ final class SessionHandle implements Session {
     /**
      * Returns the operation that opens a session for the application.
      *
-     * @param calls for the later work of the session
-     * @param opening for the first grant
+     * @param calls used for the session's requests once it is open
+     * @param opening used for the initial lease grant
      */
     static Steps<Session> open(LeaseServices services, Calls calls, Calls opening, String namespace, Duration ttl) {
         Throwable here = new Throwable("opened here");
@@ -118,7 +118,8 @@ final class SessionHandle implements Session {
                 session.services().notices()::run,
                 session.calls().runtime(),
                 session.calls().events()::callbackFailed);
-        tracking.closed(); // Do not report a leak: the application may rely on the listener alone.
+        // Disable leak detection: the application may drop the handle and rely only on this listener.
+        tracking.closed();
         session.listen(state -> inOrder.execute(() -> listener.accept(state)));
     }
 

@@ -17,10 +17,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The host of one key of a session. Thread-safe.
+ * The {@link KeyHost} for a key that belongs to a session. Thread-safe.
  *
- * <p>The lease outlives the key, so a late copy of a write could create the key again after it was closed. Each write
- * therefore requires that another key, the <i>fence</i>, is absent. {@link KeyRemoval} creates the fence if needed.
+ * <p>The lease outlives the key, so a delayed write could recreate the key after it was closed. Each write therefore
+ * requires that a marker key, the <i>fence</i>, is absent. {@link KeyRemoval} creates the fence if needed.
  */
 final class SessionKeyHost implements KeyHost {
     private final ManagedSession session;
@@ -113,8 +113,8 @@ final class SessionKeyHost implements KeyHost {
     }
 
     /**
-     * Repeats a denied write without the condition on the fence. If that succeeds, the user lacks only the right to the
-     * fence, and the session stops using fences.
+     * Retries a denied write without the fence condition. If that succeeds, the user only lacks permission for the
+     * fence key, and the session stops using fences.
      */
     private Steps<Answer> withoutFence(Txn write) {
         isFenced = false;
@@ -144,7 +144,7 @@ final class SessionKeyHost implements KeyHost {
                             + refusal.getMessage());
         }
         if (Refusals.is(refusal, Reason.PERMISSION_DENIED)) {
-            session.onSettled(this, lease); // One denied key must not keep the whole session lost.
+            session.onSettled(this, lease); // One denied key must not prevent the session from recovering.
         }
     }
 

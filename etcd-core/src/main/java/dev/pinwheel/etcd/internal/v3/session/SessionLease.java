@@ -56,8 +56,8 @@ final class SessionLease {
     }
 
     /**
-     * Returns the id of the lease, if the lease is alive. The application may attach its own keys to that id. So the
-     * application becomes a holder, and gets time to stop before a lost lease is revoked (L1.2).
+     * Returns the ID of the lease, if the lease is alive. The application may attach its own keys to that lease, so it
+     * becomes a holder, and gets time to stop before a lost lease is revoked (L1.2).
      */
     OptionalLong idForHolder() {
         ManagedLease now = lease;
@@ -79,11 +79,11 @@ final class SessionLease {
     }
 
     /**
-     * Completes {@code wanted} with the lease, as soon as there is one. If the session closes first, it also closes the
-     * {@link ManagedKey} that waits for {@code wanted}.
+     * Completes {@code wanted} with the lease as soon as one is available. If the session closes first, {@code wanted}
+     * is not completed here; the session closes the waiting {@link ManagedKey} instead.
      *
-     * @param isForCaller whether a caller waits. If so, a missing lease is requested at once, and a failed grant fails
-     *     {@code wanted}
+     * @param isForCaller whether a caller is waiting. If so, a missing lease is requested immediately, and a failed
+     *     grant fails {@code wanted}
      */
     void supply(CompletableFuture<ManagedLease> wanted, boolean isForCaller) {
         mailbox.execute(() -> {
@@ -147,7 +147,7 @@ final class SessionLease {
         return all;
     }
 
-    /** Revokes the lease. The result completes when a member has answered, or the deadline for calls has passed. */
+    /** Revokes the lease. The future completes when a member responds or the call deadline passes. */
     CompletableFuture<Boolean> close() {
         ManagedLease last = lease;
         lease = null;

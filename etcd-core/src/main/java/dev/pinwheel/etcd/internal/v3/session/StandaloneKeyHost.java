@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** The host of a registration that belongs to no session, and so has its own lease. Thread-safe. */
+/** The {@link KeyHost} for a registration that is not part of a session, and so has its own lease. Thread-safe. */
 record StandaloneKeyHost(LeaseManager leases, Calls calls, KeyRequests requests, Duration ttl) implements KeyHost {
 
     @Override
@@ -38,14 +38,18 @@ record StandaloneKeyHost(LeaseManager leases, Calls calls, KeyRequests requests,
     }
 
     /**
-     * Keeps the key until the lease expires. A revocation would delete it, and leave neither the old nor the new value.
+     * Leaves the key in place until the lease expires. Revoking the lease would delete the key, losing both the old
+     * value and the new one.
      */
     @Override
     public void letExpire(ManagedLease lease) {
         leases.letExpire(lease);
     }
 
-    /** Deletes the key by revoking its lease. etcd then refuses any delayed write, because that names the lease. */
+    /**
+     * Deletes the key by revoking its lease. etcd then rejects any delayed write, because the write refers to that
+     * lease.
+     */
     @Override
     public CompletableFuture<Boolean> release(Optional<ManagedLease> lease, KeyState state, boolean mayArriveLate) {
         return lease.isEmpty()

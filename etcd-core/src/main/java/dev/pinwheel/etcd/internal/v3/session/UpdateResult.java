@@ -13,7 +13,7 @@ sealed interface UpdateResult {
      * The key exists, but the claim does not hold it: someone else has written it, or the claim's lease is lost.
      *
      * @param entry the key as it was at {@code position}
-     * @param outcome {@code UNKNOWN} if a request of this try may have created the key, or still may
+     * @param outcome {@code UNKNOWN} if this attempt may have created the key, or may still create it
      */
     record Blocked(KeyValue entry, WatchPosition position, Outcome outcome) implements UpdateResult {}
 }

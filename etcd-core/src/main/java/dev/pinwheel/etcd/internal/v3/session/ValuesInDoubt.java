@@ -19,8 +19,9 @@ record ValuesInDoubt(List<Bytes> digests) {
     private static final int MAX_VALUES = 1024;
 
     /**
-     * Adds a value. At the limit, drops one from the middle: a stalled member applies the earliest write that it
-     * received, while the latest writes are the ones that reach a cluster as it recovers.
+     * Adds a value. At the limit, evicts one from the middle, because the oldest and newest are the most likely to be
+     * applied: a stalled member applies the earliest write that it received, and the latest writes reach the cluster as
+     * it recovers.
      */
     ValuesInDoubt with(Bytes value) {
         Bytes digest = digestOf(value);

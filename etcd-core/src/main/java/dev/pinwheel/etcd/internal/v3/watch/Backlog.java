@@ -11,8 +11,8 @@ import java.util.Queue;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The events that wait for the listener of a watch, and the position that the listener has reached. One thread at a
- * time may change them, and any thread may ask for their size and the position.
+ * Buffers a watch's events until its listener requests them, and tracks the position that the listener has reached.
+ * Only one thread at a time may modify the backlog, but any thread may read its size and position.
  */
 final class Backlog {
     private static final long MEBIBYTE = 1024L * 1024;
@@ -25,7 +25,7 @@ final class Backlog {
 
     private final ClientRuntime runtime;
     private final Source.Listener<WatchEvent> listener;
-    private final Queue<Waiting> events = new ArrayDeque<>(1); // Most events are delivered at once.
+    private final Queue<Waiting> events = new ArrayDeque<>(1); // Most events are delivered immediately.
     private final WatchLag lag;
     private long demand;
     private final AtomicLong bytes = new AtomicLong();
@@ -38,7 +38,7 @@ final class Backlog {
      * Creates an empty backlog.
      *
      * @param whenMoved runs when the position has moved. Must not block
-     * @param totalBytes the sum of all backlogs of the client
+     * @param totalBytes the combined size of all the client's backlogs
      */
     Backlog(
             Source.Listener<WatchEvent> listener,
@@ -72,8 +72,8 @@ final class Backlog {
     }
 
     /**
-     * Adds bytes to the size of this backlog and to the client's total, such as those of a response whose events are
-     * not queued yet.
+     * Adds {@code count} bytes to this backlog's size and to the client's total. Used, for example, to account for a
+     * response whose events are not queued yet.
      */
     void reserve(long count) {
         bytes.addAndGet(count);
@@ -109,7 +109,7 @@ final class Backlog {
         return position;
     }
 
-    /** Moves the listener's position. No event before {@code reached} may still be waiting. */
+    /** Advances the listener's position. All events up to {@code reached} must already have been delivered. */
     void moveTo(WatchPosition reached) {
         if (!position.equals(reached)) {
             position = reached;
@@ -138,7 +138,8 @@ final class Backlog {
         } else {
             lag.behindSince(events.element().since());
         }
-        // Move the position only if the listener wants more, which shows that it has taken all delivered events.
+        // Advance the position only if demand remains, which proves that the listener has consumed every event
+        // delivered so far.
         if (demand > 0) {
             moveTo(received);
         }
@@ -163,7 +164,8 @@ final class Backlog {
             reserve(sign * (OVERHEAD_BYTES + delete.keyBytes().length()));
             delete.previous().ifPresent(previous -> count(previous, sign));
         } else {
-            reserve(sign * OVERHEAD_BYTES); // A snapshot's entries do not count, as only one snapshot can wait.
+            // Ignore the size of a snapshot's entries, because at most one snapshot is ever queued.
+            reserve(sign * OVERHEAD_BYTES);
         }
     }
 

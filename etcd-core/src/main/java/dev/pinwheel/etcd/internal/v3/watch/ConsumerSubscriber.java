@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import java.util.function.Consumer;
 
-/** Passes the events of a watch to a consumer of the application, one at a time. Thread-safe. */
+/** Passes a watch's events to the application's consumer, one at a time. Thread-safe. */
 final class ConsumerSubscriber implements Flow.Subscriber<WatchEvent> {
     private final Consumer<WatchEvent> consumer;
     private final ClientEvents events;
@@ -28,7 +28,7 @@ final class ConsumerSubscriber implements Flow.Subscriber<WatchEvent> {
 
     private void cancel() {
         Futures.onSuccess(subscription, Flow.Subscription::cancel);
-        // If the application has cancelled only a dependent stage, this future is still incomplete.
+        // Fail the future explicitly: it is still incomplete if the application cancelled only a dependent stage.
         future.fail(new CancellationException());
     }
 

@@ -69,7 +69,7 @@ final class Difference {
         }
 
         /** Moves both cursors past a block or an entry that they share. Returns whether there was one. */
-        @SuppressWarnings("ReferenceEquality") // Comparing entries takes long.
+        @SuppressWarnings("ReferenceEquality") // An identity check is enough, and equals() is expensive.
         boolean skipShared(Cursor other) {
             if (!hasEntry() || !other.hasEntry() || blocks[block][index] != other.blocks[other.block][other.index]) {
                 return false;

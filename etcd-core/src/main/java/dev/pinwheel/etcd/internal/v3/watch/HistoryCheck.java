@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Checks that etcd's history still has the entries that {@link RestoreDetector} asks for, one read at a time. Watches
- * go on delivering events meanwhile. Thread-safe.
+ * Looks up the entry that {@link RestoreDetector} remembers in etcd's history, to detect a restored cluster. At most
+ * one read is in flight, and watches keep delivering events while it runs. Thread-safe.
  */
 final class HistoryCheck {
     private final RestoreDetector restoreDetector;
@@ -21,7 +21,7 @@ final class HistoryCheck {
         this.restoreDetector = restoreDetector;
     }
 
-    /** Starts a read if an entry needs checking. If etcd does not answer, the next call of this method tries again. */
+    /** Starts a read if an entry needs checking. If etcd does not respond, the next call retries. */
     void run() {
         restoreDetector.pendingCheck().ifPresent(sample -> {
             if (!isReading.getAndSet(true)) {
@@ -44,7 +44,7 @@ final class HistoryCheck {
     private void compare(Sample sample, Get.Result found) {
         if (found.first().equals(Optional.of(sample.entry()))) {
             restoreDetector.accept(sample);
-        } else if (found.header().revision() >= sample.revision()) { // Otherwise the member may just lag.
+        } else if (found.header().revision() >= sample.revision()) { // A lower revision may only mean lag.
             restoreDetector.onMissing(sample, found.position());
         }
     }

@@ -13,7 +13,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-/** Calls one listener of {@link Mirror#onKeyChanges}, one call at a time (V5.3). Thread-safe. */
+/** Delivers changes to one {@link Mirror#onKeyChanges} listener, never concurrently (V5.3). Thread-safe. */
 final class KeyListener {
     private final MirrorStore store;
     private final Consumer<Mirror.Changes> consumer;
@@ -23,7 +23,7 @@ final class KeyListener {
     private final Runnable storeListener = this::onChanged;
     private final CallFuture<Void> end = new CallFuture<>(this::cancel);
 
-    /** Whether a call is running or waits for a thread. Initially true, because {@link #start} makes the first call. */
+    /** Whether a call is running or scheduled. Initially true, because {@link #start} makes the first call. */
     private final AtomicBoolean isBusy = new AtomicBoolean(true);
 
     KeyListener(
@@ -68,7 +68,7 @@ final class KeyListener {
         }
     }
 
-    @SuppressWarnings("NullAway") // Void has no other value.
+    @SuppressWarnings("NullAway") // null is the only value of Void.
     private void callNext() {
         if (store.isOpen()) {
             Optional<Mirror.Changes> next = pending.take();

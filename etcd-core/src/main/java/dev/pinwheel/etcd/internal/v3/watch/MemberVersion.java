@@ -20,12 +20,12 @@ import java.util.regex.Pattern;
 /**
  * The known bugs of a member's etcd version that watches have to work around.
  *
- * @param losesDeletions whether a compaction at revision R drops the deletions of R, although a watch may still start
- *     at R. Releases before 3.4.34 and 3.5.16 always do (etcd issue 18089), and those before 3.4.36 and 3.5.18 still
- *     can (etcd issue 19179)
- * @param defersNotifications whether the member may compute a progress notification while it creates a watch. The
- *     releases 3.4.25 to 3.4.30 and 3.5.8 to 3.5.12 postpone a progress request that they cannot answer at once (fixed
- *     by etcd pull requests 17567 and 17566). The flag is also set for earlier releases, whose notifications are never
+ * @param losesDeletions whether a compaction at revision R drops the delete events at R, although a watch may still
+ *     start at R. Releases before 3.4.34 and 3.5.16 always do (etcd issue 18089), and those before 3.4.36 and 3.5.18
+ *     still can (etcd issue 19179)
+ * @param defersNotifications whether the member may compute a progress notification while it creates a watch. Releases
+ *     3.4.25 to 3.4.30 and 3.5.8 to 3.5.12 postpone a progress request that they cannot answer immediately (fixed by
+ *     etcd pull requests 17567 and 17566). The flag is also set for earlier releases, whose notifications are never
  *     trusted
  */
 record MemberVersion(boolean losesDeletions, boolean defersNotifications) {
@@ -36,7 +36,7 @@ record MemberVersion(boolean losesDeletions, boolean defersNotifications) {
     private static final ApiCall<MemberVersion> STATUS =
             MemberCalls.status(CallKind.LOCAL_READ, "status request").map(status -> of(status.version()));
 
-    /** Reads a version such as "3.5.17". */
+    /** Parses a version such as "3.5.17". Returns {@link #UNKNOWN} if it is malformed. */
     static MemberVersion of(String text) {
         Matcher numbers = NUMBERS.matcher(text);
         if (!numbers.lookingAt()) {

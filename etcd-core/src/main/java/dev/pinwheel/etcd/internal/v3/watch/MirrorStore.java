@@ -12,7 +12,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** The entries of a mirror. Applies the events of a watch to them, one whole revision at a time (V5). Thread-safe. */
+/** Holds a mirror's entries, and applies watch events to them one whole revision at a time (V5). Thread-safe. */
 final class MirrorStore implements Source.Listener<WatchEvent> {
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final Consumer<Supplier<RuntimeException>> whenEnded;
@@ -21,21 +21,24 @@ final class MirrorStore implements Source.Listener<WatchEvent> {
     private volatile boolean isClosed;
     private volatile Optional<Supplier<RuntimeException>> end = Optional.empty();
 
-    /** The changes of a revision that is not complete. Used only by {@link #event}, which runs one call at a time. */
+    /**
+     * Buffers a revision's changes until its last one arrives. Used only by {@link #event}, which never runs
+     * concurrently.
+     */
     private final List<WatchEvent> incomplete = new ArrayList<>();
 
     /**
      * The entries at one moment.
      *
-     * @param position the position of the last revision that has changed the entries
-     * @param isSnapshot whether the entries come from a read, without any change since
+     * @param position the position of the last revision that changed the entries
+     * @param isSnapshot whether the entries come straight from a snapshot, with no changes applied since
      */
     record State(SortedEntries entries, WatchPosition position, boolean isSnapshot) {}
 
     /**
      * Creates an empty store. The watch's first event is a snapshot, which fills the store.
      *
-     * @param whenEnded gets the reason if the watch ends by itself
+     * @param whenEnded receives the reason if the watch ends without being cancelled
      */
     MirrorStore(Consumer<Supplier<RuntimeException>> whenEnded) {
         this.whenEnded = whenEnded;
@@ -66,14 +69,14 @@ final class MirrorStore implements Source.Listener<WatchEvent> {
         contents = new Mirror.Contents(state.entries(), position);
     }
 
-    /** Throws the exception that has ended the mirror, if it has ended. */
+    /** If the mirror has ended, throws the exception that ended it. */
     void requireOpen() {
         if (end.isPresent()) {
             throw end.get().get();
         }
     }
 
-    /** Returns why the mirror is no longer updated; empty while it is. */
+    /** Returns why the mirror ended, or empty if it is still open. */
     Optional<Supplier<RuntimeException>> end() {
         return end;
     }
@@ -84,8 +87,8 @@ final class MirrorStore implements Source.Listener<WatchEvent> {
         return isOpen() ? Optional.of(now) : Optional.empty();
     }
 
-    /** Returns whether nothing has changed since the mirror had this state. */
-    @SuppressWarnings("ReferenceEquality") // Each change makes another state, and comparing entries takes long.
+    /** Returns whether {@code earlier} is still the current state. */
+    @SuppressWarnings("ReferenceEquality") // Every change creates a new State, and equals() is expensive.
     boolean isAt(State earlier) {
         return state == earlier;
     }
@@ -132,7 +135,7 @@ final class MirrorStore implements Source.Listener<WatchEvent> {
         listeners.forEach(Runnable::run);
     }
 
-    /** Marks the mirror as closed by the application, and tells the listeners. */
+    /** Marks the mirror as closed by the application, and notifies the listeners. */
     void close() {
         if (isOpen()) {
             isClosed = true;
@@ -141,12 +144,12 @@ final class MirrorStore implements Source.Listener<WatchEvent> {
         listeners.forEach(Runnable::run);
     }
 
-    /** Returns whether the application has closed the mirror while it was still updated. */
+    /** Returns whether the mirror ended because it was closed, rather than because its watch ended first. */
     boolean isClosed() {
         return isClosed;
     }
 
-    /** Returns whether the mirror is still updated. */
+    /** Returns whether the mirror is still being updated. */
     boolean isOpen() {
         return end.isEmpty();
     }

@@ -7,21 +7,21 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Decides to which watches of a stream a progress notification applies. Has no I/O or clock. Thread-safe.
+ * Decides which of a stream's watches a progress notification applies to. Has no I/O or clock. Thread-safe.
  *
- * <p>A notification holds for the watches that the member had when it handled the request. etcd sends notifications and
- * {@code created} responses through different queues, so either can overtake the other. A notification does not say
- * which request it answers, and etcd ignores some requests. Two facts still show that a notification was computed after
- * a watch was created:
+ * <p>A notification is valid only for the watches that existed on the member when it handled the request. etcd sends
+ * notifications and {@code created} responses through different queues, so either can overtake the other. A
+ * notification does not say which request it answers, and etcd ignores some requests. Even so, either of these proves
+ * that a notification was computed after a watch was created:
  *
  * <ul>
- *   <li>Its revision is higher than that of the watch's {@code created}.
- *   <li>Each request gets at most one notification, in order. So if N requests preceded the watch, each notification
- *       after the first N answers a later request.
+ *   <li>Its revision is higher than the revision in the watch's {@code created} response.
+ *   <li>N progress requests preceded the watch, and N notifications have already arrived. Each request gets at most one
+ *       notification, in order, so this one must answer a later request.
  * </ul>
  *
- * <p>If particular watches have asked for a notification, only they get it, which keeps it cheap on a stream with many
- * watches. {@link #request()} asks on behalf of all watches.
+ * <p>A notification is normally applied only to the watches that requested one, which keeps the cost low on a stream
+ * with many watches. {@link #request()} asks on behalf of all watches.
  *
  * @param <W> the type that identifies a watch
  */
@@ -31,7 +31,7 @@ final class ProgressNotifications<W> {
     @GuardedBy("this")
     private final Map<W, WatchProgress> watches = new LinkedHashMap<>();
 
-    /** The watches that wait for a notification which they have asked for. */
+    /** The watches that have requested progress and have not yet reached their awaited revision. */
     @GuardedBy("this")
     private final Map<W, WatchProgress> asking = new LinkedHashMap<>();
 
@@ -41,7 +41,7 @@ final class ProgressNotifications<W> {
     @GuardedBy("this")
     private long requests;
 
-    /** A lower bound for the number of progress requests that the member had handled at its last notification. */
+    /** A lower bound on how many progress requests the member had handled when it sent its last notification. */
     @GuardedBy("this")
     private long handled;
 
@@ -98,9 +98,11 @@ final class ProgressNotifications<W> {
     }
 
     /**
-     * Returns the highest revision that is known to follow {@code revision} without a restore in between, or
-     * {@code revision} itself. A restore ends every stream to a member, so all revisions on one stream belong to the
-     * same history. A stream to a proxy can outlive a restore, but is never trusted.
+     * Returns the highest revision up to which this stream proves that the cluster was not restored after
+     * {@code revision}. Returns {@code revision} itself if there is no such proof.
+     *
+     * <p>A restore ends every stream to a member, so all revisions seen on one stream belong to the same history. A
+     * stream to a proxy can outlive a restore, but those streams are never trusted.
      */
     synchronized long sameHistoryUntil(long revision) {
         return isTrusted && firstRevision <= revision ? Math.max(revision, highestRevision) : revision;
@@ -118,15 +120,15 @@ final class ProgressNotifications<W> {
 
     /**
      * Returns whether to send a progress request for all watches now, and if so counts it. Returns false until the
-     * member has created a watch, because {@link #onNotification} takes an earlier notification as the sign of a buggy
-     * etcd release.
+     * member has created a watch, because {@link #onNotification} treats a notification before that point as a sign of
+     * a buggy etcd release.
      */
     synchronized boolean request() {
         isNextForAll = true;
         return count();
     }
 
-    /** Does the same as {@link #request()} for one watch, which waits for a revision. */
+    /** Like {@link #request()}, but on behalf of a single watch that is waiting to reach {@code revision}. */
     synchronized boolean request(W watch, long revision) {
         WatchProgress progress = watches.get(watch);
         if (progress != null) {
@@ -154,9 +156,9 @@ final class ProgressNotifications<W> {
      * Returns the watches that a notification advances: they have received all changes up to {@code revision}.
      *
      * <p>In etcd releases before 3.4.25 and 3.5.8, a notification can overtake earlier changes (etcd issue 15220). Only
-     * those releases also answer a request while the stream has no watch. So each stream begins with such a request,
-     * which is not counted. If a notification arrives before the first {@code created}, no notification of this stream
-     * is trusted.
+     * those releases also answer a request while the stream has no watch. To detect them, each stream sends one
+     * uncounted progress request before its first watch. If a notification arrives before the first {@code created}, no
+     * notification on this stream is trusted.
      */
     synchronized List<W> onNotification(long revision, MemberVersion version) {
         isTrusted &= hasCreated;
@@ -187,10 +189,10 @@ final class ProgressNotifications<W> {
     }
 
     /**
-     * Returns the watches that block the notifications of this stream. etcd sends no notification while any watch has a
-     * start revision above the store's revision. Without new writes, that can last for ever.
+     * Returns the watches that block progress notifications on this stream. etcd sends no notification while any watch
+     * has a start revision above the store's revision. Without new writes, that can last indefinitely.
      *
-     * @param request the number of a progress request that should have been answered by now
+     * @param request the sequence number of a progress request that should have been answered by now
      */
     synchronized List<W> blockers(long request) {
         List<W> blockers = new ArrayList<>();

@@ -17,15 +17,17 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * Finds out whether a client's watches go through {@code etcd grpc-proxy}, and whether a watch starts at a compacted
- * revision and so must not be sent to that proxy (V1.3). The proxy would merge other clients' watches with one that
- * starts at such a revision, and end them all or leave them silent (seen on 3.6.17; etcd issue 10650 reports the
- * silence). Thread-safe.
+ * Detects whether a client's watches go through {@code etcd grpc-proxy}, and checks their start revisions if they do
+ * (V1.3). Thread-safe.
+ *
+ * <p>A watch that starts at a compacted revision must not be sent to the proxy. The proxy would merge other clients'
+ * watches with it, and then cancel them all or leave them silent (seen on 3.6.17; etcd issue 10650 reports the
+ * silence).
  */
 final class ProxyCheck {
     /**
-     * All watch ids that the client chooses are above this value. A proxy ignores the requested id and numbers watches
-     * from 0, so a lower id in a response reveals a proxy.
+     * All watch IDs that the client chooses are above this value. A proxy ignores the requested ID and numbers watches
+     * from 0, so a lower ID in a response reveals a proxy.
      */
     static final long FIRST_ID = 1L << 32;
 
@@ -49,7 +51,7 @@ final class ProxyCheck {
     }
 
     /**
-     * Detects a proxy from a {@code created} response: a proxy chooses low ids, and its refusals have no cluster id.
+     * Detects a proxy from a {@code created} response: a proxy chooses low IDs, and its rejections have no cluster ID.
      */
     void onResponse(URI endpoint, WatchResponse created) {
         boolean isProxy = created.isCanceled() ? created.header().clusterId().equals("0") : created.id() < FIRST_ID;

@@ -18,7 +18,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** The mirror that users get. If the application forgets to close a mirror without listeners, the client closes it. */
+/**
+ * The application's handle to a mirror. If the application forgets to close a mirror without listeners, the client
+ * closes it.
+ */
 final class RangeMirror implements Mirror {
     private final MirrorWatch watch;
     private final MirrorStore store;
@@ -82,8 +85,8 @@ final class RangeMirror implements Mirror {
     }
 
     /**
-     * Keeps the client from closing this mirror as forgotten. An application that has added a listener still uses the
-     * mirror, even if it keeps no reference to it.
+     * Disables leak detection, which would close this mirror once it is unreachable. An application that has added a
+     * listener is still using the mirror, even if it keeps no reference to it.
      */
     private void markInUse() {
         try {

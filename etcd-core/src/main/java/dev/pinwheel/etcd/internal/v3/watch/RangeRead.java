@@ -5,8 +5,8 @@ import dev.pinwheel.etcd.v3.kv.KeyValue;
 import java.util.List;
 
 /**
- * What a read of a watched range has found.
+ * The result of reading a watched range.
  *
- * @param entries all entries at one revision; empty if only the revision was asked for
+ * @param entries all entries at one revision; empty if only the revision was requested
  */
 public record RangeRead(List<KeyValue> entries, WatchPosition position) {}

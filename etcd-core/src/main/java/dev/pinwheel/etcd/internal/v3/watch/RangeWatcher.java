@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.Iterator;
 import java.util.Optional;
 
-/** The watcher that users of the v3 API get. If the application forgets to close it, the client does. */
+/** The application's handle to a blocking v3 watch. If the application forgets to close it, the client does. */
 final class RangeWatcher implements Watcher {
     private final BlockingWatcher<WatchEvent> events;
     private final UnclosedResources.Tracking tracking;
@@ -43,7 +43,7 @@ final class RangeWatcher implements Watcher {
         return events.position();
     }
 
-    /** Returns an iterator that keeps this watcher reachable, so that the client does not close it as forgotten. */
+    /** Returns an iterator that keeps this watcher reachable, so that leak detection does not close it. */
     @Override
     public Iterator<WatchEvent> iterator() {
         Iterator<WatchEvent> all = events.iterator();

@@ -13,9 +13,10 @@ import org.jspecify.annotations.Nullable;
  * Decides whether the cluster still has the history that the watches have seen (V4.4). Has no I/O or clock.
  * Thread-safe.
  *
- * <p>A cluster that was restored, or has started again empty, keeps its id and soon passes its old revision. So the
- * client remembers the newest entry that a watch has received. For each new stream, {@link HistoryCheck} reads that
- * entry's key again at the entry's revision. If the read finds something else, the history is lost.
+ * <p>A cluster that was restored from a backup, or restarted without its data, keeps its ID and soon passes its old
+ * revision. To detect this, the client remembers the newest entry that a watch has received. For each new stream,
+ * {@link HistoryCheck} reads that entry's key again at the entry's revision. If the read does not return the same
+ * entry, the history is lost.
  */
 final class RestoreDetector {
     private final Runnable whenLost;
@@ -24,7 +25,7 @@ final class RestoreDetector {
     private @Nullable Sample newest;
 
     /**
-     * The newest entry at the time when the latest stream began. Its check follows when the check of {@link #pendingCheck}
+     * The value of {@link #newest} when the latest stream was opened. It is checked next, after {@link #pendingCheck}
      * has passed.
      */
     @GuardedBy("this")
@@ -50,13 +51,16 @@ final class RestoreDetector {
     /**
      * Creates a detector that has seen no entry.
      *
-     * @param whenLost runs after {@link #losses()} has grown, without the lock
+     * @param whenLost runs outside the lock each time {@link #losses()} increases
      */
     RestoreDetector(Runnable whenLost) {
         this.whenLost = whenLost;
     }
 
-    /** Returns how often the history was lost. A watch has a gap if that number has grown since its start. */
+    /**
+     * Returns how many times the history has been lost. A watch has a gap if this count has increased since the watch
+     * started.
+     */
     synchronized int losses() {
         return losses;
     }
@@ -79,7 +83,7 @@ final class RestoreDetector {
     }
 
     /**
-     * Returns an entry of the event that is certain to be in etcd's history at the entry's {@code modRevision}. A put
+     * Returns an entry from the event that is certain to be in etcd's history at the entry's {@code modRevision}. A put
      * qualifies only if it is the last change of its revision, because the same transaction could delete the key again.
      */
     private static Optional<KeyValue> storedEntry(WatchEvent event, boolean hasDeletes) {
@@ -113,7 +117,10 @@ final class RestoreDetector {
         return Optional.ofNullable(pendingCheck);
     }
 
-    /** Ends the check of an entry without reporting a restore: etcd has the entry, or has compacted its revision. */
+    /**
+     * Completes an entry's check without reporting a restore. Called when etcd still has the entry, or has compacted
+     * its revision.
+     */
     synchronized void accept(Sample sample) {
         if (sample.equals(pendingCheck)) {
             pendingCheck = sample.equals(beforeLastStream) ? null : beforeLastStream;
@@ -121,7 +128,7 @@ final class RestoreDetector {
     }
 
     /**
-     * Reports the history as lost, because the cluster lacks the entry. Reports nothing if the cluster id has changed.
+     * Reports the history as lost, because the cluster lacks the entry. Reports nothing if the cluster ID has changed.
      */
     void onMissing(Sample sample, WatchPosition present) {
         if (countLoss(sample, present)) {
@@ -135,16 +142,16 @@ final class RestoreDetector {
         }
         forget();
         if (WatchState.differ(sample.clusterId(), present.clusterId())) {
-            return false; // Each watch detects a changed cluster id by itself.
+            return false; // Each watch detects a changed cluster ID on its own.
         }
         losses++;
         return true;
     }
 
     /**
-     * Treats the entry that needs checking as missing if {@code present} has a lower revision or another cluster id. A
-     * watch has to report this, because {@link HistoryCheck} cannot tell whether a lower revision means a restored
-     * cluster or a lagging member.
+     * Treats {@link #pendingCheck} as missing if {@code present} has a lower revision or a different cluster ID. Called
+     * by a watch that has confirmed a gap, because {@link HistoryCheck} cannot tell whether a lower revision means a
+     * restored cluster or a lagging member.
      */
     void onWentBack(WatchPosition present) {
         pendingCheck()
@@ -153,7 +160,7 @@ final class RestoreDetector {
                 .ifPresent(sample -> onMissing(sample, present));
     }
 
-    /** Forgets all entries, because no read can check them or no watch relies on them. */
+    /** Forgets all entries. Called when they can no longer be checked, or when no watch relies on them. */
     synchronized void forget() {
         newest = null;
         beforeLastStream = null;

@@ -7,13 +7,12 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the revision of the store. Watches that ask at the same time, such as after a failover, share a read.
- * Thread-safe.
+ * Reads the cluster's revision. Concurrent requests, which are common after a failover, share one read. Thread-safe.
  */
 final class RevisionReads {
     private final AtomicReference<@Nullable CompletableFuture<RangeRead>> running = new AtomicReference<>();
 
-    /** Starts a read, or waits for the one that is running. */
+    /** Starts a read, or joins the one in flight. */
     CompletableFuture<RangeRead> start(RangeReader reader) {
         CompletableFuture<RangeRead> mine = new CompletableFuture<>();
         CompletableFuture<RangeRead> shared = running.compareAndExchange(null, mine);
@@ -21,7 +20,7 @@ final class RevisionReads {
             return shared.exceptionallyCompose(failure -> afterFailure(failure, reader));
         }
         Futures.whenDone(CompletableFuture.completedFuture(false).thenCompose(reader::start), (found, failure) -> {
-            // This must also run if reader.start has thrown. Otherwise later reads would wait for ever.
+            // Clear the shared read even if reader.start threw, or later reads would wait forever.
             running.set(null);
             Futures.complete(mine, found, failure);
         });
@@ -29,8 +28,8 @@ final class RevisionReads {
     }
 
     /**
-     * Retries a refused shared read with this watch's own range. The shared read has used another watch's range, which
-     * the user may have no permission to read.
+     * If etcd rejected the shared read, retries with this watch's own range. The shared read used another watch's
+     * range, which the user may not have permission to read.
      */
     private static CompletableFuture<RangeRead> afterFailure(Throwable failure, RangeReader reader) {
         return failure instanceof RefusedException ? reader.start(false) : CompletableFuture.failedFuture(failure);

@@ -8,7 +8,7 @@ import dev.pinwheel.etcd.v3.watch.WatchOptions;
  * Thread-safe.
  */
 class ServerWatch {
-    /** A member sends the changes of at most this many revisions in one response. */
+    /** The maximum number of revisions that a member includes in one watch response. */
     private static final int MAX_REVISIONS_PER_RESPONSE = 1000;
 
     private final Watch watch;
@@ -23,10 +23,10 @@ class ServerWatch {
     /**
      * Creates a watch that has not been requested yet.
      *
-     * @param options say which changes the member should send
-     * @param id the watch id to ask for
+     * @param options determine which changes the member should send
+     * @param id the watch ID to request
      * @param next the first revision whose changes the watch needs
-     * @param allowsFragments whether the member should split long responses into fragments
+     * @param allowsFragments whether the member should split large responses into fragments
      */
     ServerWatch(Watch watch, WatchOptions options, long id, long next, RequestMode mode, boolean allowsFragments) {
         this.watch = watch;
@@ -43,7 +43,7 @@ class ServerWatch {
         return isEarly ? Math.max(1, next - 1) : next;
     }
 
-    /** The watch that gets the changes. */
+    /** Returns the client-side watch that receives the changes. */
     Watch watch() {
         return watch;
     }
@@ -84,7 +84,7 @@ class ServerWatch {
                 start());
     }
 
-    /** Returns whether the member leaves out puts or deletions. */
+    /** Returns whether the member filters out puts or deletions. */
     boolean isFiltered() {
         return !options.hasPuts() || !options.hasDeletes();
     }
@@ -93,22 +93,22 @@ class ServerWatch {
         return allowsFragments;
     }
 
-    /** Returns the first revision that the request has asked for. */
+    /** Returns the revision at which the member starts the watch, provided that {@link #hasKnownStart()} is true. */
     long start() {
         return start(next, isEarly);
     }
 
     /**
-     * Returns whether a response may have been cut off at {@link #MAX_REVISIONS_PER_RESPONSE} revisions, so that changes
-     * up to {@code revision} are still to come.
+     * Returns whether a response may have been truncated at {@link #MAX_REVISIONS_PER_RESPONSE} revisions, so that
+     * changes up to {@code revision} are still to come.
      */
     boolean mayHaveMore(long lastChange, long revision) {
         return lastChange >= next && lastChange < revision && revision - start() >= MAX_REVISIONS_PER_RESPONSE;
     }
 
     /**
-     * Sets the watch id under which responses arrive. The id changes if a proxy chooses its own, or if this watch
-     * begins to share the responses of an equal watch.
+     * Sets the watch ID under which responses arrive. The ID changes if a proxy chooses its own, or if this watch is
+     * merged with an identical one.
      */
     void changeId(long withId) {
         id = withId;

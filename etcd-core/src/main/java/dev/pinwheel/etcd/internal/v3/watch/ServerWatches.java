@@ -11,12 +11,11 @@ import java.util.Map;
 import java.util.Queue;
 
 /**
- * Tracks whether each watch of a stream is waiting to be requested, is requested, or is created.
+ * Tracks each of a stream's watches through three stages: waiting, requested and created. Thread-safe.
  *
- * <p>etcd responds in the order of the requests, with the ids that the client has chosen. {@code etcd grpc-proxy}
- * chooses ids itself, and responds in any order. So the client waits for the first response before it sends more
- * requests. If that response has a different id than the client has chosen, the client goes on sending one request at a
- * time. Thread-safe.
+ * <p>etcd responds to create requests in order, with the IDs that the client chose. {@code etcd grpc-proxy} assigns its
+ * own IDs and responds in any order, so its responses cannot be matched to concurrent requests. The client therefore
+ * sends one request at a time until a response echoes the requested ID.
  */
 final class ServerWatches {
     private final ProgressNotifications<Long> notifications;
@@ -25,7 +24,7 @@ final class ServerWatches {
     @GuardedBy("this")
     private final Queue<ServerWatch> waiting = new ArrayDeque<>();
 
-    /** The watches that wait for their {@code created} response, by requested id, in the order of the requests. */
+    /** The watches awaiting their {@code created} response, keyed by requested ID, in request order. */
     @GuardedBy("this")
     private final Map<Long, ServerWatch> requested = new LinkedHashMap<>();
 
@@ -42,9 +41,9 @@ final class ServerWatches {
     }
 
     /**
-     * Starts without watches, and keeps {@code notifications} informed of the watches that the member creates.
+     * Creates an empty tracker that keeps {@code notifications} informed of the watches that the member creates.
      *
-     * @param created gets the watches that the member has created
+     * @param created receives the watches that the member has created
      */
     ServerWatches(ProgressNotifications<Long> notifications, WatchGroups created) {
         this.notifications = notifications;
@@ -58,7 +57,8 @@ final class ServerWatches {
     /** Returns the watches that the member should create now. */
     synchronized List<ServerWatch> next() {
         if (isPingPending) {
-            return List.of(); // Wait for the ping's response, which looks like the refusal of a watch.
+            // Create no watches while a ping is outstanding: its response is indistinguishable from a rejected watch.
+            return List.of();
         }
         List<ServerWatch> next = new ArrayList<>();
         while ((server == Server.ETCD || requested.isEmpty()) && isAnyWaiting()) {
@@ -69,7 +69,10 @@ final class ServerWatches {
         return next;
     }
 
-    /** Returns whether a watch waits to be requested. Drops cancelled watches only from the head, to stay cheap. */
+    /**
+     * Returns whether any watch is waiting to be requested. Removes cancelled watches only from the head of the queue,
+     * to avoid scanning all of it.
+     */
     @GuardedBy("this")
     private boolean isAnyWaiting() {
         while (!waiting.isEmpty() && waiting.element().isCancelled()) {
@@ -92,7 +95,10 @@ final class ServerWatches {
         return isNeeded;
     }
 
-    /** Marks the pending ping as answered. Returns false if there is none, so that the response belongs to a watch. */
+    /**
+     * Marks the pending ping as answered. Returns false if there is none, in which case the response belongs to a
+     * watch.
+     */
     synchronized boolean endPing() {
         boolean wasPending = isPingPending;
         isPingPending = false;
@@ -100,8 +106,8 @@ final class ServerWatches {
     }
 
     /**
-     * Records a {@code created} response, and returns its watch. A refusal with an unknown id is for the oldest
-     * request.
+     * Records a {@code created} response, and returns its watch. A rejection with an unknown ID is attributed to the
+     * oldest request.
      */
     synchronized ServerWatch onCreated(WatchResponse response) throws MalformedMessageException {
         long id = response.id();

@@ -21,8 +21,8 @@ final class SortedEntries extends AbstractList<KeyValue> implements RandomAccess
 
     static final SortedEntries NONE = new SortedEntries(new KeyValue[0][]);
 
-    private final KeyValue[][] blocks; // None of them is empty.
-    private final int[] starts; // The index of the first entry of each block, and the number of all entries.
+    private final KeyValue[][] blocks; // No block is empty.
+    private final int[] starts; // The index of each block's first entry, followed by the total entry count.
 
     private SortedEntries(KeyValue[][] blocks) {
         this.blocks = blocks;
@@ -82,7 +82,7 @@ final class SortedEntries extends AbstractList<KeyValue> implements RandomAccess
         return starts[block] + (at < 0 ? -at - 1 : at);
     }
 
-    /** Returns a copy to which these puts and deletions are applied. */
+    /** Returns a copy with these puts and deletions applied. */
     SortedEntries after(List<WatchEvent> changes) {
         List<KeyValue[]> changed = new ArrayList<>(Arrays.asList(blocks));
         for (WatchEvent change : changes) {
@@ -133,12 +133,12 @@ final class SortedEntries extends AbstractList<KeyValue> implements RandomAccess
         }
     }
 
-    /** Returns the changes that lead from earlier entries to these, the removals first. */
+    /** Returns the changes that turn {@code earlier} into this list, with removals first. */
     List<KeyChange> changesSince(SortedEntries earlier) {
         return Difference.between(earlier.blocks, blocks);
     }
 
-    /** The index of the block that has the key, or would have it. */
+    /** Returns the index of the block that contains the key, or into which it would be inserted. */
     private static int blockOf(List<KeyValue[]> blocks, Bytes key) {
         int low = 0;
         int high = blocks.size() - 1;

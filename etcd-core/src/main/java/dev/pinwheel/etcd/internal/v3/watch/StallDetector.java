@@ -6,18 +6,15 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when a mirror reloads its range, because reads show changes that its watch does not deliver (V5.5). A reload
- * reads the whole range, so the wait doubles with each reload, until the watch delivers a change again. Has no I/O or
- * clock. Thread-safe.
+ * Decides when a stalled mirror should reload its range. A mirror is stalled if reads show changes that its watch does
+ * not deliver (V5.5). A reload reads the whole range, so the timeout doubles with each reload, until the watch delivers
+ * a change again. Has no I/O or clock. Thread-safe.
  */
 final class StallDetector {
     private static final long INITIAL_TIMEOUT = Duration.ofSeconds(30).toNanos();
     private static final long MAX_TIMEOUT = Duration.ofMinutes(8).toNanos();
 
-    /**
-     * The interval between two reads adds at most this much to the duration of a stall. A longer interval means an
-     * outage, not a stalled watch.
-     */
+    /** Caps the stall time counted between two reads, so that an outage is not mistaken for a stalled watch. */
     private static final long MAX_STEP = Duration.ofSeconds(5).toNanos();
 
     @GuardedBy("this")
@@ -32,7 +29,7 @@ final class StallDetector {
     @GuardedBy("this")
     private long timeout = INITIAL_TIMEOUT;
 
-    /** Records that a read has found the mirror outdated. Returns whether to load the range again. */
+    /** Records that a read found the mirror out of date. Returns whether to reload the range. */
     synchronized boolean shouldReload(MirrorStore.State outdated, long now) {
         if (outdated.position().equals(position)) {
             stalledNanos += Math.min(now - lastRead, MAX_STEP);

@@ -9,13 +9,14 @@ import dev.pinwheel.etcd.internal.failover.Targets;
 import dev.pinwheel.etcd.internal.v3.GrpcStream;
 import java.net.URI;
 
-/** Makes the exceptions with which a watch ends. */
+/** Creates the exceptions that end a watch. */
 final class WatchExceptions {
     private WatchExceptions() {}
 
     /**
-     * Returns whether a failure ends the watch. Internal errors do, and so do all refusals but two. A refusal for an
-     * unknown reason may come from a restarting proxy. A compaction during a paged read fails only that read.
+     * Returns whether a failure is permanent, and so ends the watch. Internal errors and rejections are permanent, with
+     * two exceptions: {@code OTHER} may come from a restarting proxy, and {@code COMPACTED} fails only the paged read
+     * that the compaction interrupted.
      */
     static boolean isFinal(RuntimeException failure) {
         return isInternalError(failure)
@@ -24,7 +25,7 @@ final class WatchExceptions {
                         && refused.reason() != RefusedException.Reason.COMPACTED);
     }
 
-    /** Returns whether work has ended because the client's own code threw. */
+    /** Returns whether the failure was caused by an unexpected exception in the client's own code. */
     static boolean isInternalError(RuntimeException failure) {
         return failure instanceof CallCancelledException && failure.getCause() != null;
     }

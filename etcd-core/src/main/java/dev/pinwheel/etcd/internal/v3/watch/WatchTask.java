@@ -15,7 +15,7 @@ sealed interface WatchTask {
         boolean withEntries();
     }
 
-    /** Find out where the watch begins. */
+    /** Read the revision at which the watch starts. */
     record Begin(boolean withEntries) implements Read {}
 
     /**
@@ -32,7 +32,7 @@ sealed interface WatchTask {
     }
 
     /**
-     * Find out where the watch goes on after it has lost changes.
+     * Read the revision at which to resume after a gap.
      *
      * @param from the first revision whose changes may be lost
      */
@@ -54,8 +54,8 @@ sealed interface WatchTask {
     /**
      * Receive changes from a member.
      *
-     * @param isVerified whether the cluster is known to have reached the revision of the watch
-     * @param toSkip how many changes of the first revision were delivered before, by another stream
+     * @param isVerified whether the cluster is known to have reached the watch's revision
+     * @param toSkip how many changes of the first revision an earlier stream has already delivered
      * @param held the last change of a fragment, held back until the next fragment shows whether its revision is
      *     complete
      */
@@ -67,7 +67,7 @@ sealed interface WatchTask {
     /**
      * End the watch with an exception, because changes may be lost.
      *
-     * @param position where another watch continues after the gap
+     * @param position where a new watch can resume after the gap
      */
     record ReportGap(long from, GapReason reason, WatchPosition position) implements WatchTask {}
 }

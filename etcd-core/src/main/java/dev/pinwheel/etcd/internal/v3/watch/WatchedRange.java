@@ -6,10 +6,10 @@ import dev.pinwheel.etcd.v3.kv.KeyRange;
 import java.util.Optional;
 
 /**
- * What a watch has to know about its range.
+ * The key range of a watch, together with its namespace and reader.
  *
  * @param keys the range without the namespace
- * @param hidden keys whose changes are left out
+ * @param hidden keys whose changes are not delivered
  * @param isInternal whether the client mirrors the range for its own use, and reopens that mirror if it fails
  */
 public record WatchedRange(
@@ -22,7 +22,7 @@ public record WatchedRange(
         }
     }
 
-    /** Returns a copy whose mirror is not reported to the application when it ends. */
+    /** Returns a copy marked as internal, so that the application is not notified when a mirror of it ends. */
     public WatchedRange asInternal() {
         return new WatchedRange(keys, namespace, reader, hidden, true);
     }
