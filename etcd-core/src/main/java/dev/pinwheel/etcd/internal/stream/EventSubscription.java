@@ -38,7 +38,8 @@ final class EventSubscription<E> implements Flow.Subscription, Source.Listener<E
         if (more > 0) {
             fetch(demand.more(more));
         } else {
-            endWith(new IllegalArgumentException("the number of requested events must be positive (Reactive Streams rule 3.9): " + more));
+            endWith(new IllegalArgumentException(
+                    "the number of requested events must be positive (Reactive Streams rule 3.9): " + more));
         }
     }
 

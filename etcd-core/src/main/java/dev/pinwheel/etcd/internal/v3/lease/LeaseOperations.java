@@ -76,7 +76,8 @@ public final class LeaseOperations {
         return requestRevoke(id)
                 .then(first -> first == RevokeResult.REVOKED
                         ? Steps.done(true)
-                        : confirmMissing(id, first).map(second -> second != RevokeResult.MISSING || first != RevokeResult.MISSING));
+                        : confirmMissing(id, first)
+                                .map(second -> second != RevokeResult.MISSING || first != RevokeResult.MISSING));
     }
 
     /** etcd's response to a revoke request. */
@@ -137,15 +138,12 @@ public final class LeaseOperations {
 
     public static ApiCall<List<Long>> list() {
         return GrpcCalls.of(
-                V3Names.LEASE_RPC_LEASES,
-                LeaseMessages.list(),
-                CallKind.READ,
-                "list leases",
-                LeaseMessages::ids);
+                V3Names.LEASE_RPC_LEASES, LeaseMessages.list(), CallKind.READ, "list leases", LeaseMessages::ids);
     }
 
     public static RefusedException missing(long id) {
-        return new RefusedException(Reason.LEASE_NOT_FOUND, name(id) + " not found: it expired, was revoked, or never existed");
+        return new RefusedException(
+                Reason.LEASE_NOT_FOUND, name(id) + " not found: it expired, was revoked, or never existed");
     }
 
     /** Returns the name of a lease for messages, with its ID as etcdctl shows it. */

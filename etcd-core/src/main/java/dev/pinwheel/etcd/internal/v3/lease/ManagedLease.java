@@ -327,8 +327,7 @@ public final class ManagedLease {
     private void loseUnanswered() {
         String reason;
         synchronized (this) {
-            reason = refusal.orElse(
-                    "no renewal has succeeded for " + Durations.text(timing.silence()));
+            reason = refusal.orElse("no renewal has succeeded for " + Durations.text(timing.silence()));
         }
         lose(reason);
     }

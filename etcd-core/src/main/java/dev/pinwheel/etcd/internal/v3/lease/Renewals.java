@@ -113,8 +113,9 @@ final class Renewals {
         void open(URI endpoint) {
             ByteArrayOutputStream messages = new ByteArrayOutputStream();
             unanswered.keySet().forEach(id -> messages.writeBytes(LeaseMessages.renew(id)));
-            Request request =
-                    GrpcCalls.stream(V3Names.LEASE_RPC_KEEP_ALIVE, "renewal of " + unanswered.size() + (unanswered.size() == 1 ? " lease" : " leases"));
+            Request request = GrpcCalls.stream(
+                    V3Names.LEASE_RPC_KEEP_ALIVE,
+                    "renewal of " + unanswered.size() + (unanswered.size() == 1 ? " lease" : " leases"));
             try {
                 GrpcStream opened = streams.open(endpoint, request, this);
                 stream = opened;

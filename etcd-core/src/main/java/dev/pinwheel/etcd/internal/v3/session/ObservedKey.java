@@ -151,7 +151,8 @@ final class ObservedKey {
         if (answer.entry().equals(state.seen())) {
             throw new IllegalStateException("the server reported that the key had changed, but returned it unchanged");
         }
-        updateState((answer.isRepeated() ? state.perhapsWritten(put.valueBytes()) : state).found(answer.entry()), answer);
+        updateState(
+                (answer.isRepeated() ? state.perhapsWritten(put.valueBytes()) : state).found(answer.entry()), answer);
         return state.has(put.valueBytes());
     }
 

@@ -37,7 +37,10 @@ final class RegistrationRules implements KeyRules {
         switch (finding) {
             case CURRENT -> onCurrent();
             case MISSING -> reportLoss(finding, "the key was deleted" + WILL_REWRITE);
-            case OUTDATED -> reportLoss(finding, "the key reverted to an older value, possibly because a backup was restored" + WILL_REWRITE);
+            case OUTDATED ->
+                reportLoss(
+                        finding,
+                        "the key reverted to an older value, possibly because a backup was restored" + WILL_REWRITE);
             case TAKEN ->
                 reportLoss(finding, "another process overwrote the key. The client will rewrite it once it is deleted");
         }

@@ -66,9 +66,7 @@ final class Backlog {
     boolean isFull() {
         long own = bytes.get();
         long total = totalBytes.total();
-        return own > MAX_BYTES
-                || (own > LARGE && total > MAX_TOTAL_BYTES / 2)
-                || (own > 0 && total > MAX_TOTAL_BYTES);
+        return own > MAX_BYTES || (own > LARGE && total > MAX_TOTAL_BYTES / 2) || (own > 0 && total > MAX_TOTAL_BYTES);
     }
 
     /**
@@ -176,8 +174,6 @@ final class Backlog {
     }
 
     static long sizeOf(KeyValue entry) {
-        return OVERHEAD_BYTES
-                + entry.keyBytes().length()
-                + entry.valueBytes().length();
+        return OVERHEAD_BYTES + entry.keyBytes().length() + entry.valueBytes().length();
     }
 }

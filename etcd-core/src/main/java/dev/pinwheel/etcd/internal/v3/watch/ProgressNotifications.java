@@ -179,7 +179,9 @@ final class ProgressNotifications<W> {
         List<W> confirmed = new ArrayList<>();
         candidates.forEach((watch, progress) -> {
             // The member holds back a watch's changes until it has sent the "created" response.
-            if (progress.createdAt != NOT_CREATED && handled > progress.requestsBefore && revision > progress.reported) {
+            if (progress.createdAt != NOT_CREATED
+                    && handled > progress.requestsBefore
+                    && revision > progress.reported) {
                 progress.reported = revision;
                 confirmed.add(watch);
             }

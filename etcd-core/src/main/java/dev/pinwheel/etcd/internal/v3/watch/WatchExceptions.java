@@ -43,8 +43,8 @@ final class WatchExceptions {
     }
 
     static GrpcStream.End tooLarge(WatchedRange range, URI target, int bodyLimit) {
-        String message = "watch on " + range + " failed because a change is longer than the body limit of "
-                + bodyLimit + " bytes. Increase bodyLimit in the builder, then resume from the last position";
+        String message = "watch on " + range + " failed because a change is longer than the body limit of " + bodyLimit
+                + " bytes. Increase bodyLimit in the builder, then resume from the last position";
         return new GrpcStream.End(
                 GrpcStream.End.Kind.REFUSED,
                 () -> new InvalidResponseException(
@@ -54,8 +54,7 @@ final class WatchExceptions {
     static RuntimeException gap(WatchedRange range, WatchTask.ReportGap gap) {
         long to = gap.position().revision();
         String lost = switch (gap.reason()) {
-            case HISTORY_CLEARED ->
-                "revisions " + gap.from() + " to " + to + " because etcd compacted its history";
+            case HISTORY_CLEARED -> "revisions " + gap.from() + " to " + to + " because etcd compacted its history";
             case OTHER_CLUSTER ->
                 "changes starting at revision " + gap.from() + " because a different cluster responded (ID "
                         + gap.position().clusterId() + ", revision " + to + ")";
