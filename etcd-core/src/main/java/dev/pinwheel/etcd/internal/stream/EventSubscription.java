@@ -11,7 +11,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The events of one subscriber. Signals come one at a time, on the executor for callbacks. */
+/** Connects one subscriber to its {@link Source}. Signals are delivered serially on the callback executor. */
 final class EventSubscription<E> implements Flow.Subscription, Source.Listener<E> {
     private final Source source;
     private final Demand demand = new Demand();
@@ -29,7 +29,7 @@ final class EventSubscription<E> implements Flow.Subscription, Source.Listener<E
     }
 
     void start() {
-        signals.execute(() -> tell(to -> to.onSubscribe(this)));
+        signals.execute(() -> signalSubscriber(to -> to.onSubscribe(this)));
         Futures.guard(source::start, this::endWith);
     }
 
@@ -38,7 +38,8 @@ final class EventSubscription<E> implements Flow.Subscription, Source.Listener<E
         if (more > 0) {
             fetch(demand.more(more));
         } else {
-            endWith(new IllegalArgumentException("request(" + more + "); ask for at least one event (§3.9)"));
+            endWith(new IllegalArgumentException(
+                    "the number of requested events must be positive (Reactive Streams rule 3.9): " + more));
         }
     }
 
@@ -51,7 +52,7 @@ final class EventSubscription<E> implements Flow.Subscription, Source.Listener<E
     @Override
     public void event(E event) {
         signals.execute(() -> {
-            if (tell(to -> to.onNext(event))) {
+            if (signalSubscriber(to -> to.onNext(event))) {
                 fetch(demand.handledOne());
             }
         });
@@ -77,7 +78,7 @@ final class EventSubscription<E> implements Flow.Subscription, Source.Listener<E
         signals.execute(() -> end(to -> to.onError(reason)));
     }
 
-    /** A step of the subscription itself has thrown, and not the subscriber. */
+    /** Handles an exception thrown by the subscription's own code, rather than by the subscriber. */
     private void onInternalError(Throwable cause) {
         if (subscriber.get() == null) {
             Futures.log(cause);
@@ -94,16 +95,18 @@ final class EventSubscription<E> implements Flow.Subscription, Source.Listener<E
         }
     }
 
-    /** Returns whether the subscription goes on. */
-    private boolean tell(Consumer<Flow.Subscriber<? super E>> signal) {
-        Flow.Subscriber<? super E> told = subscriber.get();
-        if (told != null) {
-            Futures.guard(() -> signal.accept(told), this::subscriberThrew);
+    /**
+     * Sends a signal to the subscriber, if it is still subscribed. Returns whether the subscription is still active.
+     */
+    private boolean signalSubscriber(Consumer<Flow.Subscriber<? super E>> signal) {
+        Flow.Subscriber<? super E> current = subscriber.get();
+        if (current != null) {
+            Futures.guard(() -> signal.accept(current), this::subscriberThrew);
         }
         return subscriber.get() != null;
     }
 
-    /** Cancels the subscription, as the rules of reactive streams say (§2.13). */
+    /** Cancels the subscription, as Reactive Streams rule 2.13 requires, and reports the exception as uncaught. */
     private void subscriberThrew(Throwable thrown) {
         cancel();
         Thread thread = Thread.currentThread();

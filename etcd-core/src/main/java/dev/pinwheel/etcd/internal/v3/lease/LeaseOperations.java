@@ -19,19 +19,19 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Builds the calls of etcd's service {@code Lease}. It starts none of them. */
+/** Builds calls to etcd's {@code Lease} service, without starting them. */
 public final class LeaseOperations {
-    /** The name of a grant in messages. */
-    static final String GRANT = "the grant of a lease";
+    /** How log and exception messages refer to a grant. */
+    static final String GRANT = "lease grant";
 
     private LeaseOperations() {}
 
-    /** Returns a random lease id. The client chooses the ids itself, so that it can safely repeat a grant. */
+    /** Returns a random lease ID. The client chooses the IDs itself, so that it can safely retry a grant. */
     static long newId(ClientRuntime runtime) {
         return runtime.randomId() & Long.MAX_VALUE;
     }
 
-    /** Returns the call that grants a lease. It can be repeated, because the client chooses the id. */
+    /** Returns the call that grants a lease. It is safe to retry, because the client chooses the ID. */
     static ApiCall<Renewal> grant(long id, Duration ttl, Object subject) {
         return GrpcCalls.of(
                 V3Names.LEASE_RPC_GRANT,
@@ -41,7 +41,7 @@ public final class LeaseOperations {
                 LeaseMessages::granted);
     }
 
-    /** Grants a lease with the id that a prepared write refers to. Returns the time to live that etcd has chosen. */
+    /** Grants a lease with an ID that a prepared write already refers to. Returns the TTL that etcd granted. */
     static Steps<Duration> grantForWrite(long id, Duration ttl) {
         ApiCall<Renewal> grant = grant(id, ttl, GRANT);
         ApiCall<Optional<Duration>> granted = new ApiCall<>(grant.request(), (request, response) -> {
@@ -49,7 +49,7 @@ public final class LeaseOperations {
                 return Optional.of(grant.reader().read(request, response).ttl());
             } catch (RefusedException refused) {
                 if (refused.reason() == Reason.ALREADY_EXISTS && response.isRepeated()) {
-                    return Optional.empty(); // An earlier attempt has granted the lease.
+                    return Optional.empty(); // An earlier attempt granted the lease.
                 }
                 throw refused;
             }
@@ -57,9 +57,7 @@ public final class LeaseOperations {
         return granted.then(time -> time.map(Steps::done).orElseGet(() -> readOrGrant(id, ttl)));
     }
 
-    /**
-     * Reads the time to live of a lease that an earlier attempt has granted. Grants the lease again if it has ended.
-     */
+    /** Reads the TTL of a lease that an earlier attempt granted. Grants the lease again if it no longer exists. */
     private static Steps<Duration> readOrGrant(long id, Duration ttl) {
         return times(id).then(found -> Steps.done(found.granted()), failure -> {
             if (Refusals.is(failure, Reason.LEASE_NOT_FOUND)) {
@@ -70,46 +68,47 @@ public final class LeaseOperations {
     }
 
     /**
-     * Revokes a lease, and returns false if it certainly did not exist. etcd's errors carry no cluster id, so "not
-     * found" can come from the wrong cluster (C10). Therefore a read, whose response has the cluster id, confirms that
-     * error.
+     * Revokes a lease, and returns false if it definitely did not exist. A "not found" error could come from the wrong
+     * cluster (C10), because etcd's errors carry no cluster ID. It is therefore confirmed with a read, whose response
+     * does include the ID.
      */
     public static Steps<Boolean> revoke(long id) {
-        return requestEnd(id)
-                .then(first -> first == End.REVOKED
+        return requestRevoke(id)
+                .then(first -> first == RevokeResult.REVOKED
                         ? Steps.done(true)
-                        : confirmEnd(id, first).map(second -> second != End.MISSING || first != End.MISSING));
+                        : confirmMissing(id, first)
+                                .map(second -> second != RevokeResult.MISSING || first != RevokeResult.MISSING));
     }
 
-    /** What etcd has said to a revocation. */
-    private enum End {
+    /** etcd's response to a revoke request. */
+    private enum RevokeResult {
         REVOKED,
         MISSING,
         /** The lease was not found, but an earlier attempt without a response may have revoked it. */
         MISSING_AFTER_DOUBT
     }
 
-    private static Steps<End> confirmEnd(long id, End first) {
+    private static Steps<RevokeResult> confirmMissing(long id, RevokeResult first) {
         return read(id, Namespace.NONE, false)
-                .then(found -> found.isPresent() ? requestEnd(id) : Steps.done(first))
+                .then(found -> found.isPresent() ? requestRevoke(id) : Steps.done(first))
                 .then(Steps::done, failure -> {
-                    throw first == End.MISSING ? failure : WorkFailures.unknown(failure);
+                    throw first == RevokeResult.MISSING ? failure : WorkFailures.unknown(failure);
                 });
     }
 
-    private static ApiCall<End> requestEnd(long id) {
-        ApiCall<End> revoke = GrpcCalls.of(
+    private static ApiCall<RevokeResult> requestRevoke(long id) {
+        ApiCall<RevokeResult> revoke = GrpcCalls.of(
                 V3Names.LEASE_RPC_REVOKE,
                 LeaseMessages.revoke(id),
                 CallKind.RETRY_SAFE_WRITE,
-                "the end of " + name(id),
-                message -> End.REVOKED);
+                "revocation of " + name(id),
+                message -> RevokeResult.REVOKED);
         return new ApiCall<>(revoke.request(), (request, response) -> {
             try {
                 return revoke.reader().read(request, response);
             } catch (RefusedException refused) {
                 if (refused.reason() == Reason.LEASE_NOT_FOUND) {
-                    return response.isRepeated() ? End.MISSING_AFTER_DOUBT : End.MISSING;
+                    return response.isRepeated() ? RevokeResult.MISSING_AFTER_DOUBT : RevokeResult.MISSING;
                 }
                 throw refused;
             }
@@ -133,24 +132,21 @@ public final class LeaseOperations {
                 V3Names.LEASE_RPC_TIME_TO_LIVE,
                 LeaseMessages.timeToLive(id, withKeys),
                 CallKind.READ,
-                "the state of " + name(id),
+                "TTL lookup for " + name(id),
                 message -> LeaseMessages.timeToLive(namespace, message));
     }
 
     public static ApiCall<List<Long>> list() {
         return GrpcCalls.of(
-                V3Names.LEASE_RPC_LEASES,
-                LeaseMessages.list(),
-                CallKind.READ,
-                "the list of leases",
-                LeaseMessages::ids);
+                V3Names.LEASE_RPC_LEASES, LeaseMessages.list(), CallKind.READ, "list leases", LeaseMessages::ids);
     }
 
     public static RefusedException missing(long id) {
-        return new RefusedException(Reason.LEASE_NOT_FOUND, name(id) + " does not exist; it has ended, or never began");
+        return new RefusedException(
+                Reason.LEASE_NOT_FOUND, name(id) + " not found: it expired, was revoked, or never existed");
     }
 
-    /** Returns the name of a lease for messages, with its id as etcdctl shows it. */
+    /** Returns the name of a lease for messages, with its ID as etcdctl shows it. */
     public static String name(long id) {
         return "lease " + Long.toHexString(id);
     }

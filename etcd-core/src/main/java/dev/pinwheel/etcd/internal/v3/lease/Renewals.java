@@ -28,15 +28,14 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the renewals that are due at about the same time together, on a short-lived stream (L2). Thread-safe.
+ * Batches renewals that are due at about the same time onto one short-lived stream (L2). Thread-safe.
  *
- * <p>A stream that stays open would be worse: a member answers its messages one after the other, and ends the stream
- * when it refuses one renewal. An open stream also has to be probed, which costs more than the renewals of a few
- * leases.
+ * <p>A long-lived stream would be worse: a member handles a stream's messages sequentially, and ends the stream if it
+ * rejects any renewal. An open stream also has to be probed, which costs more than renewing a few leases.
  */
 final class Renewals {
-    private static final Duration COLLECTED_FOR = Duration.ofMillis(10);
-    private static final int MAX_TOGETHER = 100;
+    private static final Duration BATCH_WINDOW = Duration.ofMillis(10);
+    private static final int MAX_BATCH_SIZE = 100;
     private static final Duration MAX_STREAM_TIME = Duration.ofSeconds(10);
 
     private final GrpcStreams streams;
@@ -46,29 +45,29 @@ final class Renewals {
     /**
      * A renewal to send.
      *
-     * @param sentAt when the renewal was queued, which the lease counts as the time of sending
+     * @param sentAt when the renewal was queued, which the lease treats as the send time
      */
     private record Due(ManagedLease lease, long sentAt) {}
 
     /**
      * The key for grouping renewals: those with the same target can share a stream.
      *
-     * @param alone the id of a lease that needs a stream of its own, or 0
+     * @param isolatedLeaseId the ID of a lease that needs a stream of its own, or 0
      */
-    private record Target(URI endpoint, long alone) {}
+    private record Target(URI endpoint, long isolatedLeaseId) {}
 
     Renewals(GrpcStreams streams) {
         this.streams = streams;
     }
 
-    /** Queues a renewal. The lease is later told of the response or the failure. */
+    /** Queues a renewal. The lease is called back with the response or the failure. */
     void add(ManagedLease lease, long sentAt) {
         waiting.add(new Due(lease, sentAt));
         if (isCollecting.compareAndSet(false, true)) {
             try {
-                streams.options().timer().after(COLLECTED_FOR, this::send);
+                streams.options().timer().after(BATCH_WINDOW, this::send);
             } catch (Throwable thrown) {
-                isCollecting.set(false); // Otherwise no lease would ever be renewed again.
+                isCollecting.set(false); // Reset the flag, or no lease would ever be renewed again.
                 throw thrown;
             }
         }
@@ -82,23 +81,25 @@ final class Renewals {
                 due.add(next);
             }
         }
-        // Read the endpoints last, so that a lease granted after setEndpoints never gets the previous ones (C12).
+        // Read the endpoints after draining the queue, so that a lease granted after setEndpoints is never renewed on
+        // the old endpoints (C12).
         List<URI> endpoints = streams.endpoints();
         Map<Target, List<Due>> byTarget = due.stream()
                 .collect(Collectors.groupingBy(one -> new Target(
                         one.lease().chooseEndpoint(endpoints),
                         one.lease().isRefused() ? one.lease().id() : 0)));
-        byTarget.forEach((target, leases) -> IntStream.iterate(0, i -> i < leases.size(), i -> i + MAX_TOGETHER)
-                .mapToObj(i -> leases.subList(i, Math.min(leases.size(), i + MAX_TOGETHER)))
+        byTarget.forEach((target, leases) -> IntStream.iterate(0, i -> i < leases.size(), i -> i + MAX_BATCH_SIZE)
+                .mapToObj(i -> leases.subList(i, Math.min(leases.size(), i + MAX_BATCH_SIZE)))
                 .forEach(part -> new RenewalStream(part).open(target.endpoint())));
     }
 
     /**
      * One stream, and the leases that it renews. A member answers the renewals in order, but a proxy may reorder them.
-     * The request stays open until all responses have arrived, because a proxy stops answering when the request ends.
+     * The client half-closes the stream only after all responses have arrived, because a proxy stops responding at that
+     * point.
      */
     private final class RenewalStream implements GrpcStream.Listener {
-        /** The unanswered renewals, by lease id. All handles of one lease share one message and its response. */
+        /** The unanswered renewals, by lease ID. All handles of one lease share one message and its response. */
         private final Map<Long, List<Due>> unanswered;
 
         private @Nullable GrpcStream stream;
@@ -112,8 +113,9 @@ final class Renewals {
         void open(URI endpoint) {
             ByteArrayOutputStream messages = new ByteArrayOutputStream();
             unanswered.keySet().forEach(id -> messages.writeBytes(LeaseMessages.renew(id)));
-            Request request =
-                    GrpcCalls.stream(V3Names.LEASE_RPC_KEEP_ALIVE, "the renewal of " + unanswered.size() + " leases");
+            Request request = GrpcCalls.stream(
+                    V3Names.LEASE_RPC_KEEP_ALIVE,
+                    "renewal of " + unanswered.size() + (unanswered.size() == 1 ? " lease" : " leases"));
             try {
                 GrpcStream opened = streams.open(endpoint, request, this);
                 stream = opened;
@@ -121,25 +123,25 @@ final class Renewals {
                 opened.send(messages.toByteArray());
                 opened.fetch(Long.MAX_VALUE);
             } catch (IllegalStateException closed) {
-                Futures.log(closed); // The client ends all leases when it is closed.
+                Futures.log(closed); // No retry is needed: a closed client ends all its leases.
             }
         }
 
         @Override
         public void received(byte[] message) {
-            GrpcStream open = requireNonNull(stream, "messages are fetched after the stream was opened");
+            GrpcStream open = requireNonNull(stream, "received a message before the stream was opened");
             try {
                 Renewal answer = LeaseMessages.renewal(message);
                 List<Due> answered = unanswered.remove(answer.id());
                 if (answered == null) {
-                    throw new MalformedMessageException("the renewal of a lease that was not asked for");
+                    throw new MalformedMessageException("the server renewed a lease that was not in the request");
                 }
                 answered.forEach(due -> due.lease().onRenewalResponse(due.sentAt(), answer));
                 if (unanswered.isEmpty()) {
                     open.finish();
                 }
             } catch (MalformedMessageException invalid) {
-                String reason = "the response to its renewal was invalid: " + invalid.getMessage();
+                String reason = "the renewal response was invalid: " + invalid.getMessage();
                 unanswered.values().forEach(handles -> refuse(handles, reason));
                 unanswered.clear();
                 open.close();
@@ -156,8 +158,8 @@ final class Renewals {
         }
 
         /**
-         * Attributes a refusal to the first unanswered lease, because a member handles the renewals in order. The other
-         * leases only have to try again.
+         * Attributes a rejection to the first unanswered lease, because a member handles the renewals in order. The
+         * other leases simply retry.
          */
         private void refuseFirst(GrpcStream.End end) {
             Iterator<List<Due>> rest = unanswered.values().iterator();
@@ -166,7 +168,7 @@ final class Renewals {
                 rest.remove();
                 refuse(
                         refused,
-                        "etcd refuses to renew it: " + end.exception().get().getMessage());
+                        "it could not be renewed: " + end.exception().get().getMessage());
             }
         }
 

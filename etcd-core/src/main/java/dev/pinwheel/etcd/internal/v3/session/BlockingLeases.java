@@ -68,13 +68,14 @@ public record BlockingLeases(LeaseServices services, Calls calls, String namespa
     }
 
     private LeaseTiming renewOnce(long id) {
-        String what = "the renewal of " + LeaseOperations.name(id);
+        String what = "renewal of " + LeaseOperations.name(id);
         return calls.observe(V3Names.LEASE_RENEW, what, on -> {
             try {
                 return on.await(
                         BackgroundWork.bounded(what, () -> services.leases().renewOnce(on, id)));
             } catch (EtcdException failure) {
-                // The outcome is unknown, because a failed stream does not tell whether the renewal has arrived.
+                // Unless etcd rejected the renewal, the outcome is unknown: it may have arrived before the stream
+                // failed.
                 throw failure instanceof RefusedException ? failure : WorkFailures.unknown(failure);
             }
         });

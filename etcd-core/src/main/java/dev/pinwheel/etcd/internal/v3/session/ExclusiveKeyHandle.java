@@ -10,14 +10,14 @@ import dev.pinwheel.etcd.v3.lease.ExclusiveKey;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 
-/** The application's handle of an exclusive key. Thread-safe. */
+/** The application's handle to an exclusive key. Thread-safe. */
 final class ExclusiveKeyHandle extends LockHandle implements ExclusiveKey {
     private final ManagedKey key;
 
     @SuppressWarnings("UnusedVariable") // Keeps the session reachable, so that it is not reported as a leak.
     private final SessionHandle session;
 
-    /** The stack trace of {@code openedHere} shows where the application has claimed the key. */
+    /** Creates the handle. {@code openedHere} records where the application claimed the key, for leak reports. */
     ExclusiveKeyHandle(SessionHandle session, SessionKeyHost won, Throwable openedHere) {
         super(session.managedSession().services(), holdOf(won), () -> remove(won));
         this.key = won.managedKey();
@@ -42,7 +42,7 @@ final class ExclusiveKeyHandle extends LockHandle implements ExclusiveKey {
         String name = new String(key.name().toByteArray(), StandardCharsets.UTF_8);
         session.calls()
                 .events()
-                .lockLost(name, "the " + key.managedKey(), reason, session.log().hasRoom());
+                .lockLost(name, "the " + key.managedKey(), reason, session.log().tryAcquire());
     }
 
     @Override

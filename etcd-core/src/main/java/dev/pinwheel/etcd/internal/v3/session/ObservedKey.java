@@ -32,7 +32,7 @@ final class ObservedKey {
     private final KeyPermissions permissions = new KeyPermissions();
     private volatile @Nullable WatchPosition position;
     private KeyState state;
-    private boolean isAttaching; // A write is under way that would attach the key to the lease.
+    private boolean isAttaching; // Whether a write in flight would attach the key to the lease.
     private boolean isAttachingInDoubt;
     private @Nullable Write lastWrite;
 
@@ -49,7 +49,7 @@ final class ObservedKey {
 
     /** Returns the position of the last write. */
     WatchPosition position() {
-        return requireNonNull(position, "set by the first write");
+        return requireNonNull(position, "the key has not been written yet");
     }
 
     void onLeaseGranted(long leaseId) {
@@ -68,8 +68,8 @@ final class ObservedKey {
     }
 
     /**
-     * Lets a new update use a condition again, if it is time to retest a denied permission to read. The periodic read
-     * usually tests that permission, but frequent updates can keep the read from running.
+     * Makes a new update conditional again if read permission was denied and is due to be retested. The periodic read
+     * normally retests it, but frequent updates can starve that read.
      */
     void onUpdateBegins() {
         if (!permissions.mayRead() && watch.beginCheck()) {
@@ -78,7 +78,7 @@ final class ObservedKey {
     }
 
     /**
-     * Writes the key: with a condition if the user may read it, and otherwise with a plain put.
+     * Writes the key conditionally if the user has read permission, and otherwise with a plain put.
      *
      * @param calls sends the plain put if there is no {@code caller}
      */
@@ -92,17 +92,17 @@ final class ObservedKey {
         return answer;
     }
 
-    /** Whether a write is under way that would attach the key to the lease. */
+    /** Returns whether a write in flight would attach the key to the lease. */
     boolean isAttaching() {
         return isAttaching;
     }
 
     /**
-     * Records the result of the write in flight when it arrives, and then runs an action in the mailbox. Tells neither
-     * the watch nor the rules, because the key is closed.
+     * Records the result of the write in flight when it arrives, and then runs an action in the mailbox. Does not
+     * notify the watch or the rules, because the key is closed.
      */
     void afterWrite(Executor mailbox, Runnable action) {
-        Write write = requireNonNull(lastWrite, "set when the write began");
+        Write write = requireNonNull(lastWrite, "no write has been started");
         Futures.whenDone(
                 write.answer(),
                 (answer, failure) -> mailbox.execute(() -> {
@@ -140,24 +140,25 @@ final class ObservedKey {
         return state.seen().isPresent() || !permissions.mayRead();
     }
 
-    /** Records the response to a write. Returns whether the key has the value of the put now. */
+    /** Records the response to a write. Returns whether the key now has the put's value. */
     boolean onWriteResponse(Put put, Answer answer) {
         onWriteEnded(answer.isRepeated());
         permissions.forgetWriteCheck();
         if (answer.isWritten()) {
-            see(state.written(put, answer.position().revision()), answer);
+            updateState(state.written(put, answer.position().revision()), answer);
             return true;
         }
         if (answer.entry().equals(state.seen())) {
-            throw new IllegalStateException("the server denies that the key is unchanged, but shows the same key");
+            throw new IllegalStateException("the server reported that the key had changed, but returned it unchanged");
         }
-        see((answer.isRepeated() ? state.perhapsWritten(put.valueBytes()) : state).found(answer.entry()), answer);
+        updateState(
+                (answer.isRepeated() ? state.perhapsWritten(put.valueBytes()) : state).found(answer.entry()), answer);
         return state.has(put.valueBytes());
     }
 
     /**
-     * Records a failed write. Returns true if the user may lack only the permission to read, so that the caller should
-     * try again at once.
+     * Records a failed write. Returns true if only read permission may be missing, in which case the caller should
+     * retry immediately.
      */
     boolean onWriteFailed(Put put, Throwable failure) {
         noteFailure(put, failure);
@@ -170,7 +171,7 @@ final class ObservedKey {
 
     void onReadResponse(Answer answer) {
         permissions.assumeReadAllowed();
-        see(state.found(answer.entry()), answer);
+        updateState(state.found(answer.entry()), answer);
     }
 
     void onReadFailed(Throwable failure) {
@@ -181,7 +182,7 @@ final class ObservedKey {
         }
     }
 
-    private void see(KeyState now, Answer answer) {
+    private void updateState(KeyState now, Answer answer) {
         if (answer.isWritten() || now.writtenAt() != state.writtenAt()) {
             position = new WatchPosition(ApiVersion.V3, answer.position().clusterId(), now.writtenAt());
         }

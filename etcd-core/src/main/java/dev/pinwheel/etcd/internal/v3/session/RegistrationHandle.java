@@ -16,7 +16,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The application's handle of a registration. Thread-safe. */
+/** The application's handle to a registration. Thread-safe. */
 final class RegistrationHandle implements Registration {
     private final ManagedKey key;
     private final Runnable whenClosed;
@@ -40,15 +40,15 @@ final class RegistrationHandle implements Registration {
                 Outcome.UNKNOWN);
     }
 
-    /** Checks that a put has nothing but a key and a value. */
+    /** Checks that a put specifies a value, and neither a lease nor a TTL. */
     static Put require(Put put, String method) {
         if (put.keepsValue()) {
             throw new IllegalArgumentException(
-                    put + " keeps the value, but a registration writes one; give it with Put.of");
+                    "the Put passed to " + method + "() must have a value: " + put + ". Create it with Put.of");
         }
         if (put.leaseId() != 0 || put.keepsLease() || put.ttl().isPresent()) {
-            throw new IllegalArgumentException(put + " has a lease or a time to live, but " + method
-                    + "() grants the lease; pass a Put without one");
+            throw new IllegalArgumentException("the Put passed to " + method
+                    + "() must not have a lease or TTL, because the client manages the lease: " + put);
         }
         return put;
     }
@@ -75,9 +75,9 @@ final class RegistrationHandle implements Registration {
         update(key, value);
     }
 
-    /** Updates the key's value, and blocks until the write has ended. */
+    /** Updates the key's value, and blocks until the write completes. */
     static void update(ManagedKey key, Bytes value) {
-        String what = "the update of the " + key;
+        String what = "updating the " + key;
         key.calls()
                 .observe(
                         V3Names.LEASE_UPDATE,

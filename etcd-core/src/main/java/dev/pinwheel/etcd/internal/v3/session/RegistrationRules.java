@@ -13,16 +13,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class RegistrationRules implements KeyRules {
     private static final System.Logger LOG = System.getLogger("dev.pinwheel.etcd");
-    private static final String AGAIN = "; it is written again as soon as possible";
+    private static final String WILL_REWRITE = ". The client will rewrite the key as soon as possible";
 
     private final Bytes key;
     private final ClientEvents events;
     private final BooleanSupplier isLogged;
-    private @Nullable Finding reported; // Null until the key was written for the first time.
+    private @Nullable Finding reported; // Null until the first write succeeds.
     private boolean hasWarned;
 
     /**
-     * Creates the rules for a key. Listeners get every report, but the log gets one only if {@code isLogged} allows it.
+     * Creates the rules for a key. Listeners are notified of every loss and recovery, while {@code isLogged}
+     * rate-limits the log messages.
      */
     RegistrationRules(Bytes key, ClientEvents events, BooleanSupplier isLogged) {
         this.key = key;
@@ -35,22 +36,25 @@ final class RegistrationRules implements KeyRules {
         Finding finding = state.finding();
         switch (finding) {
             case CURRENT -> onCurrent();
-            case MISSING -> reportLoss(finding, "the key was deleted" + AGAIN);
-            case OUTDATED -> reportLoss(finding, "the key has an older value, as after a restore" + AGAIN);
+            case MISSING -> reportLoss(finding, "the key was deleted" + WILL_REWRITE);
+            case OUTDATED ->
+                reportLoss(
+                        finding,
+                        "the key reverted to an older value, possibly because a backup was restored" + WILL_REWRITE);
             case TAKEN ->
-                reportLoss(finding, "another process has written the key; it is written again once it is absent");
+                reportLoss(finding, "another process overwrote the key. The client will rewrite it once it is deleted");
         }
     }
 
     @Override
     public void onLeaseLost(String reason) {
-        reportLoss(Finding.MISSING, reason + AGAIN);
+        reportLoss(Finding.MISSING, reason + WILL_REWRITE);
     }
 
     @Override
     public void abort(Throwable reason) {
         if (reported != null) {
-            events.registrationLost(key, reason.getMessage() + "; register the key again", isLogged.getAsBoolean());
+            events.registrationLost(key, reason.getMessage() + ". Register the key again", isLogged.getAsBoolean());
         }
     }
 
@@ -60,14 +64,15 @@ final class RegistrationRules implements KeyRules {
             hasWarned = true;
             LOG.log(
                     Level.WARNING,
-                    "the user may not read the registered key " + key + ", so the client does not notice if it is"
-                            + " deleted or replaced, and a late write can undo an update; grant the right to read it");
+                    "the etcd user lacks read permission for registered key " + key
+                            + ", so the client will not notice if it is deleted or overwritten, and a delayed write"
+                            + " can undo an update. Grant the user read permission for the key");
         }
     }
 
     private void reportLoss(Finding finding, String reason) {
-        boolean isNews = reported == Finding.CURRENT || (finding == Finding.TAKEN && reported != Finding.TAKEN);
-        if (reported != null && isNews) {
+        boolean isNewLoss = reported == Finding.CURRENT || (finding == Finding.TAKEN && reported != Finding.TAKEN);
+        if (reported != null && isNewLoss) {
             reported = finding;
             events.registrationLost(key, reason, isLogged.getAsBoolean());
         }
@@ -83,7 +88,7 @@ final class RegistrationRules implements KeyRules {
 
     @Override
     public RuntimeException closedException() {
-        return new IllegalStateException(this + " is closed; register the key again");
+        return new IllegalStateException(this + " is closed. Register the key again");
     }
 
     @Override

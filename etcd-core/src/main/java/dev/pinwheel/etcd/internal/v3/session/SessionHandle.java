@@ -20,7 +20,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** The application's handle of a session. Thread-safe. */
+/** The application's handle to a session. Thread-safe. */
 final class SessionHandle implements Session {
     private final ManagedSession session;
     private final UnclosedResources.Tracking tracking;
@@ -28,8 +28,8 @@ final class SessionHandle implements Session {
     /**
      * Returns the operation that opens a session for the application.
      *
-     * @param calls for the later work of the session
-     * @param opening for the first grant
+     * @param calls used for the session's requests once it is open
+     * @param opening used for the initial lease grant
      */
     static Steps<Session> open(LeaseServices services, Calls calls, Calls opening, String namespace, Duration ttl) {
         Throwable here = new Throwable("opened here");
@@ -53,7 +53,7 @@ final class SessionHandle implements Session {
     public Registration register(Put put) {
         return session.calls().observe(V3Names.LEASE_REGISTER, put, on -> {
             KeyRules rules =
-                    new RegistrationRules(put.keyBytes(), session.calls().events(), session.log()::hasRoom);
+                    new RegistrationRules(put.keyBytes(), session.calls().events(), session.log()::tryAcquire);
             SessionKeyHost key = new SessionKeyHost(session, RegistrationHandle.require(put, "register"), rules);
             return on.await(new BackgroundWork<UpdateResult, Registration>(
                     key.managedKey().toString(),
@@ -70,8 +70,8 @@ final class SessionHandle implements Session {
             throw new IllegalStateException(
                     other.get().isBeingClaimed()
                             ? "another thread is claiming " + key.name()
-                                    + " in this session; end that claim first, or register another key"
-                            : "the session has " + key.name() + " already; update that key, or close it first");
+                                    + " in this session. Cancel that claim first, or register a different key"
+                            : "the session already has key " + key.name() + ". Update that key, or close it first");
         }
         return key.managedKey().start(within);
     }
@@ -84,7 +84,7 @@ final class SessionHandle implements Session {
     @Override
     public Optional<ExclusiveKey> tryClaim(Put put, Duration atMost) {
         if (atMost.isNegative()) {
-            throw new IllegalArgumentException("atMost is " + atMost + "; give zero to try once, or a longer time");
+            throw new IllegalArgumentException("atMost must not be negative: " + atMost + ". Use zero to try once");
         }
         return claim(RegistrationHandle.require(put, "tryClaim"), Optional.of(atMost));
     }
@@ -118,7 +118,8 @@ final class SessionHandle implements Session {
                 session.services().notices()::run,
                 session.calls().runtime(),
                 session.calls().events()::callbackFailed);
-        tracking.closed(); // Do not report a leak: the application may rely on the listener alone.
+        // Disable leak detection: the application may drop the handle and rely only on this listener.
+        tracking.closed();
         session.listen(state -> inOrder.execute(() -> listener.accept(state)));
     }
 

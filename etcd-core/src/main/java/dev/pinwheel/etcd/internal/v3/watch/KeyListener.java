@@ -13,7 +13,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-/** Calls one listener of {@link Mirror#onKeyChanges}, one call at a time (V5.3). Thread-safe. */
+/** Delivers changes to one {@link Mirror#onKeyChanges} listener, never concurrently (V5.3). Thread-safe. */
 final class KeyListener {
     private final MirrorStore store;
     private final Consumer<Mirror.Changes> consumer;
@@ -23,7 +23,7 @@ final class KeyListener {
     private final Runnable storeListener = this::onChanged;
     private final CallFuture<Void> end = new CallFuture<>(this::cancel);
 
-    /** Whether a call is running or waits for a thread. Initially true, because {@link #start} makes the first call. */
+    /** Whether a call is running or scheduled. Initially true, because {@link #start} makes the first call. */
     private final AtomicBoolean isBusy = new AtomicBoolean(true);
 
     KeyListener(
@@ -44,9 +44,9 @@ final class KeyListener {
         store.whenChanged(storeListener);
         try {
             consumer.accept(pending.begin());
-        } catch (Throwable refused) {
-            fail(refused);
-            throw refused;
+        } catch (Throwable thrown) {
+            fail(thrown);
+            throw thrown;
         }
         onCallEnded();
         return end;
@@ -68,14 +68,14 @@ final class KeyListener {
         }
     }
 
-    @SuppressWarnings("NullAway") // Void has no other value.
+    @SuppressWarnings("NullAway") // null is the only value of Void.
     private void callNext() {
         if (store.isOpen()) {
             Optional<Mirror.Changes> next = pending.take();
             next.ifPresent(changes -> Futures.guard(() -> consumer.accept(changes), events::callbackFailed));
             onCallEnded();
         } else if (store.isClosed()) {
-            leave();
+            unregister();
             end.succeed(null);
         } else {
             fail(store.end().orElseThrow().get());
@@ -90,11 +90,11 @@ final class KeyListener {
     }
 
     private void fail(Throwable reason) {
-        leave();
+        unregister();
         end.fail(reason);
     }
 
-    private void leave() {
+    private void unregister() {
         store.forget(storeListener);
         pending.end();
     }

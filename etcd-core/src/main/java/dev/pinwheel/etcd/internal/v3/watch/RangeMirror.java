@@ -18,7 +18,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** The mirror that users get. If the application forgets to close a mirror without listeners, the client closes it. */
+/**
+ * The application's handle to a mirror. If the application forgets to close a mirror without listeners, the client
+ * closes it.
+ */
 final class RangeMirror implements Mirror {
     private final MirrorWatch watch;
     private final MirrorStore store;
@@ -82,8 +85,8 @@ final class RangeMirror implements Mirror {
     }
 
     /**
-     * Keeps the client from closing this mirror as forgotten. An application that has added a listener still uses the
-     * mirror, even if it keeps no reference to it.
+     * Disables leak detection, which would close this mirror once it is unreachable. An application that has added a
+     * listener is still using the mirror, even if it keeps no reference to it.
      */
     private void markInUse() {
         try {
@@ -97,15 +100,15 @@ final class RangeMirror implements Mirror {
     public void await(WatchPosition position) {
         store.requireOpen();
         String cluster = watch.position().clusterId();
-        boolean isOfCluster =
+        boolean isSameCluster =
                 position.clusterId().isEmpty() || position.clusterId().equals(cluster);
-        if (position.api() != ApiVersion.V3 || !isOfCluster) {
-            throw new IllegalArgumentException(position + " is not a position of this cluster, " + cluster
-                    + ", in the v3 API; give that of a response or an event of this client");
+        if (position.api() != ApiVersion.V3 || !isSameCluster) {
+            throw new IllegalArgumentException("position must be a v3 position of cluster " + cluster + ": " + position
+                    + ". Use the position of a response or event from this client");
         }
         try {
             calls.await(BackgroundWork.bounded(
-                    "waiting until " + watch + " includes " + position, () -> watch.whenReached(position.revision())));
+                    "waiting for " + watch + " to reach " + position, () -> watch.whenReached(position.revision())));
         } finally {
             Reference.reachabilityFence(this);
         }

@@ -9,13 +9,14 @@ import dev.pinwheel.etcd.internal.failover.Targets;
 import dev.pinwheel.etcd.internal.v3.GrpcStream;
 import java.net.URI;
 
-/** Makes the exceptions with which a watch ends. */
+/** Creates the exceptions that end a watch. */
 final class WatchExceptions {
     private WatchExceptions() {}
 
     /**
-     * Returns whether a failure ends the watch. Internal errors do, and so do all refusals but two. A refusal for an
-     * unknown reason may come from a restarting proxy. A compaction during a paged read fails only that read.
+     * Returns whether a failure is permanent, and so ends the watch. Internal errors and rejections are permanent, with
+     * two exceptions: {@code OTHER} may come from a restarting proxy, and {@code COMPACTED} fails only the paged read
+     * that the compaction interrupted.
      */
     static boolean isFinal(RuntimeException failure) {
         return isInternalError(failure)
@@ -24,26 +25,26 @@ final class WatchExceptions {
                         && refused.reason() != RefusedException.Reason.COMPACTED);
     }
 
-    /** Returns whether work has ended because the client's own code threw. */
+    /** Returns whether the failure was caused by an unexpected exception in the client's own code. */
     static boolean isInternalError(RuntimeException failure) {
         return failure instanceof CallCancelledException && failure.getCause() != null;
     }
 
     static RuntimeException clientClosed(WatchedRange range) {
         return new CallCancelledException(
-                "the watch of " + range + " was cancelled, because the client was closed", Outcome.NOT_APPLIED);
+                "watch on " + range + " was cancelled because the client was closed", Outcome.NOT_APPLIED);
     }
 
     static RuntimeException internalError(WatchedRange range, Throwable cause) {
         return new CallCancelledException(
-                "the watch of " + range + " was cancelled, because the client threw " + cause,
+                "watch on " + range + " was cancelled because of an internal client error: " + cause,
                 Outcome.NOT_APPLIED,
                 cause);
     }
 
     static GrpcStream.End tooLarge(WatchedRange range, URI target, int bodyLimit) {
-        String message = "the watch of " + range + " has ended, because a change is longer than the body limit of "
-                + bodyLimit + " bytes; raise bodyLimit in the builder, and watch again from the last position";
+        String message = "watch on " + range + " failed because a change is longer than the body limit of " + bodyLimit
+                + " bytes. Increase bodyLimit in the builder, then resume from the last position";
         return new GrpcStream.End(
                 GrpcStream.End.Kind.REFUSED,
                 () -> new InvalidResponseException(
@@ -53,20 +54,18 @@ final class WatchExceptions {
     static RuntimeException gap(WatchedRange range, WatchTask.ReportGap gap) {
         long to = gap.position().revision();
         String lost = switch (gap.reason()) {
-            case HISTORY_CLEARED ->
-                "changes of the revisions " + gap.from() + " to " + to
-                        + " may be lost, because the cluster has compacted its history";
+            case HISTORY_CLEARED -> "revisions " + gap.from() + " to " + to + " because etcd compacted its history";
             case OTHER_CLUSTER ->
-                "changes from revision " + gap.from() + " on may be lost, because another cluster responds, "
-                        + gap.position().clusterId() + " at revision " + to;
+                "changes starting at revision " + gap.from() + " because a different cluster responded (ID "
+                        + gap.position().clusterId() + ", revision " + to + ")";
             case WENT_BACK ->
-                "changes from revision " + gap.from() + " on may be lost, because the cluster, now at revision " + to
-                        + ", has another history: it was restored from a backup or has started again without its data,"
-                        + " or the watch started after its present";
+                "changes starting at revision " + gap.from() + " because the cluster, now at revision " + to
+                        + ", has a different history. Either it was restored from a backup, it restarted without its"
+                        + " data, or the watch started ahead of the cluster's revision";
         };
         return new WatchGapException(
-                "watch of " + range + ": " + lost
-                        + "; read the range and watch from there, or ask for snapshotAfterGap(), which does that",
+                "watch on " + range + " may have missed " + lost
+                        + ". Reread the range and watch from there, or use snapshotAfterGap()",
                 gap.from(),
                 gap.reason(),
                 gap.position());

@@ -6,10 +6,10 @@ import dev.pinwheel.etcd.v3.kv.KeyRange;
 import java.util.Optional;
 
 /**
- * What a watch has to know about its range.
+ * The key range of a watch, together with its namespace and reader.
  *
  * @param keys the range without the namespace
- * @param hidden keys whose changes are left out
+ * @param hidden keys whose changes are not delivered
  * @param isInternal whether the client mirrors the range for its own use, and reopens that mirror if it fails
  */
 public record WatchedRange(
@@ -18,11 +18,11 @@ public record WatchedRange(
     /** Rejects a range whose end equals its start, because no key can be in it. */
     public WatchedRange {
         if (keys.end().equals(keys.start())) {
-            throw new IllegalArgumentException("the range " + keys + " has no keys, so nothing can change in it");
+            throw new IllegalArgumentException("cannot watch an empty range (its start equals its end): " + keys);
         }
     }
 
-    /** Returns a copy whose mirror is not reported to the application when it ends. */
+    /** Returns a copy marked as internal, so that the application is not notified when a mirror of it ends. */
     public WatchedRange asInternal() {
         return new WatchedRange(keys, namespace, reader, hidden, true);
     }
