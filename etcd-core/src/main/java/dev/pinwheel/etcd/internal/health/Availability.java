@@ -69,6 +69,18 @@ record Availability(
                 .map(Outage::length);
     }
 
+    /** See {@link HealthChecks#recentFailures}. */
+    Optional<String> recentFailures() {
+        Outage current = outage.get();
+        if (current == null) {
+            return Optional.empty();
+        }
+        List<URI> failed = ringHolder.current().all().stream()
+                .filter(current.reasons::containsKey)
+                .toList();
+        return failed.isEmpty() ? Optional.empty() : Optional.of(current.describe(failed));
+    }
+
     /**
      * A possible outage, from the first failed attempt on. Only the timer's thread reports its start and its end, which
      * keeps the reports in order.

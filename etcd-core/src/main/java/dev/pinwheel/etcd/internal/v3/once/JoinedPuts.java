@@ -126,7 +126,10 @@ final class JoinedPuts {
      * before its own deadline.
      */
     private static Optional<Deadline> firstDeadline(List<JoinedPut> puts) {
-        return puts.stream().flatMap(put -> put.limits().deadline().stream()).min(comparing(TimeLimits::timeToWrite));
+        return puts.stream()
+                .filter(put -> put.deadline().isPresent())
+                .min(comparing(put -> TimeLimits.timeToWrite(put.limits().deadline().orElseThrow())))
+                .flatMap(JoinedPut::deadline);
     }
 
     private void onTransactionEnded(Transaction transaction, DeferredResult ending) {
@@ -190,7 +193,7 @@ final class JoinedPuts {
     }
 
     private void endUnsent(JoinedPut put, StopReason reason) {
-        endUnsent(put, failures(put).recordStop(reason).notBegun(client.calls()));
+        endUnsent(put, failures(put).recordStop(reason).notBegun());
     }
 
     private void endUnsent(JoinedPut put, DeferredResult ending) {
@@ -202,7 +205,7 @@ final class JoinedPuts {
     }
 
     private OnceFailures failures(JoinedPut put) {
-        return new OnceFailures(put, client.guards(), put.deadline());
+        return new OnceFailures(put, client.guards(), client.calls().options(), put.deadline());
     }
 
     /**

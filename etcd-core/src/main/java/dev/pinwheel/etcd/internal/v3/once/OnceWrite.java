@@ -93,7 +93,7 @@ final class OnceWrite implements PendingWrite {
         this.caller = caller;
         this.observed = observed;
         this.limits = TimeLimits.of(deadline);
-        this.failures = new OnceFailures(requests.subject(), client.guards(), deadline);
+        this.failures = new OnceFailures(requests.subject(), client.guards(), calls.options(), deadline);
         this.guard = new WriteGuard(client.pool(), client.lease());
         this.result = new WriteResult(requests, failures);
     }
@@ -314,7 +314,7 @@ final class OnceWrite implements PendingWrite {
                 if (isNotSent) {
                     yield failures.notSent();
                 }
-                yield lastPhase == Phase.RUNNING ? failures.givenUp() : failures.notBegun(calls);
+                yield lastPhase == Phase.RUNNING ? failures.givenUp() : failures.notBegun();
             }
         };
     }
