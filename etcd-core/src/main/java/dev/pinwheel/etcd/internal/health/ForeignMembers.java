@@ -82,7 +82,7 @@ final class ForeignMembers implements Health.Membership {
     @Override
     public Optional<String> exclusionReason(URI target) {
         if (isInDoubt.test(target)) {
-            return Optional.of("is the only member of its cluster, and the other endpoints have not answered yet");
+            return Optional.of("is the only member of its cluster, and the other endpoints have not responded yet");
         }
         return marks.isEmpty() ? Optional.empty() : markOf(target).map(ForeignMembers::describe);
     }
@@ -113,7 +113,7 @@ final class ForeignMembers implements Health.Membership {
     }
 
     private static String describe(Mark mark) {
-        return "belongs to the cluster " + Long.toHexString(mark.cluster()) + ", and this client to "
+        return "belongs to cluster " + Long.toHexString(mark.cluster()) + ", but this client uses cluster "
                 + Long.toHexString(mark.known().id());
     }
 

@@ -136,7 +136,7 @@ class GrpcStreamTest {
         ScriptedStream server = etcd.transport().stream().send(new byte[11]);
         assertThat(received.end().exception().get())
                 .isInstanceOf(InvalidResponseException.class)
-                .hasMessageContaining("more than the limit of 10");
+                .hasMessageContaining("exceeds the limit of 10");
         assertThat(server.awaitCancelled()).isTrue();
     }
 

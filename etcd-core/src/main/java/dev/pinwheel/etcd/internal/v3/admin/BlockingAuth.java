@@ -20,7 +20,7 @@ public record BlockingAuth(Calls calls) implements Auth {
     @Override
     public boolean isEnabled() {
         return calls.observe(
-                V3Names.AUTH_STATUS, "ask whether authentication is enabled", on -> isEnabled(on.withSharedDeadline()));
+                V3Names.AUTH_STATUS, "check whether authentication is enabled", on -> isEnabled(on.withSharedDeadline()));
     }
 
     private static boolean isEnabled(Calls together) {
@@ -39,7 +39,7 @@ public record BlockingAuth(Calls calls) implements Auth {
     /** Whether authentication is on; empty if the server is too old for this call, as etcd 3.4 is. */
     private static ApiCall<Optional<Boolean>> status() {
         ApiCall<Boolean> status = GrpcCalls.of(
-                V3Names.AUTH_STATUS, texts(), CallKind.READ, "the status of authentication", AuthMessages::isEnabled);
+                V3Names.AUTH_STATUS, texts(), CallKind.READ, "get authentication status", AuthMessages::isEnabled);
         return GrpcCalls.orIfRefused(status.map(Optional::of), "unknown method", Optional.empty());
     }
 
@@ -49,7 +49,7 @@ public record BlockingAuth(Calls calls) implements Auth {
                 V3Names.AUTH_AUTHENTICATE,
                 texts(),
                 CallKind.READ,
-                "a login that shows whether authentication is on",
+                "the test login for the authentication status",
                 AuthMessages::token);
         return GrpcCalls.orIfRefused(login.map(token -> true), "authentication is not enabled", false);
     }

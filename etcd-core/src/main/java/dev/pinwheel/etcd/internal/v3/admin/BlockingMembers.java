@@ -152,7 +152,7 @@ public record BlockingMembers(Calls calls, Cluster cluster) implements Members {
             // The credentials supplier failed, so waiting for an election would not help.
             return new NoLeaderException(RestatedFailures.headline(cause), cause);
         }
-        return new NoLeaderException("no endpoint knows a leader; try again when the members have elected one", cause);
+        return new NoLeaderException("no endpoint reported a leader. Retry once the cluster has elected one", cause);
     }
 
     @Override

@@ -40,7 +40,7 @@ record BlockingRoles(Calls calls) implements Auth.Roles {
 
     @Override
     public void grant(String name, PermissionType type, KeyRange keys) {
-        String subject = "grant " + type + " of " + keys + " to " + role(name);
+        String subject = "grant " + type + " on " + keys + " to " + role(name);
         change(calls, "Auth/RoleGrantPermission", subject, AuthMessages.grant(name, type, keys));
     }
 

@@ -28,10 +28,10 @@ record PartialFile(Path target, Path temporary, FileChannel channel) implements 
         Path absolute = target.toAbsolutePath();
         Path directory = absolute.getParent();
         if (directory == null || Files.isDirectory(absolute)) {
-            throw new IllegalArgumentException(target + " is a directory; give the path of a file in it");
+            throw new IllegalArgumentException(target + " is a directory. Pass a file path instead");
         }
         if (!Files.isDirectory(directory)) {
-            throw new IllegalArgumentException("the directory " + directory + " does not exist; create it first");
+            throw new IllegalArgumentException("directory " + directory + " does not exist. Create it first");
         }
         try {
             Path temporary = Files.createTempFile(directory, absolute.getFileName() + ".", ".part");
@@ -85,6 +85,6 @@ record PartialFile(Path target, Path temporary, FileChannel channel) implements 
     }
 
     private static UncheckedIOException notSaved(Path target, IOException failure) {
-        return new UncheckedIOException("the snapshot cannot be saved to " + target + ": " + failure, failure);
+        return new UncheckedIOException("cannot save the snapshot to " + target + ": " + failure, failure);
     }
 }

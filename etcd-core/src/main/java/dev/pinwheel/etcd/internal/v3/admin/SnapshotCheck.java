@@ -35,14 +35,14 @@ final class SnapshotCheck {
         }
         received += content.remaining();
         if (received + part.remaining() != total) {
-            throw new MalformedMessageException("a part of the snapshot is missing after " + received + " bytes");
+            throw new MalformedMessageException("snapshot data is missing after " + received + " bytes");
         }
         digest.update(content);
     }
 
     private void checkSum(ByteBuffer sent) throws MalformedMessageException {
         if (!sent.equals(ByteBuffer.wrap(digest.digest()))) {
-            throw new MalformedMessageException("the checksum of the snapshot is wrong");
+            throw new MalformedMessageException("snapshot checksum mismatch");
         }
         isComplete = true;
     }
@@ -72,7 +72,7 @@ final class SnapshotCheck {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException("every JDK has SHA-256", impossible);
+            throw new IllegalStateException("SHA-256 is not available", impossible);
         }
     }
 }

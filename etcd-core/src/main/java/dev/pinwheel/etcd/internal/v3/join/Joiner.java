@@ -147,7 +147,7 @@ public final class Joiner<C extends Joinable> {
      * still wait until {@link #remove} is called.
      */
     public void onRequestEnded(List<C> calls) {
-        Lane lane = requireNonNull(lanes.get(calls.get(0).scope), "a lane stays while it has requests");
+        Lane lane = requireNonNull(lanes.get(calls.get(0).scope), "lane was removed with a request in flight");
         lane.requests--;
         size.onRequestEnded();
         tidy(lane);

@@ -52,8 +52,8 @@ record DeletedRanges(GuardKeys guards, Namespace namespace) {
     private List<Delete> parts(Delete delete) {
         KeyRange range = delete.range();
         if (guards.areAll(range, namespace)) {
-            throw new IllegalArgumentException(delete + " would delete the keys that exactly-once writes need; use kv()"
-                    + " without exactlyOnce() for these keys");
+            throw new IllegalArgumentException(delete + " would delete the guard keys that exactly-once writes rely on."
+ + " To delete them, use kv() without exactlyOnce()");
         }
         Optional<KeyRange> inside = guards.within(range, namespace);
         return inside.map(keys -> GuardKeys.around(range, keys).stream()

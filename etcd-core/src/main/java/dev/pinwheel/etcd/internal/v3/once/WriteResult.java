@@ -136,14 +136,14 @@ final class WriteResult {
     void onUnknown(String guard) {
         String why = failures.whyUnknown(guard, isOwnDeletion);
         settled.completeExceptionally(
-                new IllegalStateException("this client cannot find out whether the write was applied: " + why));
+                new IllegalStateException("cannot determine whether the write was applied: " + why));
         forCaller.complete(failures.unknown(settled, why));
     }
 
     /** Fails the futures that are still incomplete, after an internal error or because the client was closed. */
     void onInternalError(Throwable cause) {
         settled.completeExceptionally(new IllegalStateException(
-                "the client cannot find out whether the write was applied: " + cause.getMessage(), cause));
+                "cannot determine whether the write was applied: " + cause.getMessage(), cause));
         boolean isNotApplied = !settled.isCompletedExceptionally() && !settled.join();
         forCaller.complete(isNotApplied ? failures.notApplied(cause) : failures.internalError(cause, settled));
     }

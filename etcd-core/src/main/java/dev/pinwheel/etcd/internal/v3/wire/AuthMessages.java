@@ -104,7 +104,7 @@ public final class AuthMessages {
             return end.isEmpty() ? KeyRange.key(start) : new KeyRange(start, end.equals(NO_END) ? Bytes.utf8("") : end);
         } catch (IllegalArgumentException impossible) {
             throw new MalformedMessageException(
-                    "the response has a permission for the impossible range from " + start + " to " + end);
+                    "the response has a permission with an invalid key range: " + start + " to " + end);
         }
     }
 
@@ -114,7 +114,7 @@ public final class AuthMessages {
                 return type;
             }
         }
-        throw new MalformedMessageException("the response has a permission of the unknown type " + number);
+        throw new MalformedMessageException("the response has an unknown permission type: " + number);
     }
 
     private static int number(PermissionType type) {

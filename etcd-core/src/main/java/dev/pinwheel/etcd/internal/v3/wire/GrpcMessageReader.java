@@ -121,7 +121,7 @@ public final class GrpcMessageReader {
         prefix = 0;
         if (flag != 0) {
             throw new MalformedMessageException(
-                    flag == 1 ? "the message is compressed, which the client did not ask for" : "not a gRPC message");
+                    flag == 1 ? "the message is compressed, but compression was not requested" : "not a gRPC message");
         }
         if (announced > limit && !isOfWatches) {
             throw tooLarge(announced);
@@ -133,7 +133,7 @@ public final class GrpcMessageReader {
     }
 
     private MalformedMessageException tooLarge(long bytes) {
-        return new MalformedMessageException("the message has " + bytes + " bytes, more than the limit of " + limit);
+        return new MalformedMessageException("the message is " + bytes + " bytes, which exceeds the limit of " + limit);
     }
 
     private void readContent(ByteBuffer chunk) {

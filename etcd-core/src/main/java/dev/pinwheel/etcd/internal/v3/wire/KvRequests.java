@@ -48,7 +48,7 @@ public record KvRequests(Namespace namespace) {
             reader.next(); // The client writes the key first.
             return new ProtoWriter().bytes(1, reader.bytes()).flag(9, true).toGrpcMessage();
         } catch (MalformedMessageException impossible) {
-            throw new IllegalArgumentException("the client has written a range without a key", impossible);
+            throw new IllegalArgumentException("the encoded range request has no key", impossible);
         }
     }
 

@@ -39,7 +39,7 @@ public final class LeaseMessages {
     public static Renewal granted(byte[] message) throws MalformedMessageException {
         Renewal granted = renewal(message);
         if (!granted.isAlive()) {
-            throw new MalformedMessageException("the response grants a lease without a time to live");
+            throw new MalformedMessageException("the lease grant response has no TTL");
         }
         return granted;
     }

@@ -48,7 +48,7 @@ public final class MaintenanceMessages {
                 return new Alarm(memberId, type);
             }
         }
-        throw new MalformedMessageException("the response has an alarm of the unknown type " + number);
+        throw new MalformedMessageException("the response has an unknown alarm type: " + number);
     }
 
     private static int number(Alarm.Type type) {

@@ -77,7 +77,7 @@ final class ProtoReader {
         long next = varint();
         tag = (int) next;
         if (next != tag || field() == 0) {
-            throw new MalformedMessageException("the message has a field with the impossible tag " + next);
+            throw new MalformedMessageException("the message has an invalid field tag: " + next);
         }
         return true;
     }
@@ -129,7 +129,7 @@ final class ProtoReader {
         int start = skipContent();
         int rest = start + prefix.length();
         if (rest != start && (rest > position || !prefix.equals(Bytes.of(data, start, rest)))) {
-            throw new MalformedMessageException("the response has a key outside of the namespace " + prefix);
+            throw new MalformedMessageException("the response has a key outside namespace " + prefix);
         }
         return Bytes.of(data, rest, position);
     }
@@ -153,7 +153,7 @@ final class ProtoReader {
             case LENGTH_DELIMITED -> skipContent();
             case FIXED_32 -> advance(Integer.BYTES);
             default ->
-                throw new MalformedMessageException("field " + field() + " has the unknown wire type " + (tag & 7));
+                throw new MalformedMessageException("field " + field() + " has unknown wire type " + (tag & 7));
         }
     }
 
@@ -176,7 +176,7 @@ final class ProtoReader {
     private void require(int wireType) throws MalformedMessageException {
         if ((tag & 7) != wireType) {
             throw new MalformedMessageException(
-                    "field " + field() + " has the wire type " + (tag & 7) + " instead of " + wireType);
+                    "field " + field() + " has wire type " + (tag & 7) + " instead of " + wireType);
         }
     }
 
@@ -186,7 +186,7 @@ final class ProtoReader {
         long result = next & 0x7f;
         for (int shift = 7; next < 0; shift += 7) {
             if (shift >= Long.SIZE) {
-                throw new MalformedMessageException("the message has a number of more than 64 bits");
+                throw new MalformedMessageException("the message has a varint longer than 64 bits");
             }
             next = nextByte();
             result |= (next & 0x7fL) << shift;
@@ -202,6 +202,6 @@ final class ProtoReader {
     }
 
     private MalformedMessageException endsInsideField() {
-        return new MalformedMessageException("the message ends inside of field " + field());
+        return new MalformedMessageException("the message is truncated in field " + field());
     }
 }

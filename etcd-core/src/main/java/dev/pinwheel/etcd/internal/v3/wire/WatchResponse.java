@@ -50,8 +50,8 @@ public record WatchResponse(
             for (ProtoReader message : messages) {
                 WatchedChange change = change(message, entries);
                 if (!range.contains(change.entry().keyBytes())) {
-                    throw new MalformedMessageException("the response has a change of "
-                            + change.entry().keyBytes() + ", which is outside of the watched range");
+                    throw new MalformedMessageException("the response has an event for key "
+                            + change.entry().keyBytes() + ", which is outside the watched range");
                 }
                 read.add(change);
             }
@@ -75,7 +75,7 @@ public record WatchResponse(
 
         private static KeyValue require(@Nullable KeyValue entry) throws MalformedMessageException {
             if (entry == null || entry.modRevision() <= 0) {
-                throw new MalformedMessageException("the response has a change without a key or a revision");
+                throw new MalformedMessageException("the response has an event with a missing key or revision");
             }
             return entry;
         }

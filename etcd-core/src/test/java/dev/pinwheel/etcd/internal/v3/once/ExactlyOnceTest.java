@@ -219,7 +219,7 @@ class ExactlyOnceTest {
 
         assertThatThrownBy(() -> once.put("a", "1"))
                 .hasMessageContainingAll("outcome UNKNOWN", "the client had to delete its guard", "lack of space")
-                .hasMessageNotContaining("do not delete");
+                .hasMessageNotContaining("Do not delete");
     }
 
     @Test

@@ -207,7 +207,7 @@ class RangeWatchTest {
             requested(etcd).send(FakeWatches.created(0, 1), put(0, 2));
             assertThatThrownBy(watcher::next)
                     .isInstanceOf(InvalidResponseException.class)
-                    .hasMessageContaining("outside of the watched range");
+                    .hasMessageContaining("outside the watched range");
         }
     }
 

@@ -104,11 +104,11 @@ class WatchMessagesTest {
     @ParameterizedTest
     @CsvSource({
         "'', no header",
-        "0a005a00, a change without a key",
-        "0a005a0512030a0162, outside of the namespace",
+        "0a005a00, an event with a missing key",
+        "0a005a0512030a0162, outside namespace",
         "0a005a0c120a0a067465616d2f61, ends inside",
-        "0a005a0a12080a067465616d2f61, a change without a key or a revision",
-        "0a005a0c120a0a067465616d2f611801, outside of the watched range",
+        "0a005a0a12080a067465616d2f61, an event with a missing key or revision",
+        "0a005a0c120a0a067465616d2f611801, outside the watched range",
     })
     void malformedResponse_saysWhatIsWrong(String hex, String reason) {
         byte[] message = HexFormat.of().parseHex(hex);

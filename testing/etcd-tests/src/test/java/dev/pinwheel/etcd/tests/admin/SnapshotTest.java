@@ -122,7 +122,7 @@ class SnapshotTest {
                         }
                     }))
                     .isInstanceOf(ClusterException.class)
-                    .hasMessageContaining("no endpoint has sent a whole snapshot (1 tried)");
+                    .hasMessageContaining("no endpoint sent a complete snapshot (1 tried)");
         } finally {
             only.restart();
         }

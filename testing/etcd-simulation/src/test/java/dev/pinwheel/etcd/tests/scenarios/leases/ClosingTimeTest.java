@@ -101,8 +101,8 @@ class ClosingTimeTest {
             world.cluster().compact();
 
             assertThat(catchThrowable(closeDuringADeletionInDoubt(world, client)::join))
-                    .hasMessageContainingAll("UNKNOWN", "the client was closed", "read the keys of the write")
-                    .hasMessageNotContaining("do not delete");
+                    .hasMessageContainingAll("UNKNOWN", "the client was closed", "Read the affected keys")
+                    .hasMessageNotContaining("Do not delete");
         });
     }
 
@@ -122,7 +122,7 @@ class ClosingTimeTest {
             client.close();
 
             world.settle();
-            assertThat(catchThrowable(put.result()::join)).hasMessageContaining("do not delete keys below pinwheel/");
+            assertThat(catchThrowable(put.result()::join)).hasMessageContaining("Do not delete keys under pinwheel/");
         });
     }
 
