@@ -30,7 +30,7 @@ final class ForeignMembers implements Health.Membership {
     private final ClusterProbes rounds;
     private volatile Optional<ForeignMembers> sibling = Optional.empty();
     // True for a target that is alone in its cluster, while the latest vote of FirstProbes waits for other targets.
-    private volatile Predicate<URI> isInDoubt = target -> false;
+    private volatile Predicate<URI> isUnconfirmedLoneMember = target -> false;
 
     /**
      * The id of the other cluster with which a target has answered. The mark is valid only while the client's own
@@ -81,7 +81,7 @@ final class ForeignMembers implements Health.Membership {
 
     @Override
     public Optional<String> exclusionReason(URI target) {
-        if (isInDoubt.test(target)) {
+        if (isUnconfirmedLoneMember.test(target)) {
             return Optional.of("is the only member of its cluster, and the other endpoints have not responded yet");
         }
         return marks.isEmpty() ? Optional.empty() : markOf(target).map(ForeignMembers::describe);
@@ -97,7 +97,7 @@ final class ForeignMembers implements Health.Membership {
     public CompletableFuture<Boolean> askTargets() {
         List<URI> targets = ringHolder.current().fromPin();
         FirstProbes vote = new FirstProbes(environment.timer(), probes, identity, this, targets);
-        isInDoubt = vote::isInDoubt;
+        isUnconfirmedLoneMember = vote::isUnconfirmedLoneMember;
         return vote.send(environment.pauses());
     }
 

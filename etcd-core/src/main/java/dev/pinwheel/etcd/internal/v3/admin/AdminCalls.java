@@ -35,16 +35,16 @@ final class AdminCalls {
                 on -> at(endpoint, cluster, on.withSharedDeadline()).await(call));
     }
 
-    private static Calls at(URI endpoint, Cluster cluster, Calls together) {
+    private static Calls at(URI endpoint, Cluster cluster, Calls withinDeadline) {
         URI normal = Endpoints.parse(endpoint);
-        return together.trusts(normal) || isMember(normal, cluster, together)
-                ? together.atMembers(List.of(normal))
-                : together.at(normal);
+        return withinDeadline.trusts(normal) || isMember(normal, cluster, withinDeadline)
+                ? withinDeadline.atMembers(List.of(normal))
+                : withinDeadline.at(normal);
     }
 
-    private static boolean isMember(URI endpoint, Cluster cluster, Calls together) {
+    private static boolean isMember(URI endpoint, Cluster cluster, Calls withinDeadline) {
         // One member's own list needs no leader.
-        List<Member> members = together.await(MemberCalls.list(CallKind.LOCAL_READ, "list members"));
+        List<Member> members = withinDeadline.await(MemberCalls.list(CallKind.LOCAL_READ, "list members"));
         return cluster.endpointsOf(members.stream().map(MemberCalls::address).toList())
                 .contains(endpoint);
     }

@@ -23,10 +23,10 @@ public record BlockingAuth(Calls calls) implements Auth {
                 V3Names.AUTH_STATUS, "check whether authentication is enabled", on -> isEnabled(on.withSharedDeadline()));
     }
 
-    private static boolean isEnabled(Calls together) {
+    private static boolean isEnabled(Calls withinDeadline) {
         try {
-            Optional<Boolean> status = together.await(status());
-            return status.isPresent() ? status.get() : together.await(loginWithoutName());
+            Optional<Boolean> status = withinDeadline.await(status());
+            return status.isPresent() ? status.get() : withinDeadline.await(loginWithoutName());
         } catch (RefusedException refused) {
             // Without authentication, etcd asks for no login and no permission.
             return switch (refused.reason()) {

@@ -49,10 +49,10 @@ public record BlockingMembers(Calls calls, Cluster cluster) implements Members {
         return calls.observe(V3Names.CLUSTER_LEADER, "find the leader", on -> leader(on.withSharedDeadline()));
     }
 
-    private static Member leader(Calls together) {
+    private static Member leader(Calls withinDeadline) {
         try {
-            String id = leaderId(together);
-            return together.await(listing()).stream()
+            String id = leaderId(withinDeadline);
+            return withinDeadline.await(listing()).stream()
                     .filter(member -> member.id().equals(id))
                     .findFirst()
                     .orElseThrow(() -> noLeader(null));
@@ -113,22 +113,22 @@ public record BlockingMembers(Calls calls, Cluster cluster) implements Members {
                 V3Names.MAINTENANCE_MOVE_LEADER, move.request(), on -> moveLeader(move, on.withSharedDeadline()));
     }
 
-    private void moveLeader(ApiCall<byte[]> move, Calls together) {
-        new LeaderTransfer(together, move, () -> leaderUrls(together)).run();
+    private void moveLeader(ApiCall<byte[]> move, Calls withinDeadline) {
+        new LeaderTransfer(withinDeadline, move, () -> leaderUrls(withinDeadline)).run();
     }
 
     /**
      * Returns the leader's URLs, or none during an election. Starts with a linearizable read, because a follower names
      * a hung leader until the election. The member list is not enough for that: etcd 3.4 serves it locally.
      */
-    private List<URI> leaderUrls(Calls together) {
+    private List<URI> leaderUrls(Calls withinDeadline) {
         try {
             // Any response will do, because etcd waits for the quorum before it checks permissions.
             byte[] count = new KvRequests(Namespace.NONE).get(Get.key("health").countOnly());
             Request read = GrpcCalls.request(V3Names.KV_RANGE, count, CallKind.READ, "find the leader");
-            together.await(new ApiCall<>(read, (request, response) -> response));
-            List<Member> members = together.await(listing());
-            String id = leaderId(together);
+            withinDeadline.await(new ApiCall<>(read, (request, response) -> response));
+            List<Member> members = withinDeadline.await(listing());
+            String id = leaderId(withinDeadline);
             return cluster.endpointsOf(members.stream()
                     .filter(member -> member.id().equals(id))
                     .map(MemberCalls::address)
@@ -138,8 +138,8 @@ public record BlockingMembers(Calls calls, Cluster cluster) implements Members {
         }
     }
 
-    private static String leaderId(Calls together) {
-        return together.await(MemberCalls.status(CallKind.READ, "find the leader"))
+    private static String leaderId(Calls withinDeadline) {
+        return withinDeadline.await(MemberCalls.status(CallKind.READ, "find the leader"))
                 .leaderId();
     }
 

@@ -16,7 +16,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  */
 final class SnapshotMessages implements GrpcStream.Listener, AutoCloseable {
     /** How many parts of the response to fetch ahead: enough to keep both sides busy. */
-    private static final int IN_MEMORY = 64;
+    private static final int PREFETCH_CHUNKS = 64;
 
     /** What happened next. */
     sealed interface Event {
@@ -43,7 +43,7 @@ final class SnapshotMessages implements GrpcStream.Listener, AutoCloseable {
         runtime = streams.options().runtime();
         reader = new WaitingThreads(runtime);
         stream = streams.open(endpoint, request, this);
-        stream.fetch(IN_MEMORY);
+        stream.fetch(PREFETCH_CHUNKS);
     }
 
     @Override

@@ -11,12 +11,12 @@ final class BatchSize {
      */
     static final long MAX_BYTES = 1_000_000;
 
-    private static final int REQUESTS_UNTIL_NEXT_TRY = 256;
+    private static final int REQUESTS_PER_INCREASE = 256;
 
     private final int max;
     private final long responseBytes;
     private int accepted;
-    private int untilNextTry;
+    private int requestsUntilIncrease;
     private long resultBytes; // The estimated size of one result.
 
     BatchSize(int max, int bodyLimit) {
@@ -41,7 +41,7 @@ final class BatchSize {
      */
     void onTooLarge(int calls) {
         accepted = Math.min(accepted, Math.max(1, calls / 2));
-        untilNextTry = REQUESTS_UNTIL_NEXT_TRY;
+        requestsUntilIncrease = REQUESTS_PER_INCREASE;
     }
 
     /**
@@ -49,9 +49,9 @@ final class BatchSize {
      * transaction too large.
      */
     void onRequestEnded() {
-        if (accepted < max && --untilNextTry <= 0) {
+        if (accepted < max && --requestsUntilIncrease <= 0) {
             accepted = Math.min(max, 2 * accepted);
-            untilNextTry = REQUESTS_UNTIL_NEXT_TRY;
+            requestsUntilIncrease = REQUESTS_PER_INCREASE;
         }
     }
 }

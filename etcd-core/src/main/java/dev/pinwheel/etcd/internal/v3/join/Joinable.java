@@ -19,7 +19,7 @@ public abstract class Joinable {
     final Optional<Bytes> key;
     final long size;
     State state = State.OUTSIDE;
-    int maxTogether = Integer.MAX_VALUE;
+    int maxBatchSize = Integer.MAX_VALUE;
 
     /**
      * Creates a call that has not been added to a joiner.

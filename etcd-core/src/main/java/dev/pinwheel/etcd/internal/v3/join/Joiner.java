@@ -27,13 +27,13 @@ public final class Joiner<C extends Joinable> {
      * How many more calls may be held back for joining after the number of open calls has become small. The callers of
      * a transaction all return at once, so a moment with few open calls does not mean that the load is over.
      */
-    private static final int CALLS_UNTIL_CALM = 256;
+    private static final int COOLDOWN_CALLS = 256;
 
     /**
      * Retries may have this many requests in flight, even if the rules allow fewer. The halves of a refused transaction
      * then run in parallel.
      */
-    private static final int MAX_REPETITIONS = 32;
+    private static final int MAX_RETRY_REQUESTS = 32;
 
     private final JoinRules rules;
     private final BatchSize size;
@@ -42,7 +42,7 @@ public final class Joiner<C extends Joinable> {
     // The open calls for each key, in order. Only the first call for a key can be sent.
     private final Map<Bytes, Set<C>> byKey = new HashMap<>();
     private int open;
-    private int untilCalm;
+    private int cooldownLeft;
 
     /** The queue of calls that may share a transaction with each other, and the number of their requests in flight. */
     private final class Lane {
@@ -57,7 +57,7 @@ public final class Joiner<C extends Joinable> {
         }
 
         boolean hasRoom() {
-            return requests < rules.maxRequests() || (!repeated.isEmpty() && requests < MAX_REPETITIONS);
+            return requests < rules.maxRequests() || (!repeated.isEmpty() && requests < MAX_RETRY_REQUESTS);
         }
 
         long due() {
@@ -74,7 +74,7 @@ public final class Joiner<C extends Joinable> {
     /** Queues a call behind earlier calls for the same key. The call is not sent before {@link #markReady}. */
     public void add(C call) {
         call.state = State.NOT_READY;
-        untilCalm = ++open > rules.fewCalls() ? CALLS_UNTIL_CALM : Math.max(0, untilCalm - 1);
+        cooldownLeft = ++open > rules.fewCalls() ? COOLDOWN_CALLS : Math.max(0, cooldownLeft - 1);
         if (call.key.isPresent()) {
             byKey.computeIfAbsent(call.key.get(), key -> new LinkedHashSet<>(2)).add(call);
         }
@@ -96,7 +96,7 @@ public final class Joiner<C extends Joinable> {
             if (lane.hasRoom() && isTimeFor(lane, now)) {
                 List<C> calls = take(lane.repeated.isEmpty() ? lane.fresh : lane.repeated);
                 lane.requests++;
-                tidy(lane);
+                removeIfEmpty(lane);
                 return calls;
             }
         }
@@ -104,7 +104,7 @@ public final class Joiner<C extends Joinable> {
     }
 
     private boolean isTimeFor(Lane lane, long now) {
-        if (untilCalm == 0 || lane.requests < rules.normalRequests() || lane.fresh.size() >= size.calls()) {
+        if (cooldownLeft == 0 || lane.requests < rules.normalRequests() || lane.fresh.size() >= size.calls()) {
             return true;
         }
         if (lane.waitsSince.isEmpty()) {
@@ -119,7 +119,7 @@ public final class Joiner<C extends Joinable> {
         long bytes = 0;
         for (Iterator<C> all = waiting.iterator(); calls.size() < max; ) {
             C call = all.next();
-            max = Math.min(max, call.maxTogether);
+            max = Math.min(max, call.maxBatchSize);
             bytes += call.size;
             if (!calls.isEmpty() && (calls.size() >= max || bytes > BatchSize.MAX_BYTES)) {
                 break;
@@ -150,7 +150,7 @@ public final class Joiner<C extends Joinable> {
         Lane lane = requireNonNull(lanes.get(calls.get(0).scope), "lane was removed with a request in flight");
         lane.requests--;
         size.onRequestEnded();
-        tidy(lane);
+        removeIfEmpty(lane);
     }
 
     /** Records the average size of the results in a response. */
@@ -169,10 +169,10 @@ public final class Joiner<C extends Joinable> {
         return (calls.size() + 1) / 2;
     }
 
-    /** Queues a call for a retry, ahead of new calls, in a request of at most {@code maxTogether} calls. */
-    public void requeue(C call, int maxTogether) {
+    /** Queues a call for a retry, ahead of new calls, in a request of at most {@code maxBatchSize} calls. */
+    public void requeue(C call, int maxBatchSize) {
         call.state = State.WAITING;
-        call.maxTogether = maxTogether;
+        call.maxBatchSize = maxBatchSize;
         laneFor(call).repeated.add(call);
     }
 
@@ -183,7 +183,7 @@ public final class Joiner<C extends Joinable> {
         }
         Lane lane = call.state == State.WAITING ? lanes.get(call.scope) : null;
         if (lane != null && (lane.fresh.remove(call) || lane.repeated.remove(call))) {
-            tidy(lane);
+            removeIfEmpty(lane);
         }
         call.state = State.OUTSIDE;
         open--;
@@ -214,7 +214,7 @@ public final class Joiner<C extends Joinable> {
         return lane;
     }
 
-    private void tidy(Lane lane) {
+    private void removeIfEmpty(Lane lane) {
         if (lane.fresh.isEmpty() && lane.repeated.isEmpty()) {
             withCalls.remove(lane);
             lane.waitsSince = OptionalLong.empty();

@@ -33,7 +33,7 @@ final class GuardHistory implements Source.Listener<WatchEvent> {
      * How often to check whether the cluster was restored from a backup. A restore can erase the guard's change from
      * the history, and the watch that waits for this change may not notice.
      */
-    private static final Duration NEXT_CHECK = Duration.ofSeconds(2);
+    private static final Duration RESTORE_CHECK_INTERVAL = Duration.ofSeconds(2);
 
     private final Calls calls;
     private final String guard;
@@ -62,7 +62,7 @@ final class GuardHistory implements Source.Listener<WatchEvent> {
 
     private void checkLater() {
         calls.timer()
-                .after(NEXT_CHECK, () -> Futures.guard(this::checkStillLost, answer::completeExceptionally))
+                .after(RESTORE_CHECK_INTERVAL, () -> Futures.guard(this::checkStillLost, answer::completeExceptionally))
                 .cancelWhenDone(answer);
     }
 

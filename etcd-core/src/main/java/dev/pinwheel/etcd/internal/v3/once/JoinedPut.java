@@ -72,7 +72,7 @@ final class JoinedPut extends Joinable implements PendingWrite {
 
     /** Returns whether there is no time left to send the put. */
     boolean isLate() {
-        return limits.isTimeForTheFence();
+        return limits.isSendTimeOver();
     }
 
     Optional<StopReason> stopReason() {

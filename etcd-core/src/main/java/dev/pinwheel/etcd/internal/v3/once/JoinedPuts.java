@@ -118,14 +118,14 @@ final class JoinedPuts {
         // A shared transaction uses no caller's thread, because an interrupt would cancel all its puts.
         Optional<Caller> caller = puts.size() == 1 ? first.caller() : Optional.empty();
         List<CallOptions> served = puts.stream().map(JoinedPut::options).toList();
-        return client.newWrite(first.requestsFor(puts), served, firstDeadline(puts), caller);
+        return client.newWrite(first.requestsFor(puts), served, mostUrgentDeadline(puts), caller);
     }
 
     /**
      * Returns the deadline that leaves the least time for writing, because each put needs the transaction's outcome
      * before its own deadline.
      */
-    private static Optional<Deadline> firstDeadline(List<JoinedPut> puts) {
+    private static Optional<Deadline> mostUrgentDeadline(List<JoinedPut> puts) {
         return puts.stream()
                 .filter(put -> put.deadline().isPresent())
                 .min(comparing(put -> TimeLimits.timeToWrite(put.limits().deadline().orElseThrow())))
@@ -135,7 +135,7 @@ final class JoinedPuts {
     private void onTransactionEnded(Transaction transaction, DeferredResult ending) {
         List<JoinedPut> puts = transaction.puts();
         joiner.onRequestEnded(puts);
-        int together = puts.size() > 1 && transaction.isNotApplied() ? togetherAfter(puts, ending) : 0;
+        int together = puts.size() > 1 && transaction.isNotApplied() ? retryBatchSize(puts, ending) : 0;
         for (int i = 0; i < puts.size(); i++) {
             JoinedPut put = puts.get(i);
             if (together == 0 || !sent.containsKey(put)) { // onInternalError may have ended the put already.
@@ -157,7 +157,7 @@ final class JoinedPuts {
     }
 
     /** Returns how many of the puts may share their next transaction, after one that was not applied. */
-    private int togetherAfter(List<JoinedPut> puts, DeferredResult ending) {
+    private int retryBatchSize(List<JoinedPut> puts, DeferredResult ending) {
         try {
             ending.result();
             return 1;
@@ -193,7 +193,7 @@ final class JoinedPuts {
     }
 
     private void endUnsent(JoinedPut put, StopReason reason) {
-        endUnsent(put, failures(put).recordStop(reason).notBegun());
+        endUnsent(put, failures(put).recordStop(reason).stoppedInQueue());
     }
 
     private void endUnsent(JoinedPut put, DeferredResult ending) {

@@ -151,10 +151,10 @@ final class OnceWrite implements PendingWrite {
     }
 
     private void next() {
-        if (state.isInDoubt() && !isSettling() && limits.isTimeForTheFence()) {
+        if (state.isInDoubt() && !isSettling() && limits.isSendTimeOver()) {
             overload().missed(limits.forWriting().orElseThrow(), beganAt);
         }
-        if (isStopped || limits.isTimeForTheFence()) {
+        if (isStopped || limits.isSendTimeOver()) {
             state = state.givenUp();
         }
         repetitions = state.task().repeats(lastTask) ? repetitions : 0;
@@ -203,7 +203,7 @@ final class OnceWrite implements PendingWrite {
         CompletableFuture<ManagedLease> found = client.lease().get(calls.within(limits.timeToGrant()));
         work.follow(found, () -> {}, (granted, failure) -> {
             if (failure == null) {
-                guard.nameOn(granted);
+                guard.assignName(granted);
                 next();
             } else if (failure instanceof EtcdException known && mayGrantAgain(known)) {
                 failures.add(Request.MAKE_GUARD, known);
@@ -222,7 +222,7 @@ final class OnceWrite implements PendingWrite {
         boolean isWorthWaiting = failure instanceof DeadlineExceededException
                 || calls.waitsForReadyAfter(failure)
                 || (limits.isChosen() && calls.showsElection(failure));
-        return isWorthWaiting && !limits.isTimeForTheFence();
+        return isWorthWaiting && !limits.isSendTimeOver();
     }
 
     private void onRequestFailed(Throwable failure) {
@@ -241,7 +241,7 @@ final class OnceWrite implements PendingWrite {
 
     private void onRequestEnded(RequestResult response) {
         Request asked = (Request) state.task();
-        learn(asked, response);
+        applyResult(asked, response);
         isCopyInFlight = false;
         if (state.task() == asked || (asked == Request.DELETE_GUARD && state.task() == Request.FENCE)) {
             pause();
@@ -254,9 +254,9 @@ final class OnceWrite implements PendingWrite {
      * Updates the state with a response. The state stays the same if the request was not sent, or if the lease for a
      * new guard is lost.
      */
-    private void learn(Request asked, RequestResult response) {
+    private void applyResult(Request asked, RequestResult response) {
         response.failure().ifPresent(failure -> failures.add(asked, failure));
-        if (asked == Request.MAKE_GUARD && response.isOfLostLease()) {
+        if (asked == Request.MAKE_GUARD && response.isLeaseNotFound()) {
             guard.forgetLease();
         } else if (response.isNotSent()) {
             // Fail fast if the cluster is down, unless an earlier attempt may have been applied.
@@ -300,13 +300,13 @@ final class OnceWrite implements PendingWrite {
         if (state.task() instanceof Applied applied) {
             result.onApplied(applied, () -> callsFor(Request.READ_HISTORY));
         } else if (state.task() instanceof NotApplied notApplied) {
-            result.onNotApplied(endingFor(notApplied.cause(), lastPhase));
+            result.onNotApplied(resultFor(notApplied.cause(), lastPhase));
         } else {
             result.onUnknown(guard.name());
         }
     }
 
-    private DeferredResult endingFor(Cause cause, Phase lastPhase) {
+    private DeferredResult resultFor(Cause cause, Phase lastPhase) {
         return switch (cause) {
             case CONDITIONS -> result.failedConditions();
             case REFUSED -> failures.refused();
@@ -314,7 +314,7 @@ final class OnceWrite implements PendingWrite {
                 if (isNotSent) {
                     yield failures.notSent();
                 }
-                yield lastPhase == Phase.RUNNING ? failures.givenUp() : failures.notBegun();
+                yield lastPhase == Phase.RUNNING ? failures.givenUp() : failures.stoppedInQueue();
             }
         };
     }
@@ -359,10 +359,10 @@ final class OnceWrite implements PendingWrite {
         }
     }
 
-    /** Moves to {@code ENDED}, and runs {@code ofGuard}, which releases or discards the guard. */
-    private void release(Runnable ofGuard) {
+    /** Moves to {@code ENDED}, and runs {@code releaseGuard}, which releases or discards the guard. */
+    private void release(Runnable releaseGuard) {
         phase = Phase.ENDED;
-        ofGuard.run();
+        releaseGuard.run();
         // The client tracks the write until the caller's result is complete. If the response was lost, that result may
         // still have to be read from etcd's history.
         Futures.whenDone(result(), (known, failure) -> client.onWriteEnded(this));

@@ -51,7 +51,7 @@ record RequestResult(
     }
 
     /** Returns whether etcd does not know the request's lease, for example after a restore. */
-    boolean isOfLostLease() {
+    boolean isLeaseNotFound() {
         return failure.filter(one -> Refusals.is(one, Reason.LEASE_NOT_FOUND)).isPresent();
     }
 

@@ -15,9 +15,9 @@ import java.util.Optional;
  * @param deadline the write's deadline, whose allowed time counts from the start of this write
  */
 record TimeLimits(Optional<Deadline> deadline) {
-    private static final int SHARE_OF_THE_FENCE = 3;
+    private static final int FENCE_TIME_DIVISOR = 3;
     private static final Duration MIN_TIME = Duration.ofMillis(50);
-    private static final BackOff FOR_FENCES = new BackOff(Duration.ofSeconds(1), Duration.ofSeconds(16));
+    private static final BackOff FENCE_TIMEOUTS = new BackOff(Duration.ofSeconds(1), Duration.ofSeconds(16));
     private static final Duration MAX_READ = Duration.ofSeconds(10);
     private static final Duration MIN_GRANT = Duration.ofSeconds(4);
     private static final Duration MAX_GRANT = Duration.ofSeconds(10);
@@ -35,13 +35,13 @@ record TimeLimits(Optional<Deadline> deadline) {
     /** Returns the deadline for sending the write, which leaves the last third of the time for finding its outcome. */
     Optional<Deadline> forWriting() {
         return deadline.map(until -> {
-            Duration fence = until.allowed().dividedBy(SHARE_OF_THE_FENCE);
+            Duration fence = until.allowed().dividedBy(FENCE_TIME_DIVISOR);
             long endsAt = until.endsAt() - Timer.nanos(fence);
             return new Deadline(until.runtime(), until.allowed().minus(fence), endsAt, until.isChosen());
         });
     }
 
-    boolean isTimeForTheFence() {
+    boolean isSendTimeOver() {
         return deadline.isPresent() && timeToWrite(deadline.get()).compareTo(Duration.ZERO) <= 0;
     }
 
@@ -50,7 +50,7 @@ record TimeLimits(Optional<Deadline> deadline) {
      * later.
      */
     static Duration timeToWrite(Deadline until) {
-        return until.left().minus(until.allowed().dividedBy(SHARE_OF_THE_FENCE));
+        return until.left().minus(until.allowed().dividedBy(FENCE_TIME_DIVISOR));
     }
 
     /**
@@ -74,8 +74,8 @@ record TimeLimits(Optional<Deadline> deadline) {
     Calls calls(Calls calls, Request request, int repetitions) {
         return switch (request) {
             case MAKE_GUARD, RESET_GUARD, WRITE ->
-                deadline.map(until -> untilTheFence(calls, until)).orElse(calls);
-            case FENCE, DELETE_GUARD -> calls.withoutWaiting().within(FOR_FENCES.pause(repetitions + 1));
+                deadline.map(until -> withinSendTime(calls, until)).orElse(calls);
+            case FENCE, DELETE_GUARD -> calls.withoutWaiting().within(FENCE_TIMEOUTS.pause(repetitions + 1));
             case READ_HISTORY -> calls.withoutWaiting().within(timeToRead());
         };
     }
@@ -84,8 +84,8 @@ record TimeLimits(Optional<Deadline> deadline) {
      * Limits a request to the time left for sending the write. If the user has set the deadline, the request may use
      * that time to wait for the election of a leader. Otherwise it waits only briefly for a leader.
      */
-    private static Calls untilTheFence(Calls calls, Deadline until) {
-        Duration time = atLeastShortest(timeToWrite(until));
+    private static Calls withinSendTime(Calls calls, Deadline until) {
+        Duration time = atLeastMinTime(timeToWrite(until));
         return until.isChosen() ? calls.withinChosen(time, false) : calls.within(time);
     }
 
@@ -96,11 +96,11 @@ record TimeLimits(Optional<Deadline> deadline) {
     private Duration timeToRead() {
         return deadline.map(Deadline::left)
                 .filter(left -> !left.isZero())
-                .map(TimeLimits::atLeastShortest)
+                .map(TimeLimits::atLeastMinTime)
                 .orElse(MAX_READ);
     }
 
-    private static Duration atLeastShortest(Duration time) {
+    private static Duration atLeastMinTime(Duration time) {
         return time.compareTo(MIN_TIME) < 0 ? MIN_TIME : time;
     }
 }

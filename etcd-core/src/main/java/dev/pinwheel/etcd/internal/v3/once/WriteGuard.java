@@ -68,7 +68,7 @@ final class WriteGuard {
     }
 
     /** Chooses an unused name for a new guard, which will be attached to the lease {@code granted}. */
-    void nameOn(ManagedLease granted) {
+    void assignName(ManagedLease granted) {
         lease = granted;
         name = Optional.of(leases.newName());
         version = 0;

@@ -59,7 +59,7 @@ record WriteState(WriteTask task, long guardRevision, boolean isInDoubt, Cause c
         } else if (task == Request.READ_HISTORY) {
             return new WriteState(task, guardRevision, isInDoubt, Cause.GIVEN_UP);
         }
-        return without(Cause.GIVEN_UP);
+        return fenceOrEnd(Cause.GIVEN_UP);
     }
 
     private WriteState changed(Changed changed) {
@@ -81,7 +81,7 @@ record WriteState(WriteTask task, long guardRevision, boolean isInDoubt, Cause c
         } else if (revision == guardRevision && task == Request.READ_HISTORY) {
             return new WriteState(Request.FENCE, guardRevision, true, cause); // A restore has brought the guard back.
         } else if (revision == guardRevision) {
-            return task == Request.WRITE ? without(Cause.CONDITIONS) : this;
+            return task == Request.WRITE ? fenceOrEnd(Cause.CONDITIONS) : this;
         }
         // The guard is lost: somebody has deleted it, or the cluster was restored from a backup.
         if (!isInDoubt || found.storeRevision() < guardRevision) {
@@ -92,7 +92,7 @@ record WriteState(WriteTask task, long guardRevision, boolean isInDoubt, Cause c
 
     private WriteState refused() {
         return switch ((Request) task) {
-            case MAKE_GUARD, RESET_GUARD, WRITE -> without(Cause.REFUSED);
+            case MAKE_GUARD, RESET_GUARD, WRITE -> fenceOrEnd(Cause.REFUSED);
             case FENCE -> new WriteState(Request.DELETE_GUARD, guardRevision, isInDoubt, cause);
             case DELETE_GUARD -> new WriteState(Request.FENCE, guardRevision, isInDoubt, cause);
             case READ_HISTORY -> this;
@@ -114,7 +114,7 @@ record WriteState(WriteTask task, long guardRevision, boolean isInDoubt, Cause c
      * Returns the state that ends the write as not applied. If an earlier attempt may still be applied, returns the
      * state that first blocks that attempt with a fence.
      */
-    private WriteState without(Cause why) {
+    private WriteState fenceOrEnd(Cause why) {
         // After failed conditions the guard needs no reset, because the response shows that it is unchanged.
         boolean needsReset = guardRevision > 0 && why != Cause.CONDITIONS;
         return isInDoubt

@@ -21,14 +21,14 @@ public final class GrpcMessageReader {
     private static final byte[] NONE = {};
 
     private final int limit;
-    private final boolean isOfWatches;
+    private final boolean isWatchStream;
 
     private long prefix;
     private int prefixBytes;
     private long length;
     private byte[] message = NONE;
     private int messageBytes;
-    private int enoughForPart;
+    private int splitThreshold;
     private long toDrop; // The rest of a response that has a change above the limit.
 
     /**
@@ -40,9 +40,9 @@ public final class GrpcMessageReader {
         this(limit, false);
     }
 
-    private GrpcMessageReader(int limit, boolean isOfWatches) {
+    private GrpcMessageReader(int limit, boolean isWatchStream) {
         this.limit = limit;
-        this.isOfWatches = isOfWatches;
+        this.isWatchStream = isWatchStream;
     }
 
     /**
@@ -82,7 +82,7 @@ public final class GrpcMessageReader {
             if (messageBytes == length) {
                 messages.add(message);
                 endMessage();
-            } else if (isOfWatches && messageBytes >= Math.min(enoughForPart, limit)) {
+            } else if (isWatchStream && messageBytes >= Math.min(splitThreshold, limit)) {
                 takePart().ifPresent(messages::add);
             }
         }
@@ -103,7 +103,7 @@ public final class GrpcMessageReader {
                 endMessage();
                 return Optional.of(notice);
             }
-            enoughForPart = 2 * messageBytes; // The next change is long, so there is no use in looking at each chunk.
+            splitThreshold = 2 * messageBytes; // The next change is long, so there is no use in looking at each chunk.
             return Optional.empty();
         }
         WatchPart part = found.get();
@@ -111,7 +111,7 @@ public final class GrpcMessageReader {
         message = part.rest(message, messageBytes);
         messageBytes = message.length;
         length -= part.length();
-        enoughForPart = WatchPart.ENOUGH;
+        splitThreshold = WatchPart.SPLIT_THRESHOLD;
         return Optional.of(taken);
     }
 
@@ -123,13 +123,13 @@ public final class GrpcMessageReader {
             throw new MalformedMessageException(
                     flag == 1 ? "the message is compressed, but compression was not requested" : "not a gRPC message");
         }
-        if (announced > limit && !isOfWatches) {
+        if (announced > limit && !isWatchStream) {
             throw tooLarge(announced);
         }
         length = announced;
         message = new byte[(int) Math.min(length, FIRST_BUFFER)];
         messageBytes = 0;
-        enoughForPart = WatchPart.ENOUGH;
+        splitThreshold = WatchPart.SPLIT_THRESHOLD;
     }
 
     private MalformedMessageException tooLarge(long bytes) {

@@ -14,7 +14,7 @@ import java.util.Optional;
  */
 record WatchPart(int first, int last) {
     /** Shorter parts would cost more time than memory. */
-    static final int ENOUGH = 256 * 1024;
+    static final int SPLIT_THRESHOLD = 256 * 1024;
 
     private static final int CHANGE = 11;
     private static final byte[] IS_CANCELED = {4 << 3 | ProtoReader.VARINT, 1};

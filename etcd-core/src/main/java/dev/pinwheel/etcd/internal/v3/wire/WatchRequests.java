@@ -15,18 +15,18 @@ public final class WatchRequests {
      *
      * @param id what the responses call the watch
      * @param from the first revision whose changes to report
-     * @param isCut whether the member should send long responses in parts. It then needs a time that grows with the
+     * @param isFragmented whether the member should send long responses in parts. It then needs a time that grows with the
      *     square of the number of changes, in which it serves no other watch of the stream (seen on 3.6.17)
      */
     public static byte[] create(
-            long id, Namespace namespace, KeyRange range, WatchOptions options, long from, boolean isCut) {
+            long id, Namespace namespace, KeyRange range, WatchOptions options, long from, boolean isFragmented) {
         ProtoWriter watch = namespace
                 .range(new ProtoWriter(), 1, 2, range)
                 .number(3, from)
                 .flag(4, true) // Reports progress now and then.
                 .flag(6, options.hasPrevious())
                 .number(7, id)
-                .flag(8, isCut);
+                .flag(8, isFragmented);
         if (!options.hasPuts()) {
             watch.oneofNumber(5, NO_PUT);
         }
