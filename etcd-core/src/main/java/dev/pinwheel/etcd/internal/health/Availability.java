@@ -19,14 +19,14 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports when the cluster becomes unavailable to a client, and when it is available again (O3). Thread-safe.
+ * Reports when the cluster becomes unavailable to a client, and when it recovers (O3). Thread-safe.
  *
- * <p>A failed attempt begins a possible outage, and a response that needs a quorum ends the outage. If no such response
- * arrives within 5 s, the client probes the cluster to find out whether it is down. Calls alone are not enough: a
- * client that makes few calls would report a single failure as an outage, or miss the end of an outage.
+ * <p>A failed attempt starts a possible outage, and any response that required a quorum ends it. If none arrives within
+ * 5 s, the client probes the cluster. Without probes, a mostly idle client would report a single failure as an outage,
+ * or miss the recovery.
  *
- * @param outage the current outage, if any. The client's engines for calls and for streams share it, and the engine
- *     that has begun an outage sends the probes for it
+ * @param outage the current outage, if any. The call engine and the stream engine share it, and whichever saw the first
+ *     failure sends the probes
  */
 record Availability(
         Environment environment,
@@ -82,8 +82,8 @@ record Availability(
     }
 
     /**
-     * A possible outage, from the first failed attempt on. Only the timer's thread reports its start and its end, which
-     * keeps the reports in order.
+     * A possible outage, starting at the first failed attempt. Its start and end are both reported on the timer thread,
+     * which keeps the reports in order.
      */
     final class Outage {
         private final long since = environment.nanoTime();
@@ -118,8 +118,8 @@ record Availability(
         }
 
         /**
-         * Ends the outage, or reports it and schedules the next probes. If probes are off or prove nothing, the results
-         * of the recent calls decide instead.
+         * Ends the outage, or reports it and schedules the next probes. If probes are disabled or inconclusive, relies
+         * on the results of recent calls instead.
          */
         private void decide(List<URI> endpoints, Probe.Result probed) {
             boolean isUnknown = probed == Probe.Result.INCONCLUSIVE;

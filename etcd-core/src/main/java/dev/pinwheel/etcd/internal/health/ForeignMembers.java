@@ -17,9 +17,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
 /**
- * Remembers the <i>foreign</i> targets of one engine: the targets that have answered with the id of another cluster
- * than the client's (C10). A foreign target gets no calls until {@link ClusterProbes} finds that it is back in the
- * client's cluster. Thread-safe.
+ * Tracks an engine's <i>foreign</i> targets: those that reported a cluster ID different from the client's (C10). Calls
+ * skip a foreign target until {@link ClusterProbes} finds that it has rejoined the client's cluster. Thread-safe.
  */
 final class ForeignMembers implements Health.Membership {
     private final Environment environment;
@@ -29,12 +28,13 @@ final class ForeignMembers implements Health.Membership {
     private final Map<URI, Mark> marks = new ConcurrentHashMap<>();
     private final ClusterProbes rounds;
     private volatile Optional<ForeignMembers> sibling = Optional.empty();
-    // True for a target that is alone in its cluster, while the latest vote of FirstProbes waits for other targets.
+    // Matches targets that are the only member of their cluster, for as long as the latest FirstProbes vote is
+    // undecided.
     private volatile Predicate<URI> isUnconfirmedLoneMember = target -> false;
 
     /**
-     * The id of the other cluster with which a target has answered. The mark is valid only while the client's own
-     * cluster is still {@code known}.
+     * The foreign cluster ID that a target reported. The mark is valid only while the client's own cluster identity
+     * equals {@code known}.
      */
     private record Mark(long cluster, Known known) {}
 
@@ -56,8 +56,8 @@ final class ForeignMembers implements Health.Membership {
     @Override
     public Optional<String> check(URI target, Origin origin) {
         Known known = identity.known();
-        // Ignore the cluster id of an endpoint that the client no longer has. That id must not become the client's
-        // cluster id, and must not make the response count as a failure.
+        // Ignore the cluster ID from an endpoint that has been removed from the client. It must neither become the
+        // client's cluster ID nor cause the response to be treated as a failure.
         boolean isExempt = origin.cluster() != known.id() && (origin.cluster() == 0 || !isChecked(target));
         if (isExempt) {
             return Optional.empty();
@@ -70,7 +70,7 @@ final class ForeignMembers implements Health.Membership {
         }
         Mark mark = new Mark(origin.cluster(), identity.known());
         if (mark.known().id() == 0 || mark.known().id() == mark.cluster()) {
-            return check(target, origin); // The client's cluster id has just changed, so compare again.
+            return check(target, origin); // The client's cluster ID has just changed, so compare again.
         }
         if (!mark.equals(marks.put(target, mark))) {
             report(target, describe(mark));
@@ -119,8 +119,8 @@ final class ForeignMembers implements Health.Membership {
 
     private void report(URI target, String why) {
         environment.events().foreignMember(target, why);
-        // The other engine's streams leave the target, too. They might not notice the wrong cluster themselves: the
-        // target could refuse their login, and a refusal has no cluster id.
+        // Also move the stream engine off this target. It might not detect the wrong cluster on its own, because the
+        // target could reject its login, and an error carries no cluster ID.
         sibling.ifPresent(other -> other.ringHolder.moveOnFrom(target));
         if (ringHolder.current().endpointCount() > 1
                 && ringHolder.suspect(target).isPresent()) {
@@ -128,7 +128,7 @@ final class ForeignMembers implements Health.Membership {
         }
     }
 
-    /** Returns the id of the other cluster with which the target has answered; empty if the target is not foreign. */
+    /** Returns the foreign cluster ID that the target reported, or empty if the target is not foreign. */
     Optional<Long> idOf(URI target) {
         return markOf(target).map(Mark::cluster);
     }

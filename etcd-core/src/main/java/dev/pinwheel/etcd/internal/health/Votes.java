@@ -10,12 +10,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 
-/** Counts how many targets have answered with each cluster id; see {@link FirstProbes}. Not thread-safe. */
+/** Counts how many targets have responded with each cluster ID; see {@link FirstProbes}. Not thread-safe. */
 final class Votes {
     /**
      * The response of one target.
      *
-     * @param origin where the response comes from; its cluster id is 0 if the response names no cluster
+     * @param origin where the response comes from; its cluster ID is 0 if the response names no cluster
      * @param isLone whether the member has said that it is the only voting member of its cluster
      */
     record Vote(Origin origin, boolean isLone) {}
@@ -28,9 +28,8 @@ final class Votes {
     }
 
     /**
-     * Counts a response if it has a cluster id. A target has one vote, so its later response replaces the earlier one.
-     * But a vote that shows a member to be alone in its cluster stays, because the probe without a token cannot show
-     * that.
+     * Records a vote if it has a cluster ID. A target's later vote replaces its earlier one, unless the earlier one
+     * identified a lone member. That vote is kept because the probe without a token cannot detect lone members.
      */
     void add(URI target, Vote vote) {
         if (vote.origin().cluster() != 0) {
@@ -48,7 +47,7 @@ final class Votes {
 
     /**
      * Returns the cluster with the most votes. A cluster with only one voting member loses a tie. Any other tie goes to
-     * the cluster that has answered first.
+     * the cluster that has responded first.
      */
     Optional<Origin> winner() {
         Comparator<Long> byStrength = Comparator.comparingLong(this::count).thenComparing(id -> !isLone(id));
@@ -58,9 +57,9 @@ final class Votes {
     }
 
     /**
-     * Returns whether the client has to leave its present cluster for the winner of the vote. The winner needs at least
-     * two votes, and more than the present cluster. But if the present cluster is known to have only one voting member,
-     * a single vote for a larger cluster is enough.
+     * Returns whether the client should switch from its current cluster to the winner. The winner needs at least two
+     * votes, and more than the current cluster has. If the current cluster is known to have only one voting member, a
+     * single vote for a larger cluster is enough.
      */
     boolean outvotes(long winner, long present) {
         return count(winner) > Math.max(1, count(present)) || (isLone(present) && !isLone(winner));

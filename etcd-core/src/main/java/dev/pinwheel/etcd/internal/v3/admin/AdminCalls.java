@@ -12,7 +12,7 @@ import dev.pinwheel.etcd.v3.admin.Members.Member;
 import java.net.URI;
 import java.util.List;
 
-/** Runs the administrative calls that are one request. The parameters are those of {@link GrpcCalls#of}. */
+/** Runs administrative calls that consist of a single request. See {@link GrpcCalls#of} for the parameters. */
 final class AdminCalls {
 
     private AdminCalls() {}
@@ -22,7 +22,7 @@ final class AdminCalls {
         return GrpcCalls.observe(calls, GrpcCalls.of(method, message, CallKind.READ, subject, reader));
     }
 
-    /** Sends a write that must not be repeated, and whose response says nothing. */
+    /** Sends a write that is not retry-safe, and ignores the response body. */
     static void change(Calls calls, String method, String subject, byte[] message) {
         GrpcCalls.observe(calls, GrpcCalls.of(method, message, CallKind.WRITE, subject, response -> response));
     }
@@ -43,7 +43,7 @@ final class AdminCalls {
     }
 
     private static boolean isMember(URI endpoint, Cluster cluster, Calls withinDeadline) {
-        // One member's own list needs no leader.
+        // Use a local read, which works without a leader.
         List<Member> members = withinDeadline.await(MemberCalls.list(CallKind.LOCAL_READ, "list members"));
         return cluster.endpointsOf(members.stream().map(MemberCalls::address).toList())
                 .contains(endpoint);

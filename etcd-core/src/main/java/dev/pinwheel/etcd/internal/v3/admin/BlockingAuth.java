@@ -28,7 +28,8 @@ public record BlockingAuth(Calls calls) implements Auth {
             Optional<Boolean> status = withinDeadline.await(status());
             return status.isPresent() ? status.get() : withinDeadline.await(loginWithoutName());
         } catch (RefusedException refused) {
-            // Without authentication, etcd asks for no login and no permission.
+            // etcd checks passwords and permissions only if authentication is enabled, so these errors prove that it
+            // is.
             return switch (refused.reason()) {
                 case PERMISSION_DENIED, WRONG_PASSWORD -> true;
                 default -> throw refused;
@@ -36,14 +37,20 @@ public record BlockingAuth(Calls calls) implements Auth {
         }
     }
 
-    /** Whether authentication is on; empty if the server is too old for this call, as etcd 3.4 is. */
+    /**
+     * Returns a call that checks whether authentication is enabled. Its result is empty if the server lacks
+     * {@code AuthStatus}, as etcd 3.4 does.
+     */
     private static ApiCall<Optional<Boolean>> status() {
         ApiCall<Boolean> status = GrpcCalls.of(
                 V3Names.AUTH_STATUS, texts(), CallKind.READ, "get authentication status", AuthMessages::isEnabled);
         return GrpcCalls.orIfRefused(status.map(Optional::of), "unknown method", Optional.empty());
     }
 
-    /** Returns false if no user can log in, because authentication is off. Otherwise, it is refused. */
+    /**
+     * Returns a login with an empty user name, as a fallback for {@link #status}. Its result is false if authentication
+     * is disabled. Otherwise etcd rejects the login.
+     */
     private static ApiCall<Boolean> loginWithoutName() {
         ApiCall<String> login = GrpcCalls.of(
                 V3Names.AUTH_AUTHENTICATE,

@@ -118,8 +118,9 @@ public record BlockingMembers(Calls calls, Cluster cluster) implements Members {
     }
 
     /**
-     * Returns the leader's URLs, or none during an election. Starts with a linearizable read, because a follower names
-     * a hung leader until the election. The member list is not enough for that: etcd 3.4 serves it locally.
+     * Returns the leader's URLs, or an empty list during an election. Starts with a linearizable read, because a
+     * follower keeps reporting a hung leader until an election starts. Listing the members cannot replace that read,
+     * because etcd 3.4 serves the list locally.
      */
     private List<URI> leaderUrls(Calls withinDeadline) {
         try {

@@ -12,8 +12,8 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
 /**
- * A file that gets its name only when it is complete. Until then it is a temporary file in the same directory, readable
- * by its owner only. Not thread-safe.
+ * Writes a file atomically. The data goes to a temporary file in the same directory, which is renamed when complete. On
+ * POSIX file systems, only its owner can read it. Not thread-safe.
  *
  * <p>Its methods throw {@link UncheckedIOException}, or {@link CallCancelledException} after an interrupt.
  */
@@ -41,7 +41,7 @@ record PartialFile(Path target, Path temporary, FileChannel channel) implements 
         }
     }
 
-    /** Removes what was written. */
+    /** Discards everything written so far. */
     void clear() {
         run(() -> channel.truncate(0));
     }
@@ -52,7 +52,7 @@ record PartialFile(Path target, Path temporary, FileChannel channel) implements 
         }
     }
 
-    /** Gives the file its name, and replaces one that had it. */
+    /** Flushes the temporary file and renames it to {@code target}, replacing any existing file. */
     void complete() {
         run(() -> {
             channel.force(true);

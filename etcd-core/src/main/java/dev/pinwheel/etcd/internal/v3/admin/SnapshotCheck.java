@@ -9,8 +9,8 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
 /**
- * Checks the messages of one snapshot: each says how many bytes follow, and the last one has the SHA-256 of all others.
- * Not thread-safe.
+ * Verifies a snapshot stream. Each message states how many bytes remain, and the last one contains the SHA-256 of all
+ * preceding data. Not thread-safe.
  */
 final class SnapshotCheck {
     private static final int CHECKSUM_BYTES = 32;
@@ -52,7 +52,7 @@ final class SnapshotCheck {
         return received;
     }
 
-    /** How many bytes the database has; known after the first message. */
+    /** Returns the database size in bytes, which is known after the first message. */
     long total() {
         return total;
     }

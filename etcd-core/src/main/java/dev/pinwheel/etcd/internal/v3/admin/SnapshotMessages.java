@@ -11,26 +11,26 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * The messages of one snapshot, for the thread that writes them. If it is slower than the member, the member waits: few
- * messages are in memory, whatever the size of the snapshot.
+ * Queues snapshot messages for the thread that writes them to disk. Applies backpressure if that thread is slower than
+ * the member, so memory use does not depend on the snapshot's size.
  */
 final class SnapshotMessages implements GrpcStream.Listener, AutoCloseable {
-    /** How many parts of the response to fetch ahead: enough to keep both sides busy. */
+    /** The number of response chunks to prefetch, which is enough to keep both the member and the writer busy. */
     private static final int PREFETCH_CHUNKS = 64;
 
-    /** What happened next. */
+    /** An event in the snapshot stream. */
     sealed interface Event {
-        /** A message without gRPC's prefix. */
+        /** A message without the gRPC length prefix. */
         @SuppressWarnings("ArrayRecordComponent") // Never compared.
         record Message(byte[] bytes) implements Event {}
 
         /** The stream has ended. */
         record Ended(GrpcStream.End how) implements Event {}
 
-        /** The messages of a part were taken, so there is room for another. Never returned. */
+        /** Marks the end of a chunk's messages, so that another chunk can be fetched. {@code next} never returns it. */
         record Room() implements Event {}
 
-        /** The time was up. */
+        /** Nothing arrived before the timeout. */
         record Silence() implements Event {}
     }
 

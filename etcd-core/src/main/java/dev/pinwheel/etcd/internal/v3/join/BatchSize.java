@@ -30,15 +30,12 @@ final class BatchSize {
         return (int) Math.max(1, Math.min(accepted, responseBytes / Math.max(1, resultBytes)));
     }
 
-    /** Updates the estimated size of one result. The estimate rises at once, but falls slowly. */
+    /** Updates the estimated size of one result. The estimate rises immediately, but decays slowly. */
     void onResponse(long bytes) {
         resultBytes = Math.max(bytes, resultBytes * 7 / 8);
     }
 
-    /**
-     * Limits transactions to half of {@code calls}, after etcd has refused a transaction of that many calls as too
-     * large.
-     */
+    /** Caps the batch size at half of {@code calls}, the size of a batch that etcd rejected as too large. */
     void onTooLarge(int calls) {
         accepted = Math.min(accepted, Math.max(1, calls / 2));
         requestsUntilIncrease = REQUESTS_PER_INCREASE;

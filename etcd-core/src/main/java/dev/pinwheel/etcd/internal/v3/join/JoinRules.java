@@ -5,13 +5,14 @@ import java.time.Duration;
 /**
  * The limits of a {@link Joiner}. Requests are counted separately for each set of calls that may share a transaction.
  *
- * @param fewCalls while no more than this many calls have recently been open at once, no call is held back for joining,
- *     because sending so few calls separately is faster
+ * @param fewCalls calls are held back for batching only if concurrency has recently exceeded this number. At lower
+ *     concurrency, sending them individually is faster
  * @param normalRequests new calls wait while this many requests are in flight
- * @param maxRequests the limit of requests in flight, even if calls have waited too long or fill a transaction. Only
- *     retries may exceed it
- * @param firstWait how long calls wait behind one slow request. The time doubles with each further request
- * @param maxCalls the most calls in one transaction. Servers accept 128 operations by default
+ * @param maxRequests the maximum number of requests in flight, even if a batch is full or overdue. Only retries may
+ *     exceed it
+ * @param firstWait how long calls wait behind one slow request. The wait doubles with each additional request in
+ *     flight, up to {@code maxWait}
+ * @param maxCalls the maximum number of calls per transaction. etcd accepts 128 operations by default
  */
 public record JoinRules(
         int fewCalls, int normalRequests, int maxRequests, Duration firstWait, Duration maxWait, int maxCalls) {
@@ -21,15 +22,15 @@ public record JoinRules(
             new JoinRules(8, 1, Integer.MAX_VALUE, Duration.ofMillis(1), Duration.ofMillis(1), 128);
 
     /**
-     * The rules for plain puts. Requests to a stopped member stay open until their timeout. So calls wait longer with
-     * each open request. Otherwise that member could use up all 32 requests before the client fails over.
+     * The rules for plain puts. The wait grows with each request in flight, because requests to a hung member stay open
+     * until they time out. With a fixed wait, that member could tie up all 32 requests before the client fails over.
      */
     static final JoinRules PUTS = new JoinRules(8, 1, 32, Duration.ofMillis(4), Duration.ofMillis(100), 128);
 
     /**
-     * The rules for exactly-once puts. A transaction has room for 127 puts, because one operation changes the guard.
-     * {@code maxRequests} need not exceed {@code normalRequests}, because an exactly-once write is retried on another
-     * member if its member stops.
+     * The rules for exactly-once puts. A transaction has room for 127 puts, because one operation updates the guard. No
+     * spare requests are needed beyond {@code normalRequests}, because an exactly-once write fails over from a hung
+     * member instead of waiting for it.
      */
     public static final JoinRules EXACTLY_ONCE = new JoinRules(0, 3, 3, Duration.ZERO, Duration.ZERO, 127);
 

@@ -3,7 +3,7 @@ package dev.pinwheel.etcd.internal.v3.join;
 import dev.pinwheel.etcd.Bytes;
 import java.util.Optional;
 
-/** A call that may share a transaction. Only its {@link Joiner} uses the fields. */
+/** A call that may share a transaction. Only its {@link Joiner} uses the mutable fields. */
 public abstract class Joinable {
 
     enum State {
@@ -25,9 +25,9 @@ public abstract class Joinable {
      * Creates a call that has not been added to a joiner.
      *
      * @param scope only calls with equal scopes can share a transaction
-     * @param key the key, including its namespace. Calls of one key are sent one after the other; empty if the order
-     *     does not matter
-     * @param size the bytes that the call adds to a request
+     * @param key the key, including its namespace, or empty if ordering does not matter. Calls for the same key are
+     *     sent one at a time
+     * @param size the number of bytes that the call adds to a request
      */
     protected Joinable(Object scope, Optional<Bytes> key, long size) {
         this.scope = scope;

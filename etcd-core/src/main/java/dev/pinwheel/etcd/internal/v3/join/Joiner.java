@@ -16,22 +16,23 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * Decides which calls share a request, and when it is sent. A call only joins a request that has not been sent, so a
- * read sees all writes that had ended before it began. Without I/O, and not thread-safe.
+ * Decides which calls share a request, and when it is sent. A call never joins a request that is already in flight, so
+ * a read sees every write that completed before the read started. Performs no I/O. Not thread-safe.
  *
- * <p>The owner passes each call to {@link #add} and {@link #markReady}, and sends what {@link #next} returns. After the
- * request it calls {@link #onRequestEnded}, and {@link #remove} or {@link #requeue} for each call.
+ * <p>The owner passes each call to {@link #add} and {@link #markReady}, and sends the batches that {@link #next}
+ * returns. When a request finishes, the owner calls {@link #onRequestEnded}, and then {@link #remove} or
+ * {@link #requeue} for each call.
  */
 public final class Joiner<C extends Joinable> {
     /**
-     * How many more calls may be held back for joining after the number of open calls has become small. The callers of
-     * a transaction all return at once, so a moment with few open calls does not mean that the load is over.
+     * Batching stays enabled for this many calls after concurrency drops to {@link JoinRules#fewCalls}. All callers in
+     * a batch return at the same time, so a brief dip in concurrency does not mean that the load has ended.
      */
     private static final int COOLDOWN_CALLS = 256;
 
     /**
-     * Retries may have this many requests in flight, even if the rules allow fewer. The halves of a refused transaction
-     * then run in parallel.
+     * Retries may have this many requests in flight, even if {@link JoinRules#maxRequests} is lower, so that the halves
+     * of a rejected transaction can run in parallel.
      */
     private static final int MAX_RETRY_REQUESTS = 32;
 
@@ -131,7 +132,10 @@ public final class Joiner<C extends Joinable> {
         return calls;
     }
 
-    /** Returns when to call {@link #next} again at the latest. Valid only after {@code next} has returned no calls. */
+    /**
+     * Returns the time by which {@link #next} must be called again. Valid only after {@code next} has returned an empty
+     * list.
+     */
     OptionalLong due() {
         OptionalLong first = OptionalLong.empty();
         for (Lane lane : withCalls) {
@@ -159,7 +163,7 @@ public final class Joiner<C extends Joinable> {
     }
 
     /**
-     * Returns the size of the groups in which to retry refused calls. etcd does not say which operation it has refused,
+     * Returns the size of the groups in which to retry rejected calls. etcd does not say which operation it rejected,
      * so the joiner halves the group until that operation is alone.
      */
     public int onRefused(List<C> calls, RefusedException refusal) {

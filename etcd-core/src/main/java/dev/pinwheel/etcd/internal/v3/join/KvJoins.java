@@ -14,7 +14,10 @@ import dev.pinwheel.etcd.v3.kv.Put;
 import java.util.List;
 import java.util.Optional;
 
-/** The joined gets and plain puts of a client. Says which of them can share a transaction. Thread-safe. */
+/**
+ * The entry point for a client's joined gets and plain puts. Determines which of them may share a transaction.
+ * Thread-safe.
+ */
 public final class KvJoins implements Joins {
     /**
      * The assumed size of a get's result until real sizes are known. It is high, so that the first transactions have
@@ -26,11 +29,11 @@ public final class KvJoins implements Joins {
     private final JoinedCalls puts;
 
     /**
-     * What the calls of one transaction have in common.
+     * Calls can share a transaction only if their scopes are equal.
      *
      * @param isSerializable whether the gets are serializable. A single linearizable get would make the whole
      *     transaction wait for a quorum
-     * @param magnitude the rough length of the timeout. A request divides its time among the endpoints, so its calls
+     * @param magnitude the timeout's power-of-two bucket. A request divides its time among the endpoints, so its calls
      *     need similar timeouts
      */
     private record Scope(Namespace namespace, List<Guard> locks, boolean isSerializable, int magnitude) {}

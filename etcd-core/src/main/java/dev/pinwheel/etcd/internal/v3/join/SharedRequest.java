@@ -57,9 +57,9 @@ final class SharedRequest {
     }
 
     /**
-     * Returns the transaction. Equal gets are one operation, so a popular value is in the response only once.
+     * Builds the transaction. Identical gets are deduplicated, so a hot key's value appears in the response only once.
      *
-     * @throws dev.pinwheel.etcd.LockLostException if a lock of the puts is known to be lost
+     * @throws dev.pinwheel.etcd.LockLostException if a lock that the puts require is known to be lost
      */
     ApiCall<Results> transaction() {
         return transactionOf(calls);
@@ -115,8 +115,9 @@ final class SharedRequest {
     }
 
     /**
-     * Returns the transaction without the puts that have missed their deadline. Empty if none has, or if all have, in
-     * which case the request itself has expired. No earlier attempt can be in doubt, because that ends a plain write.
+     * Rebuilds the transaction without the puts whose deadline has passed. Returns empty if no put has expired, or if
+     * all have, in which case the request itself has expired. The dropped puts cannot have been applied by an earlier
+     * attempt, because a plain write is never retried once it is in doubt.
      */
     private Optional<ApiCall<Results>> withoutLatePuts() {
         if (!calls.get(0).isWrite()) {

@@ -1,8 +1,9 @@
 /**
- * Calls that share a transaction because they wait at the same time (K8).
+ * Batches concurrent calls into shared transactions, for {@code joined()} (K8).
  *
- * <p>{@link dev.pinwheel.etcd.internal.v3.join.Joiner} decides which calls go together, and when. {@code JoinedCalls}
- * sends gets and plain puts that way, and {@code v3.once.JoinedPuts} sends exactly-once puts.
+ * <p>{@link dev.pinwheel.etcd.internal.v3.join.Joiner} decides which calls form a batch, and when to send it.
+ * {@code JoinedCalls} sends the batches of gets and plain puts, and {@code v3.once.JoinedPuts} sends the batches of
+ * exactly-once puts.
  */
 @NullMarked
 package dev.pinwheel.etcd.internal.v3.join;

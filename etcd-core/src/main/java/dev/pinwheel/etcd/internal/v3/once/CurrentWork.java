@@ -11,8 +11,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one request or pause that a write is waiting for. After {@link #stop}, the result of that request or pause is
- * ignored. Only the tasks of the write's mailbox may use this class.
+ * The single request or backoff that a write is currently waiting on. After {@link #stop}, its result is ignored.
+ * Confined to the write's mailbox.
  */
 final class CurrentWork implements Interruptible {
     private final Executor mailbox;

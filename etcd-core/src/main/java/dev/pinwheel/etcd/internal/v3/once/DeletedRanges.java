@@ -16,13 +16,13 @@ import java.util.stream.Stream;
 
 /**
  * Excludes the guard keys from the ranges that a transaction deletes. An exactly-once write also puts its guard, and
- * etcd refuses a transaction that puts and deletes the same key.
+ * etcd rejects a transaction that puts and deletes the same key.
  *
  * @param namespace the namespace of the transaction's ranges
  */
 record DeletedRanges(GuardKeys guards, Namespace namespace) {
 
-    /** Returns the transaction with each deletion trimmed, or split in two, so that it spares the guards. */
+    /** Returns the transaction with each delete range trimmed, or split in two, to exclude the guard keys. */
     Txn without(Txn txn) {
         return isAffected(txn)
                 ? Txn.when(txn.conditions().toArray(Condition[]::new))

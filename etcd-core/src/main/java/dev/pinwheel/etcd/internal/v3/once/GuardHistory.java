@@ -98,8 +98,8 @@ final class GuardHistory implements Source.Listener<WatchEvent> {
     }
 
     /**
-     * Returns whether etcd lacks the guard's revision. That revision once existed, so a "future revision" error means a
-     * restored cluster or another one.
+     * Returns whether the guard's revision is no longer available. That revision once existed, so a "future revision"
+     * error means that the cluster was restored from a backup, or is a different cluster.
      */
     private static boolean isMissing(Throwable failure) {
         return Refusals.is(failure, Reason.COMPACTED) || Refusals.isFutureRevision(failure);
@@ -125,7 +125,9 @@ final class GuardHistory implements Source.Listener<WatchEvent> {
             end(new FirstChange(
                     put.entry().modRevision(), GuardMark.of(put.entry().valueBytes())));
         } else {
-            end(Plain.RESTORED); // An earlier write has changed the guard, which is possible only after a restore.
+            // The unexpected version comes from a delayed copy of an earlier write, which can be applied only after a
+            // restore.
+            end(Plain.RESTORED);
         }
     }
 

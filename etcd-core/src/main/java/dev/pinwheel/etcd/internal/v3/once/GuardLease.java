@@ -52,8 +52,8 @@ final class GuardLease {
     }
 
     /**
-     * Grants the lease. If an outage fails the grant and {@code waitForReady} is set, fails {@code result} only after a
-     * pause. Otherwise the writes that need the lease would retry in a tight loop.
+     * Grants the lease. If the grant fails during an outage and {@code waitForReady} is set, delays the failure of
+     * {@code result}. Otherwise the writes that need the lease would retry in a tight loop.
      */
     private void grant(Calls calls, CompletableFuture<ManagedLease> result) {
         Futures.whenDone(

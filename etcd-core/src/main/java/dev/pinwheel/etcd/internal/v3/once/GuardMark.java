@@ -3,7 +3,7 @@ package dev.pinwheel.etcd.internal.v3.once;
 import dev.pinwheel.etcd.Bytes;
 import java.util.Arrays;
 
-/** The value of a guard, which says what kind of request has changed the guard last. */
+/** The value of a guard key, which identifies the kind of request that last wrote it. */
 enum GuardMark {
     /**
      * The guard was created. Creation has its own value, because a delayed request can create a deleted guard again,

@@ -7,24 +7,24 @@ sealed interface GuardObservation {
     record Changed(long revision, GuardMark mark) implements GuardObservation {}
 
     /**
-     * The request has not changed the guard, because the guard or the write's conditions were not as the request
-     * expected.
+     * The request left the guard unchanged, because a condition failed: either the one on the guard or one of the
+     * write's own.
      *
      * @param storeRevision the revision of the whole store
-     * @param revision the revision of the guard's last change; 0 if the guard is missing
+     * @param revision the guard's mod revision; 0 if the guard is missing
      */
     record Found(long storeRevision, long revision, GuardMark mark) implements GuardObservation {}
 
-    /** The guard was deleted. This is its first change after the last revision that the client knows. */
+    /** For a guard that has since been deleted: its first change after the last revision known to the client. */
     record FirstChange(long revision, GuardMark mark) implements GuardObservation {}
 
     /** An observation without details. */
     enum Plain implements GuardObservation {
-        /** etcd refuses the request for good, and has not applied it. */
+        /** etcd rejected the request with a non-retryable error, and did not apply it. */
         REFUSED,
         /** etcd has no space left. It may have applied the request before it noticed. */
         OUT_OF_SPACE,
-        /** No member has answered, so the request may have been applied, or may still be. */
+        /** No member has responded, so the request may have been applied, or may still be. */
         UNANSWERED,
         /** The guard is not in the history: the cluster was restored from a backup. */
         RESTORED,

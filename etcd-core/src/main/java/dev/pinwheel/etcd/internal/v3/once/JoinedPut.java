@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 /** A put that may share a transaction with others. */
 final class JoinedPut extends Joinable implements PendingWrite {
 
-    /** What the puts of one transaction have in common. */
+    /** Puts can share a transaction only if their scopes are equal. */
     private record Scope(Namespace namespace, List<Guard> locks) {}
 
     private final JoinedPuts queue;

@@ -23,10 +23,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * Sends exactly-once puts in shared transactions, as a {@link Joiner} decides. Thread-safe.
+ * Batches exactly-once puts into shared transactions. A {@link Joiner} chooses the batches. Thread-safe.
  *
- * <p>If etcd refuses a shared transaction, its puts are retried in transactions of half the size. If the transaction is
- * not applied for another reason, each put is retried alone.
+ * <p>If etcd rejects a shared transaction, its puts are retried in batches of half the size. If the transaction is not
+ * applied for any other reason, each put is retried individually.
  */
 final class JoinedPuts {
     private final ExactlyOnce client;
@@ -60,7 +60,7 @@ final class JoinedPuts {
         mailbox.execute(() -> {
             if (isClosed) {
                 endUnsent(put, StopReason.CLIENT_CLOSED);
-            } else if (!put.result().isDone()) { // Otherwise, its caller has given up already.
+            } else if (!put.result().isDone()) { // Skip a put whose caller has already given up.
                 unsent.add(put);
                 joiner.add(put);
             }
@@ -115,7 +115,8 @@ final class JoinedPuts {
 
     private OnceWrite newWrite(List<JoinedPut> puts) {
         JoinedPut first = puts.get(0);
-        // A shared transaction uses no caller's thread, because an interrupt would cancel all its puts.
+        // Never run a shared transaction on a caller's thread, because interrupting that thread would cancel all its
+        // puts.
         Optional<Caller> caller = puts.size() == 1 ? first.caller() : Optional.empty();
         List<CallOptions> served = puts.stream().map(JoinedPut::options).toList();
         return client.newWrite(first.requestsFor(puts), served, mostUrgentDeadline(puts), caller);
@@ -156,7 +157,7 @@ final class JoinedPuts {
         sendNext();
     }
 
-    /** Returns how many of the puts may share their next transaction, after one that was not applied. */
+    /** Returns the maximum batch size for retrying puts whose transaction was not applied. */
     private int retryBatchSize(List<JoinedPut> puts, DeferredResult ending) {
         try {
             ending.result();
@@ -177,14 +178,15 @@ final class JoinedPuts {
                 return;
             }
             Consumer<OnceFailures> endInDoubt = known -> put.endInDoubt(known.of(put, put.deadline(), reason), client);
-            // If a response is lost, the write may read its result from etcd's history. Only a put that is sent alone
-            // can need that read, so only this case calls giveUp, which also stops the read.
+            // After a lost response, the write may be reading its result from etcd's history, and giveUp also cancels
+            // that read. Only an unbatched put can need the read, because batched puts never return previous values.
             if (transaction.puts().size() == 1) {
                 transaction.write().giveUp(reason, endInDoubt);
                 return;
             }
-            // Stop the transaction if no caller waits for it, or if this put's deadline has passed. In the second case
-            // no time is left to send the transaction, because it uses the most urgent deadline of its puts.
+            // Stop the transaction if all its callers have given up, or if this put's deadline has passed. The
+            // transaction uses the most urgent deadline of its puts, so in the second case it has also run out of time
+            // for sending.
             if (reason instanceof StopReason.DeadlinePassed || transaction.haveAllCallersLeft()) {
                 transaction.write().stop(reason);
             }
@@ -209,8 +211,8 @@ final class JoinedPuts {
     }
 
     /**
-     * Fails the unsent puts after a task has thrown, and completes those whose transaction has ended. Running
-     * transactions go on.
+     * Handles an exception from a mailbox task: fails the unsent puts, and completes those whose transaction has
+     * finished. Running transactions continue.
      */
     private void onInternalError(Throwable cause) {
         Futures.log(cause);

@@ -46,7 +46,7 @@ record LostResult(List<Operation> branch, Header header, boolean succeeded) {
 
     /**
      * Returns whether the result can be rebuilt. That is impossible for a nested transaction, and for a get between two
-     * writes to its range, because etcd's history has no states within a transaction.
+     * writes to its range, because etcd's history does not record a transaction's intermediate states.
      */
     boolean canBeRead() {
         for (int i = 0; i < branch.size(); i++) {

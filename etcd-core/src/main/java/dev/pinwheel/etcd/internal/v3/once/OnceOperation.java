@@ -64,9 +64,9 @@ record OnceOperation(
     }
 
     /**
-     * Returns the deadline for granting the leases of the write's keys. It is a little earlier than the write's, so
-     * that the caller sees the grant's failure, which is more helpful. In an overload, it is the deadline for sending
-     * the write, so that the client sheds the grants and the write by the same deadline (F22).
+     * Returns the deadline for granting the leases of the write's keys. It is normally slightly earlier than the
+     * write's deadline, so that the caller sees the grant's more informative failure. During an overload it is
+     * {@link TimeLimits#forWriting}, so that load shedding judges the grants and the write by the same deadline (F22).
      */
     private static Deadline forGrants(Deadline ofWrite, CallOptions options) {
         return options.shared().overload().isOn()

@@ -27,15 +27,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * Runs one write: does what its {@link WriteState} decides until it is known whether the write was applied. If that
- * takes longer than the caller waits, goes on in the background. Thread-safe.
+ * Runs one write by sending the requests that its {@link WriteState} asks for, until the outcome is known. Continues in
+ * the background if the caller stops waiting. Thread-safe.
  *
  * <pre>
  * QUEUED → RUNNING → ENDED
  * QUEUED → SHED    → ENDED
  * </pre>
  *
- * <p>{@link #stop} ends a queued or shed write at once. A running write that may have been applied has to be settled
+ * <p>{@link #stop} ends a queued or shed write immediately. A running write that may have been applied has to be settled
  * first: it finds out whether a copy of its request was applied, and keeps late copies from being applied. A closing
  * client stops all writes, waits for a limited time, and then ends them in any phase.
  */
@@ -73,12 +73,13 @@ final class OnceWrite implements PendingWrite {
     private Phase phase = Phase.QUEUED;
     private WriteState state = WriteState.begin(0);
     private WriteTask lastTask = Request.WRITE;
-    private int repetitions; // How often lastTask was repeated.
+    private int repetitions; // The number of times lastTask has been retried.
 
-    private boolean isCopyInFlight; // True from the start of a WRITE request until "state" reflects its end.
+    // True from the start of a WRITE request until its result is recorded in the state field.
+    private boolean isCopyInFlight;
     private long beganAt;
-    private boolean isStopped; // Whether the write must not be sent any more.
-    private boolean isNotSent; // Whether the write has stopped because a request could not be sent.
+    private boolean isStopped; // Whether further attempts of the write are forbidden.
+    private boolean isNotSent; // Whether the write stopped because a request was not sent or not processed.
 
     OnceWrite(
             ExactlyOnce client,
@@ -135,8 +136,8 @@ final class OnceWrite implements PendingWrite {
         } else if (limits.forWriting().filter(overload()::shouldShed).isPresent()) {
             client.pool().release(taken);
             phase = Phase.SHED;
-            // The write needs its own timer. Its deadline may come from a joined put, and if that put is cancelled, the
-            // put's timer no longer stops the write (F22.7).
+            // Set a timer to stop the write. Its deadline may come from a joined put, whose own timer no longer fires
+            // if that put is cancelled (F22.7).
             work.pause(calls.timer(), limits.deadline().orElseThrow().left(), () -> stop(StopReason.DEADLINE_PASSED));
         } else {
             phase = Phase.RUNNING;
@@ -176,8 +177,7 @@ final class OnceWrite implements PendingWrite {
     }
 
     /**
-     * Sends a request. Only {@code WRITE} may use the caller's thread, because other requests can go on after the
-     * caller has stopped waiting.
+     * Sends a request. Only {@code WRITE} may use the caller's thread, because the other requests can outlive the call.
      */
     private CompletableFuture<RequestResult> send(Request request) {
         Calls limited = callsFor(request);
@@ -275,7 +275,7 @@ final class OnceWrite implements PendingWrite {
         }
     }
 
-    /** Backs off, and then goes on with the next request. The first retry has no pause. */
+    /** Backs off, and then sends the next request. The first retry is immediate. */
     private void pause() {
         Duration time = Retries.shortPause(++repetitions);
         if (time.isZero() || (isStopped && !isSettling())) {
@@ -286,7 +286,7 @@ final class OnceWrite implements PendingWrite {
     }
 
     /**
-     * Returns whether the write is finding out if an earlier attempt was applied. That work goes on after
+     * Returns whether the write is determining if an earlier attempt was applied. This continues even after
      * {@link #stop}.
      */
     private boolean isSettling() {
@@ -320,8 +320,8 @@ final class OnceWrite implements PendingWrite {
     }
 
     /**
-     * Handles an exception in a task. After the first exception, the write stops, but still finds out whether it was
-     * applied. After a second one, it ends without finding out.
+     * Handles an exception from a mailbox task. After the first exception, the write stops sending but still determines
+     * its outcome. After a second one, it is abandoned.
      */
     private void onInternalError(Throwable cause) {
         Futures.log(cause); // Log it here, because the caller may get no exception if the write was applied.
@@ -382,14 +382,14 @@ final class OnceWrite implements PendingWrite {
     void giveUp(StopReason reason, Consumer<OnceFailures> endInDoubt) {
         stop(reason);
         ifUnsettled(endInDoubt.andThen(known -> result.markUnwanted()));
-        // If the response was lost, the write may be reading its result from etcd's history. Only a cancellation has to
-        // stop that read: at the deadline, the read fails by itself, with a better message.
+        // If the response was lost, the write may be reading its result from etcd's history. Stop that read only on
+        // cancellation: at the deadline, it times out with a more informative message.
         if (reason instanceof StopReason.Cancelled) {
             mailbox.execute(() -> work.afterInterrupt(() -> result.stopReading(calls)));
         }
     }
 
-    /** Stops sending the write. If an attempt may have been applied, begins to find out whether it was. */
+    /** Stops sending the write. If an attempt may have been applied, starts determining the outcome. */
     void stop(StopReason reason) {
         mailbox.execute(() -> {
             failures.recordStop(reason);
@@ -404,8 +404,8 @@ final class OnceWrite implements PendingWrite {
     }
 
     /**
-     * Cancels the current request or pause, and takes the next step. If that request is a {@code WRITE}, it counts as
-     * unanswered.
+     * Cancels the current request or backoff, and takes the next step. Cancelling a {@code WRITE} leaves the write in
+     * doubt.
      */
     private void dropWork() {
         if (isCopyInFlight && state.task() == Request.WRITE) {
@@ -430,12 +430,11 @@ final class OnceWrite implements PendingWrite {
         mailbox.execute(failures::onRevokingLease);
     }
 
-    /** Ends the write without its outcome, because the client is closed. */
+    /** Ends the write without determining its outcome, because the client is closed. */
     void onClientClosed() {
         mailbox.execute(() -> {
             if (phase == Phase.ENDED) {
-                // The write may still be reading its result from etcd's history, but closing the client fails that
-                // read.
+                // Nothing to do: if the result is still being read from etcd's history, closing fails that read.
                 return;
             }
             work.stop();

@@ -3,13 +3,13 @@ package dev.pinwheel.etcd.internal.v3.once;
 import dev.pinwheel.etcd.internal.v3.join.StopReason;
 import java.util.concurrent.CompletableFuture;
 
-/** A write that its caller waits for. Thread-safe. */
+/** A write in progress, as seen by its caller. Thread-safe. */
 interface PendingWrite {
 
     /**
-     * Starts the write. Throws nothing.
+     * Starts the write. Never throws.
      *
-     * @param granted completes when the leases of its keys exist. If it fails, the write ends with that failure
+     * @param granted completes when the leases for the write's keys have been granted. If it fails, so does the write
      */
     void start(CompletableFuture<?> granted);
 

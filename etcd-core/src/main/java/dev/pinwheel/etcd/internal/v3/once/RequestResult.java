@@ -11,12 +11,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How a request has ended.
+ * The result of one request in the exactly-once protocol.
  *
  * @param isRepeated whether the request may have been applied in a way that {@code observation} does not show, such as
  *     by an earlier attempt
- * @param result what the caller's operations have returned
- * @param reads what the client's own reads have returned: the guard, and then the locks
+ * @param result the results of the caller's operations
+ * @param reads the results of the client's own reads: first the guard, then the locks
  * @param failure why there is no result
  */
 record RequestResult(
@@ -34,7 +34,8 @@ record RequestResult(
         GuardObservation observation = refused.reason() == Reason.OUT_OF_SPACE
                 ? GuardObservation.Plain.OUT_OF_SPACE
                 : GuardObservation.Plain.REFUSED;
-        // A proxy also says "too large" if etcd has applied the request, and the response is above the proxy's limit.
+        // "Too large" leaves the write in doubt: a proxy returns the same error if etcd applied the request but the
+        // response exceeds the proxy's limit.
         boolean mayBeApplied = isRepeated || refused.reason() == Reason.TOO_LARGE;
         return new RequestResult(observation, mayBeApplied, Optional.empty(), List.of(), Optional.of(refused));
     }
@@ -44,7 +45,7 @@ record RequestResult(
      * has failed.
      */
     static RequestResult failed(EtcdException failure) {
-        return failure instanceof RefusedException refused // etcd has refused the login, or the guard's lease.
+        return failure instanceof RefusedException refused // etcd rejected the login, or the guard's lease.
                 ? refused(refused, refused.outcome() == Outcome.UNKNOWN)
                 : new RequestResult(
                         GuardObservation.Plain.UNANSWERED, false, Optional.empty(), List.of(), Optional.of(failure));
@@ -55,7 +56,7 @@ record RequestResult(
         return failure.filter(one -> Refusals.is(one, Reason.LEASE_NOT_FOUND)).isPresent();
     }
 
-    /** Returns whether the request has failed without a response, and is certain not to have been applied. */
+    /** Returns whether the request was certainly not applied, because it was not sent or no member processed it. */
     boolean isNotSent() {
         return observation == GuardObservation.Plain.UNANSWERED
                 && failure.filter(one -> one.outcome() == Outcome.NOT_APPLIED).isPresent();

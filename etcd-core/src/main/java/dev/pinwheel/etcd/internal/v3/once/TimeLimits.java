@@ -12,7 +12,8 @@ import java.util.Optional;
  * Divides the time until a write's deadline. The first two thirds are for sending the write. The last third is for the
  * fence: the request that blocks delayed copies of the write, and shows whether one was applied.
  *
- * @param deadline the write's deadline, whose allowed time counts from the start of this write
+ * @param deadline the write's deadline, with {@link Deadline#allowed} reduced to the time that was left when the write
+ *     started. Do not report it as the user's deadline
  */
 record TimeLimits(Optional<Deadline> deadline) {
     private static final int FENCE_TIME_DIVISOR = 3;
@@ -46,16 +47,16 @@ record TimeLimits(Optional<Deadline> deadline) {
     }
 
     /**
-     * Returns the time left for sending the write. It is zero or negative in the last third of the allowed time, and
-     * later.
+     * Returns the time left for sending the write, which is zero or negative once two thirds of the allowed time have
+     * passed.
      */
     static Duration timeToWrite(Deadline until) {
         return until.left().minus(until.allowed().dividedBy(FENCE_TIME_DIVISOR));
     }
 
     /**
-     * Returns the time for granting the guards' lease. It has a minimum and a maximum, because writes with other
-     * deadlines share the grant.
+     * Returns the timeout for granting the guards' lease. It is clamped, because writes with different deadlines share
+     * the grant.
      */
     Duration timeToGrant() {
         return deadline.map(TimeLimits::timeToWrite)
@@ -67,9 +68,8 @@ record TimeLimits(Optional<Deadline> deadline) {
     /**
      * Returns {@code calls} with the timeout for one request.
      *
-     * <p>The first timeout of a fence is short, because later writes may wait for the fence: if a member is cut off
-     * from the others, the client has to try the next member soon. The timeout grows with each retry, because the whole
-     * cluster may be slow.
+     * <p>A fence starts with a short timeout, so that it moves on quickly from a partitioned member: later writes may
+     * be waiting for it. The timeout grows with each retry, in case the whole cluster is slow.
      */
     Calls calls(Calls calls, Request request, int repetitions) {
         return switch (request) {

@@ -30,7 +30,7 @@ final class WriteGuard {
         pool.take(receiver, deadline);
     }
 
-    /** Accepts the guard that the pool has given, if any. Returns the state in which the write begins. */
+    /** Takes ownership of the guard from the pool, if there is one, and returns the write's initial state. */
     WriteState take(Optional<GuardKey> given) {
         isTaken = true;
         waiting = null;
@@ -54,7 +54,7 @@ final class WriteGuard {
         return name.orElseThrow();
     }
 
-    /** Returns how often the guard has changed, as far as the write knows. */
+    /** Returns the guard key's last known etcd version. */
     long version() {
         return version;
     }

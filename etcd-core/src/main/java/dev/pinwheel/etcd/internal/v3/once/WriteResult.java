@@ -21,10 +21,10 @@ final class WriteResult {
 
     // Only the tasks of the write's mailbox use the fields below.
 
-    // The result of the last answered WRITE request.
-    // Until there is one, this is the result of another request, of which only the header is used.
+    // The result of the last WRITE request that received a response. Until then, this holds the result of another
+    // request, which is used only for its header.
     private Optional<Txn.Result> lastResult = Optional.empty();
-    // If the conditions of the last WRITE request failed, its reads of the guard and of each lock's key.
+    // The guard and lock keys as read by the last WRITE request, if its conditions failed.
     private List<OperationResult> lockReads = List.of();
     private boolean isAnswered; // Whether lastResult comes from the request that applied the write.
     private boolean isOwnDeletion; // Whether the client may have deleted the guard itself.
@@ -100,9 +100,9 @@ final class WriteResult {
     }
 
     /**
-     * Returns the result of a write whose conditions did not hold. If the write requires locks, the result throws the
-     * exception for a lost lock. Only a lock's condition can have failed then, because the caller's own conditions are
-     * in a nested transaction.
+     * Returns the result of a write whose conditions failed. For a write that requires locks, the result throws
+     * {@code LockLostException}: the caller's own conditions are in a nested transaction, so only a lock condition can
+     * have failed.
      */
     DeferredResult failedConditions() {
         return () -> {

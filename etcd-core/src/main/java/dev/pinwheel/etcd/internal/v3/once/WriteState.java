@@ -10,12 +10,12 @@ import dev.pinwheel.etcd.internal.v3.once.WriteTask.Request;
 import dev.pinwheel.etcd.internal.v3.once.WriteTask.Unknown;
 
 /**
- * What is known about a write that takes effect once or not at all, and what to do next. Immutable, without I/O or
- * clock. {@code ModelCheckTest} explores its transitions.
+ * The state machine of an exactly-once write: what is known so far, and what to do next. It is immutable and uses no
+ * I/O or clock, so {@code ModelCheckTest} can explore its transitions.
  *
- * @param guardRevision the revision of the guard's last change that the client knows; 0 if there is no usable guard
- * @param isInDoubt whether a copy of the write is without an answer, and so may still be applied
- * @param cause why the write ends if it turns out that it was not applied
+ * @param guardRevision the guard's last known mod revision; 0 if there is no usable guard
+ * @param isInDoubt whether an attempt may have been applied, or may still be, typically because it received no response
+ * @param cause the reason to report if the write turns out not to have been applied
  */
 record WriteState(WriteTask task, long guardRevision, boolean isInDoubt, Cause cause) {
 
@@ -26,14 +26,14 @@ record WriteState(WriteTask task, long guardRevision, boolean isInDoubt, Cause c
     }
 
     /**
-     * Returns the first state of a write that has to reset its guard, because the guard's previous write was refused or
+     * Returns the first state of a write that has to reset its guard, because the guard's previous write was rejected or
      * not sent.
      */
     static WriteState beginAfterRefusal(long guardRevision) {
         return new WriteState(Request.RESET_GUARD, guardRevision, false, Cause.NONE);
     }
 
-    /** Returns the state after an answer to the request that {@link #task} asks for. */
+    /** Returns the next state, given what was learned from the request for the current {@link #task}. */
     WriteState after(GuardObservation observation) {
         if (observation instanceof Changed changed) {
             return changed(changed);

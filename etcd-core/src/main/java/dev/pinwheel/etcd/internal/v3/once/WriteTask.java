@@ -5,20 +5,21 @@ sealed interface WriteTask {
 
     /** A request to send until it is answered. */
     enum Request implements WriteTask {
-        /** Makes a guard with a new name. */
+        /** Creates a guard under a new name, or finishes creating one that an earlier write started. */
         MAKE_GUARD,
         /**
-         * Changes a guard whose last write was reported as refused or unsent. That write may have been applied after
-         * all. Without the reset, the next write could take the resulting change of the guard for its own.
+         * Updates a guard whose previous write was reported as rejected or unsent. A proxy can report that falsely, so
+         * the write may have been applied anyway. Without the reset, the next write could mistake that write's guard
+         * update for its own.
          */
         RESET_GUARD,
         /** Sends the write, which also changes the guard. */
         WRITE,
-        /** Changes the guard, so that no copy of the write can be applied any more. */
+        /** Changes the guard, so that no copy of the write can be applied anymore. */
         FENCE,
         /**
-         * Deletes the guard, so that no copy of the write can be applied any more. The client sends this request if
-         * etcd has refused a {@link #FENCE}, or had no space for the write. etcd allows a deletion even if it has no
+         * Deletes the guard, so that no copy of the write can be applied anymore. The client sends this request if
+         * etcd rejected a {@link #FENCE}, or had no space for the write. etcd allows a deletion even if it has no
          * free space.
          */
         DELETE_GUARD,
@@ -44,22 +45,22 @@ sealed interface WriteTask {
 
     /** Why a write ends without being applied. */
     enum Cause {
-        /** None: the write goes on. */
+        /** The write has no reason to stop yet. */
         NONE,
         /** The write's conditions did not hold, or its lock is lost. */
         CONDITIONS,
-        /** etcd refuses the write. */
+        /** etcd rejected the write or a request for its guard. */
         REFUSED,
-        /** The caller does not wait any longer. */
+        /** The write was stopped, for example by a timeout or a cancellation. */
         GIVEN_UP
     }
 
-    /** Whether this task counts as a repetition of the last one. */
+    /** Returns whether this task is treated as a retry of {@code last} when computing backoff and timeouts. */
     default boolean repeats(WriteTask last) {
         return equals(last) || (isSettling(this) && isSettling(last));
     }
 
-    /** Returns whether a task fences or deletes the guard. The two alternate while etcd refuses them. */
+    /** Returns whether a task fences or deletes the guard. The two alternate while etcd rejects them. */
     private static boolean isSettling(WriteTask task) {
         return task == Request.FENCE || task == Request.DELETE_GUARD;
     }

@@ -1,8 +1,13 @@
 /**
- * Writes that take effect once or not at all. A write is sent together with a change of a small key, its guard. Because
- * the write depends on the guard's revision, at most one of its copies can take effect, and the guard tells whether one
- * did. {@link WriteState} decides what to send, and {@link OnceWrite} sends it. The protocol note
- * {@code docs/protocol/exactly-once.md} has the requests, and explains why they are right.
+ * Exactly-once writes, which take effect once or not at all.
+ *
+ * <p>Each write runs in a transaction that checks the revision of a small key, its <i>guard</i>, and updates that key.
+ * Retries can put several <i>copies</i> of the request in flight, but at most one can pass the check. The guard's
+ * value, or <i>mark</i>, shows whether one did. A <i>fence</i> updates only the guard, which blocks any remaining
+ * copies. A write is <i>settled</i> once its outcome is known and can no longer change.
+ *
+ * <p>{@link WriteState} decides what to send, and {@link OnceWrite} sends it. See {@code docs/protocol/exactly-once.md}
+ * for the requests and the correctness argument.
  */
 @NullMarked
 package dev.pinwheel.etcd.internal.v3.once;

@@ -7,15 +7,15 @@ import dev.pinwheel.etcd.v3.admin.Auth.Permission;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
 import java.util.List;
 
-/** The messages of etcd's service {@code Auth}. Requests have gRPC's prefix. */
+/** Encodes and decodes messages for etcd's {@code Auth} service. Requests include the gRPC length prefix. */
 public final class AuthMessages {
     private static final Bytes NO_END = Bytes.utf8("\0");
 
     private AuthMessages() {}
 
     /**
-     * A request that has only texts, in the order of their fields. That is so for all requests about users and roles
-     * but those below: a name comes first, and then a password or the name of a role.
+     * Encodes a request that consists only of strings, in field order. This covers every user and role request that has
+     * no method of its own here: a name comes first, optionally followed by a password or a role name.
      */
     public static byte[] texts(String... values) {
         ProtoWriter request = new ProtoWriter();
@@ -25,12 +25,12 @@ public final class AuthMessages {
         return request.toGrpcMessage();
     }
 
-    /** The request of {@code Authenticate}. */
+    /** Encodes an {@code Authenticate} request. */
     public static byte[] authenticate(Credentials credentials) {
         return texts(credentials.userName(), credentials.password());
     }
 
-    /** The request of {@code UserAdd} for a user who logs in with a certificate. */
+    /** Encodes a {@code UserAdd} request for a user who logs in with a certificate. */
     public static byte[] userWithoutPassword(String name) {
         return new ProtoWriter()
                 .text(1, name)
@@ -38,7 +38,7 @@ public final class AuthMessages {
                 .toGrpcMessage();
     }
 
-    /** The request of {@code RoleGrantPermission}. */
+    /** Encodes a {@code RoleGrantPermission} request. */
     public static byte[] grant(String role, PermissionType type, KeyRange keys) {
         ProtoWriter permission = new ProtoWriter().number(1, number(type));
         return new ProtoWriter()
@@ -47,12 +47,12 @@ public final class AuthMessages {
                 .toGrpcMessage();
     }
 
-    /** The request of {@code RoleRevokePermission}. */
+    /** Encodes a {@code RoleRevokePermission} request. */
     public static byte[] revoke(String role, KeyRange keys) {
         return Namespace.NONE.range(new ProtoWriter().text(1, role), 2, 3, keys).toGrpcMessage();
     }
 
-    /** Reads the token in the response of {@code Authenticate}. */
+    /** Decodes the token in an {@code Authenticate} response. */
     public static String token(byte[] message) throws MalformedMessageException {
         List<String> tokens = names(message);
         if (tokens.isEmpty() || tokens.get(0).isEmpty()) {
@@ -61,12 +61,12 @@ public final class AuthMessages {
         return tokens.get(tokens.size() - 1);
     }
 
-    /** Reads the names in the response of {@code UserList}, {@code UserGet} or {@code RoleList}. */
+    /** Decodes the names in a {@code UserList}, {@code UserGet} or {@code RoleList} response. */
     public static List<String> names(byte[] message) throws MalformedMessageException {
         return ProtoReader.repeated(message, 2, ProtoReader::text);
     }
 
-    /** Reads the response of {@code AuthStatus}: whether authentication is on. */
+    /** Decodes an {@code AuthStatus} response: whether authentication is on. */
     public static boolean isEnabled(byte[] message) throws MalformedMessageException {
         ProtoReader reader = new ProtoReader(message);
         boolean isEnabled = false;
@@ -76,7 +76,7 @@ public final class AuthMessages {
         return isEnabled;
     }
 
-    /** Reads the response of {@code RoleGet}. */
+    /** Decodes a {@code RoleGet} response. */
     public static List<Permission> permissions(byte[] message) throws MalformedMessageException {
         return ProtoReader.repeated(message, 2, field -> permission(field.message()));
     }
@@ -98,7 +98,7 @@ public final class AuthMessages {
 
     private static KeyRange range(Bytes start, Bytes end) throws MalformedMessageException {
         if (start.isEmpty() && end.equals(NO_END)) {
-            return KeyRange.all(); // So etcd describes the role "root".
+            return KeyRange.all(); // This is how etcd reports the root role's range.
         }
         try {
             return end.isEmpty() ? KeyRange.key(start) : new KeyRange(start, end.equals(NO_END) ? Bytes.utf8("") : end);

@@ -5,49 +5,50 @@ import dev.pinwheel.etcd.v3.admin.Members.Member;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The messages of etcd's service {@code Cluster}. Requests have gRPC's prefix. */
+/** Encodes and decodes messages for etcd's {@code Cluster} service. Requests include the gRPC length prefix. */
 public final class ClusterMessages {
     private ClusterMessages() {}
 
-    /** The request of {@code MemberList}. From etcd 3.5 on, a linearizable list needs a quorum. */
+    /** Encodes a {@code MemberList} request. Since etcd 3.5, a linearizable list requires a quorum. */
     public static byte[] memberList(boolean linearizable) {
         return new ProtoWriter().flag(1, linearizable).toGrpcMessage();
     }
 
-    /** The request of {@code MemberAdd}. */
+    /** Encodes a {@code MemberAdd} request. */
     public static byte[] add(List<String> peerUrls, boolean isLearner) {
         ProtoWriter request = new ProtoWriter();
         peerUrls.forEach(url -> request.text(1, url));
         return request.flag(2, isLearner).toGrpcMessage();
     }
 
-    /** The request of {@code MemberUpdate}. */
+    /** Encodes a {@code MemberUpdate} request. */
     public static byte[] update(long id, List<String> peerUrls) {
         ProtoWriter request = new ProtoWriter().number(1, id);
         peerUrls.forEach(url -> request.text(2, url));
         return request.toGrpcMessage();
     }
 
-    /** The request of {@code MemberRemove} and {@code MemberPromote}, and of {@code MoveLeader}. */
+    /** Encodes a {@code MemberRemove}, {@code MemberPromote} or {@code MoveLeader} request. */
     public static byte[] member(long id) {
         return new ProtoWriter().number(1, id).toGrpcMessage();
     }
 
-    /** Reads the member that was added in the response of {@code MemberAdd}. */
+    /** Decodes the new member from a {@code MemberAdd} response. */
     public static Member added(byte[] message) throws MalformedMessageException {
-        List<Member> members = members(message); // The new member has the field that other responses use.
+        // The new member is in field 2, like the members in a MemberList response.
+        List<Member> members = members(message);
         if (members.isEmpty()) {
             throw new MalformedMessageException("the response has no member");
         }
         return members.get(0);
     }
 
-    /** Reads the response of {@code MemberList}, and skips malformed URLs without reporting them. */
+    /** Decodes a {@code MemberList} response, and skips malformed URLs without reporting them. */
     public static List<Member> members(byte[] message) throws MalformedMessageException {
         return members(message, new MemberUrls());
     }
 
-    /** Reads the response of {@code MemberList}. {@code urls} collects the malformed URLs. */
+    /** Decodes a {@code MemberList} response. {@code urls} collects the malformed URLs. */
     public static List<Member> members(byte[] message, MemberUrls urls) throws MalformedMessageException {
         return List.copyOf(ProtoReader.repeated(message, 2, field -> member(field.message(), urls)));
     }

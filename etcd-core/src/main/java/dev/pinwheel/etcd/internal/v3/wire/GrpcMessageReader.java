@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Puts the messages of a gRPC response together from chunks of any size. Each message follows a prefix of five bytes: a
- * flag for compression, and the length. Not thread-safe.
+ * Reassembles gRPC messages from response chunks of any size. Each message has a five-byte prefix: a compression flag
+ * and the length. Not thread-safe.
  */
 public final class GrpcMessageReader {
     static final int PREFIX_LENGTH = 5;
@@ -29,7 +29,7 @@ public final class GrpcMessageReader {
     private byte[] message = NONE;
     private int messageBytes;
     private int splitThreshold;
-    private long toDrop; // The rest of a response that has a change above the limit.
+    private long toDrop; // Bytes left to skip in a watch response with an oversized event.
 
     /**
      * Creates a reader for one response.
@@ -46,11 +46,11 @@ public final class GrpcMessageReader {
     }
 
     /**
-     * Creates a reader for a stream of watches. It returns the changes of a long message in parts, while the rest is
-     * under way; see {@link WatchPart}. A change above the limit costs only the rest of its own message; see
-     * {@link WatchResponse#isTooLarge}.
+     * Creates a reader for a watch stream. It splits a large message into fragments, and returns them while the rest is
+     * still arriving; see {@link WatchPart}. If an event exceeds the limit, the reader drops the rest of that message
+     * but keeps reading the stream; see {@link WatchResponse#isTooLarge}.
      *
-     * @param limit the largest part to accept, in bytes
+     * @param limit the largest fragment to accept, in bytes
      */
     public static GrpcMessageReader ofWatches(int limit) {
         return new GrpcMessageReader(limit, true);
@@ -59,7 +59,7 @@ public final class GrpcMessageReader {
     /**
      * Reads a whole chunk, and returns the messages that it completes.
      *
-     * @throws MalformedMessageException if a message is compressed, is larger than the limit, or is none
+     * @throws MalformedMessageException if a message is compressed or exceeds the limit, or if the data is not gRPC
      */
     public List<byte[]> read(ByteBuffer chunk) throws MalformedMessageException {
         List<byte[]> messages = new ArrayList<>(1);
@@ -90,7 +90,7 @@ public final class GrpcMessageReader {
     }
 
     private void endMessage() {
-        message = NONE; // A stream can stay open for hours.
+        message = NONE; // Release the buffer, because a stream can stay open for hours.
         prefixBytes = 0;
     }
 
@@ -103,7 +103,8 @@ public final class GrpcMessageReader {
                 endMessage();
                 return Optional.of(notice);
             }
-            splitThreshold = 2 * messageBytes; // The next change is long, so there is no use in looking at each chunk.
+            // The next event is large, so wait for twice as much data instead of rescanning after every chunk.
+            splitThreshold = 2 * messageBytes;
             return Optional.empty();
         }
         WatchPart part = found.get();
@@ -140,7 +141,7 @@ public final class GrpcMessageReader {
         int count = (int) Math.min(chunk.remaining(), Math.min(length, limit) - messageBytes);
         int needed = messageBytes + count;
         if (needed > message.length) {
-            // The length is only what the server claims, so the memory grows with what has arrived.
+            // Grow the buffer as data arrives, rather than trusting the length that the server announced.
             message = Arrays.copyOf(message, (int) Math.min(length, Math.max(needed, 2L * message.length)));
         }
         chunk.get(message, messageBytes, count);

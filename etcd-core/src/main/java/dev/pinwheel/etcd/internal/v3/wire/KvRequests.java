@@ -7,30 +7,30 @@ import dev.pinwheel.etcd.v3.kv.Operation;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.kv.Txn;
 
-/** The requests of etcd's service {@code KV}, with gRPC's prefix. */
+/** Encodes requests for etcd's {@code KV} service, with the gRPC length prefix. */
 public record KvRequests(Namespace namespace) {
-    /** The request of {@code Range}. */
+    /** Encodes a {@code Range} request. */
     public byte[] get(Get get) {
         return message(get).toGrpcMessage();
     }
 
-    /** The request of {@code Put}. */
+    /** Encodes a {@code Put} request. */
     public byte[] put(Put put) {
         return message(put).toGrpcMessage();
     }
 
-    /** The request of {@code DeleteRange}. */
+    /** Encodes a {@code DeleteRange} request. */
     public byte[] delete(Delete delete) {
         return message(delete).toGrpcMessage();
     }
 
-    /** The request of {@code Txn}. */
+    /** Encodes a {@code Txn} request. */
     public byte[] commit(Txn txn) {
         return message(txn).toGrpcMessage();
     }
 
     /**
-     * The request of {@code Compact}.
+     * Encodes a {@code Compact} request.
      *
      * @param waits whether etcd responds only after it has removed the old revisions from its database
      */
@@ -39,8 +39,9 @@ public record KvRequests(Namespace namespace) {
     }
 
     /**
-     * Returns a {@code RangeRequest} that counts the first key of the client's own one at {@code start}. It asks a
-     * quorum for the cluster's revision, with a key that the user may read.
+     * Builds a linearizable, count-only read of the first key in an already encoded {@code RangeRequest}, which starts
+     * at offset {@code start} of {@code range}. The read fetches the cluster's current revision, and reuses that key
+     * because the user has permission to read it.
      */
     public static byte[] quorumRead(byte[] range, int start) {
         try {
@@ -87,7 +88,7 @@ public record KvRequests(Namespace namespace) {
         return add(new ProtoWriter(), txn);
     }
 
-    /** Adds the parts of a transaction to those that a message has already. */
+    /** Appends the conditions and operations of {@code txn} to any that {@code writer} already contains. */
     ProtoWriter add(ProtoWriter writer, Txn txn) {
         txn.conditions().forEach(condition -> writer.message(1, message(condition)));
         txn.thenBranch().forEach(operation -> writer.message(2, message(operation)));

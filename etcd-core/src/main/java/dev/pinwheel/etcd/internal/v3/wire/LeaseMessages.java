@@ -8,14 +8,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The messages of etcd's service {@code Lease}. Requests have gRPC's prefix. */
+/** Encodes and decodes messages for etcd's {@code Lease} service. Requests include the gRPC length prefix. */
 public final class LeaseMessages {
     private LeaseMessages() {}
 
     /**
-     * The time to live of a lease, as etcd has granted or renewed it.
+     * A lease's TTL, as returned by a grant or renewal.
      *
-     * @param seconds 0 if the lease does not exist
+     * @param seconds the TTL; 0 if the lease does not exist
      */
     public record Renewal(long id, long seconds) {
 
@@ -24,18 +24,18 @@ public final class LeaseMessages {
             return seconds > 0;
         }
 
-        /** Returns the time to live. */
+        /** Returns the TTL. */
         public Duration ttl() {
             return Duration.ofSeconds(seconds);
         }
     }
 
-    /** The request of {@code LeaseGrant}. */
+    /** Encodes a {@code LeaseGrant} request. */
     public static byte[] grant(long id, Duration ttl) {
         return new ProtoWriter().number(1, ttl.toSeconds()).number(2, id).toGrpcMessage();
     }
 
-    /** Reads the response of {@code LeaseGrant}. */
+    /** Decodes a {@code LeaseGrant} response. */
     public static Renewal granted(byte[] message) throws MalformedMessageException {
         Renewal granted = renewal(message);
         if (!granted.isAlive()) {
@@ -44,17 +44,17 @@ public final class LeaseMessages {
         return granted;
     }
 
-    /** The request of {@code LeaseRevoke}. */
+    /** Encodes a {@code LeaseRevoke} request. */
     public static byte[] revoke(long id) {
         return new ProtoWriter().number(1, id).toGrpcMessage();
     }
 
-    /** A request of {@code LeaseKeepAlive}. */
+    /** Encodes a {@code LeaseKeepAlive} request. */
     public static byte[] renew(long id) {
         return new ProtoWriter().number(1, id).toGrpcMessage();
     }
 
-    /** Reads a response of {@code LeaseKeepAlive}. */
+    /** Decodes a {@code LeaseKeepAlive} response. */
     public static Renewal renewal(byte[] message) throws MalformedMessageException {
         ProtoReader reader = new ProtoReader(message);
         Header header = null;
@@ -72,12 +72,12 @@ public final class LeaseMessages {
         return new Renewal(id, seconds);
     }
 
-    /** The request of {@code LeaseTimeToLive}. Asking for the keys needs the right to read them. */
+    /** Encodes a {@code LeaseTimeToLive} request. {@code withKeys} requires permission to read the lease's keys. */
     public static byte[] timeToLive(long id, boolean withKeys) {
         return new ProtoWriter().number(1, id).flag(2, withKeys).toGrpcMessage();
     }
 
-    /** Reads the response of {@code LeaseTimeToLive}. Empty if the lease does not exist. */
+    /** Decodes a {@code LeaseTimeToLive} response. Empty if the lease does not exist. */
     public static Optional<TimeToLive> timeToLive(Namespace namespace, byte[] message)
             throws MalformedMessageException {
         ProtoReader reader = new ProtoReader(message);
@@ -100,14 +100,14 @@ public final class LeaseMessages {
                 : Optional.of(new TimeToLive(Duration.ofSeconds(granted), Duration.ofSeconds(seconds), keys));
     }
 
-    /** The request of {@code LeaseLeases}. */
+    /** Encodes a {@code LeaseLeases} request. */
     public static byte[] list() {
         return new ProtoWriter().toGrpcMessage();
     }
 
-    /** Reads the response of {@code LeaseLeases}. */
+    /** Decodes a {@code LeaseLeases} response. */
     public static List<Long> ids(byte[] message) throws MalformedMessageException {
-        HeaderMessages.of(message); // Only checks it.
+        HeaderMessages.of(message); // Called only to validate the header.
         return ProtoReader.repeated(message, 2, field -> id(field.message()));
     }
 

@@ -8,18 +8,21 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The messages of etcd's service {@code Maintenance}. Requests have gRPC's prefix. */
+/** Encodes and decodes messages for etcd's {@code Maintenance} service. Requests include the gRPC length prefix. */
 public final class MaintenanceMessages {
     private static final int DEACTIVATE = 2;
 
     private MaintenanceMessages() {}
 
-    /** The request of {@code Status}, {@code Defragment} and {@code Snapshot}, and that for all alarms. */
+    /**
+     * Encodes an empty request, as used by {@code Status}, {@code Defragment} and {@code Snapshot}, and to list all
+     * alarms.
+     */
     public static byte[] empty() {
         return new ProtoWriter().toGrpcMessage();
     }
 
-    /** The request of {@code Alarm} that ends an alarm. */
+    /** Encodes an {@code Alarm} request that deactivates an alarm. */
     public static byte[] disarm(long memberId, Alarm.Type type) {
         return new ProtoWriter()
                 .number(1, DEACTIVATE)
@@ -28,7 +31,7 @@ public final class MaintenanceMessages {
                 .toGrpcMessage();
     }
 
-    /** Reads the response of {@code Alarm}. */
+    /** Decodes an {@code Alarm} response. */
     public static List<Alarm> alarms(byte[] message) throws MalformedMessageException {
         return ProtoReader.repeated(message, 2, field -> alarm(field.message()));
     }
@@ -58,7 +61,7 @@ public final class MaintenanceMessages {
         };
     }
 
-    /** Reads one message of the response of {@code Snapshot}. */
+    /** Decodes one message from a {@code Snapshot} stream. */
     public static SnapshotPart snapshotPart(byte[] message) throws MalformedMessageException {
         ProtoReader reader = new ProtoReader(message);
         long remaining = 0;
@@ -73,7 +76,7 @@ public final class MaintenanceMessages {
         return new SnapshotPart(remaining, content);
     }
 
-    /** Reads the response of {@code Status}. */
+    /** Decodes a {@code Status} response. */
     public static Status status(byte[] message) throws MalformedMessageException {
         ProtoReader reader = new ProtoReader(message);
         Header header = HeaderMessages.of(message);
@@ -97,15 +100,15 @@ public final class MaintenanceMessages {
         return status.errors(errors).build();
     }
 
-    /** The request of {@code HashKV}. */
+    /** Encodes a {@code HashKV} request. */
     public static byte[] hashKv(long revision) {
         return new ProtoWriter().number(1, revision).toGrpcMessage();
     }
 
     /**
-     * Reads the response of {@code HashKV}.
+     * Decodes a {@code HashKV} response.
      *
-     * @param asked the revision in the request, 0 for the latest. Before etcd 3.6, the response does not say it.
+     * @param asked the requested revision, or 0 for the latest. Needed because the response omits it before etcd 3.6
      */
     public static KvHash hashKv(long asked, byte[] message) throws MalformedMessageException {
         ProtoReader reader = new ProtoReader(message);

@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A transaction of the client itself and one of a caller, sent as one. The client's keys belong to no namespace, and
- * its operations come first.
+ * Merges one of the client's internal transactions with a caller's transaction into a single request. The client's
+ * operations come first, and the namespace does not apply to their keys.
  *
  * @param own the client's transaction
- * @param inner if present, the caller's transaction is merged with this one instead, and both are an operation of
- *     {@code own}, which is applied if the conditions of {@code own} hold
+ * @param inner if present, the caller's transaction is merged with {@code inner} instead of {@code own}, and the
+ *     combination is nested in the {@code then} branch of {@code own}
  * @param callers the caller's transaction
  */
 public record MergedTxn(Txn own, Optional<Txn> inner, Txn callers) {
@@ -21,13 +21,14 @@ public record MergedTxn(Txn own, Optional<Txn> inner, Txn callers) {
     private static final int NESTED_TXN = 4;
 
     /**
-     * The results of both.
+     * The response, split into the client's results and the caller's.
      *
-     * @param callers without results if the transaction was nested and not reached
+     * @param callers contains no operation results if the caller's transaction was nested and the outer conditions
+     *     failed
      */
     public record Result(Txn.Result own, Txn.Result callers) {}
 
-    /** The request of {@code Txn}, with gRPC's prefix. */
+    /** Encodes the {@code Txn} request, including the gRPC length prefix. */
     public byte[] request(Namespace namespace) {
         KvRequests outside = new KvRequests(Namespace.NONE);
         KvRequests inside = new KvRequests(namespace);
@@ -40,7 +41,7 @@ public record MergedTxn(Txn own, Optional<Txn> inner, Txn callers) {
                 .toGrpcMessage();
     }
 
-    /** Reads the response of {@code Txn} that begins at {@code start}. */
+    /** Decodes a {@code Txn} response at offset {@code start}. */
     public Result response(Namespace namespace, byte[] data, int start) throws MalformedMessageException {
         TxnParts parts = TxnParts.read(new ProtoReader(data, start, data.length), null);
         if (inner.isEmpty()) {

@@ -6,9 +6,9 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * Adds a prefix to the keys of requests, and removes it from those of responses (K6).
+ * Adds a prefix to the keys in requests, and strips it from the keys in responses (K6).
  *
- * @param end of all keys with the prefix, in etcd's form
+ * @param end the etcd {@code range_end} that covers all keys with the prefix
  */
 public record Namespace(Bytes prefix, Bytes end) {
     /** Leaves keys as they are. */
@@ -26,7 +26,7 @@ public record Namespace(Bytes prefix, Bytes end) {
         return writer.bytes(field, prefix, key);
     }
 
-    /** Writes a range: etcd expects no end for a single key. */
+    /** Writes a range. Omits the range end for a single key, as etcd expects. */
     ProtoWriter range(ProtoWriter writer, int startField, int endField, KeyRange range) {
         writer.bytes(startField, prefix, range.start());
         if (range.isSingleKey()) {
@@ -50,7 +50,7 @@ public record Namespace(Bytes prefix, Bytes end) {
         return Bytes.of(whole);
     }
 
-    /** Removes the prefix from a key. Empty if the key is outside of the namespace. */
+    /** Removes the prefix from a key. Empty if the key is outside the namespace. */
     public Optional<Bytes> inside(Bytes key) {
         byte[] bytes = key.toByteArray();
         int start = prefix.length();
@@ -59,7 +59,7 @@ public record Namespace(Bytes prefix, Bytes end) {
                 : Optional.empty();
     }
 
-    /** Returns the prefix for messages. */
+    /** Returns the prefix, formatted for error messages. */
     @Override
     public String toString() {
         return prefix.toString();

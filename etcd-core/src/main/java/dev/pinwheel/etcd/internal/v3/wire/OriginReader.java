@@ -2,16 +2,17 @@ package dev.pinwheel.etcd.internal.v3.wire;
 
 import dev.pinwheel.etcd.internal.protocol.Origin;
 
-/** Reads the ids and the raft term of any response, without reading the rest of it. */
+/** Extracts the cluster ID, member ID and Raft term from any response, without decoding the rest. */
 public final class OriginReader {
     private static final int HEADER_TAG = 1 << 3 | ProtoReader.LENGTH_DELIMITED;
 
     private OriginReader() {}
 
     /**
-     * Reads the header of the message that begins at {@code start}. etcd writes it first.
+     * Decodes the header of the message at offset {@code start}. etcd always writes the header first.
      *
-     * <p>The origin is unknown if the message has no valid header; whatever reads the message reports that
+     * <p>Returns {@link Origin#UNKNOWN} if there is no valid header. Reporting that error is left to the code that
+     * decodes the full message.
      */
     public static Origin read(byte[] data, int start) {
         if (data.length <= start || data[start] != HEADER_TAG) {

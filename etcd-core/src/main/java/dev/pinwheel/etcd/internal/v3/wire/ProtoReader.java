@@ -36,7 +36,7 @@ final class ProtoReader {
         this(message, 0, message.length);
     }
 
-    /** Reads a part of an array. */
+    /** Creates a reader for a slice of {@code data}. */
     ProtoReader(byte[] data, int start, int end) {
         this.data = data;
         this.position = start;
@@ -70,7 +70,7 @@ final class ProtoReader {
         }
         byte first = data[position];
         if (first >= TAG_OF_FIELD_1) {
-            tag = first; // The tags of the fields up to 15 have one byte.
+            tag = first; // Fast path: fields 1 to 15 have single-byte tags.
             position++;
             return true;
         }
@@ -118,13 +118,13 @@ final class ProtoReader {
         return Bytes.of(data, start, position);
     }
 
-    /** Returns a view of the value, which shares the memory of the message. */
+    /** Returns a view of the value without copying it. */
     ByteBuffer buffer() throws MalformedMessageException {
         int start = skipContent();
         return ByteBuffer.wrap(data, start, position - start);
     }
 
-    /** Returns what follows the prefix, which the value must have. */
+    /** Returns the value without {@code prefix}. Throws if the value does not start with that prefix. */
     Bytes bytesAfter(Bytes prefix) throws MalformedMessageException {
         int start = skipContent();
         int rest = start + prefix.length();
@@ -157,7 +157,7 @@ final class ProtoReader {
         }
     }
 
-    /** Moves behind the length and the content of the field. Returns where the content starts. */
+    /** Skips a length-delimited value, and returns the offset at which its content starts. */
     private int skipContent() throws MalformedMessageException {
         require(LENGTH_DELIMITED);
         long length = varint();
@@ -180,7 +180,7 @@ final class ProtoReader {
         }
     }
 
-    /** Reads an integer of a field whose tag the caller has compared, so that its type is known. */
+    /** Reads a varint without checking the wire type. To read a field's value this way, check its tag first. */
     long varint() throws MalformedMessageException {
         byte next = nextByte();
         long result = next & 0x7f;

@@ -26,7 +26,7 @@ final class ProtoWriter {
         return value.isEmpty() ? this : oneofBytes(field, value);
     }
 
-    /** Writes two parts as one value. */
+    /** Writes the concatenation of {@code start} and {@code rest} as one value. */
     ProtoWriter bytes(int field, Bytes start, Bytes rest) {
         if (start.isEmpty()) {
             return bytes(field, rest);
@@ -65,7 +65,7 @@ final class ProtoWriter {
         return this;
     }
 
-    /** Returns the message with gRPC's prefix: a flag for compression, which is 0, and the length in four bytes. */
+    /** Returns the message with the gRPC length prefix: a zero compression flag and a four-byte length. */
     byte[] toGrpcMessage() {
         return ByteBuffer.allocate(GrpcMessageReader.PREFIX_LENGTH + length)
                 .put((byte) 0)

@@ -4,16 +4,16 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * The first changes of a response that is still arriving, as a response of their own.
+ * The leading events of a partially received watch response, which can be split off as a response of their own.
  *
- * <p>etcd can put the changes of a thousand revisions into one response of more than a gigabyte. It cuts such responses
- * itself if a watch asks for that, but then needs many seconds for many small changes. So the client cuts them.
+ * <p>etcd can pack the events of a thousand revisions into one response of more than a gigabyte. It can fragment these
+ * responses on request, but that takes many seconds if there are many small events, so the client splits them itself.
  *
- * @param first where the first change of the response begins
- * @param last where the first change after the part begins
+ * @param first the offset of the response's first event
+ * @param last the offset of the first event after this part
  */
 record WatchPart(int first, int last) {
-    /** Shorter parts would cost more time than memory. */
+    /** The number of bytes to buffer before splitting. Smaller parts would cost time without saving much memory. */
     static final int SPLIT_THRESHOLD = 256 * 1024;
 
     private static final int CHANGE = 11;
@@ -21,14 +21,14 @@ record WatchPart(int first, int last) {
     private static final byte[] IS_FRAGMENT = {7 << 3 | ProtoReader.VARINT, 1};
 
     /**
-     * Takes the changes out of a response, except for the last one that has begun: the rest has a change, too. Empty if
-     * none has begun.
+     * Finds the events that can be split off. Excludes the last event that has started to arrive, so that the remainder
+     * always contains at least one. Returns empty if no event has started to arrive.
      *
-     * @param data begins with what has arrived
+     * @param data a buffer whose first {@code arrived} bytes are the response so far
      */
     static Optional<WatchPart> of(byte[] data, int arrived) {
-        int first = 0; // Where the first change begins.
-        int last = -1; // Where the last one begins.
+        int first = 0; // The offset of the first event.
+        int last = -1; // The offset of the last event.
         try {
             ProtoReader reader = new ProtoReader(data, 0, arrived);
             for (int field = 0; reader.next(); field = arrived - reader.remaining()) {
@@ -41,17 +41,17 @@ record WatchPart(int first, int last) {
                 reader.skip();
             }
         } catch (MalformedMessageException incomplete) {
-            // The field has not arrived completely. If it is malformed, the reader of the whole rest says so.
+            // The last field is still incomplete. If it is actually malformed, decoding the remainder will report that.
         }
         return last >= 0 ? Optional.of(new WatchPart(first, last)) : Optional.empty();
     }
 
-    /** Returns how much shorter the rest of the response is. */
+    /** Returns the number of bytes that this part removes from the response. */
     int length() {
         return last - first;
     }
 
-    /** Returns the part as a response, which says like those of etcd that more follows. */
+    /** Encodes this part as a response with etcd's {@code fragment} flag set, which indicates that more follows. */
     byte[] message(byte[] data) {
         return ByteBuffer.allocate(last + IS_FRAGMENT.length)
                 .put(data, 0, first)
@@ -60,7 +60,7 @@ record WatchPart(int first, int last) {
                 .array();
     }
 
-    /** Returns a response without changes, which says that they were {@link WatchResponse#isTooLarge() too large}. */
+    /** Encodes a placeholder response with no events, for which {@link WatchResponse#isTooLarge()} is true. */
     byte[] tooLarge(byte[] data) {
         return ByteBuffer.allocate(first + IS_CANCELED.length + IS_FRAGMENT.length)
                 .put(data, 0, first)
@@ -69,7 +69,10 @@ record WatchPart(int first, int last) {
                 .array();
     }
 
-    /** Returns the beginning of the rest, with the fields before the first change, such as the id of the watch. */
+    /**
+     * Returns the received bytes without this part's events. Keeps the fields before the first event, such as the watch
+     * ID.
+     */
     byte[] rest(byte[] data, int arrived) {
         return ByteBuffer.allocate(first + arrived - last)
                 .put(data, 0, first)

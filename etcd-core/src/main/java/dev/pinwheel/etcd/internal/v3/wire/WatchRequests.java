@@ -3,7 +3,7 @@ package dev.pinwheel.etcd.internal.v3.wire;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.v3.watch.WatchOptions;
 
-/** The requests of etcd's service {@code Watch}, with gRPC's prefix. */
+/** Encodes requests for etcd's {@code Watch} service, with the gRPC length prefix. */
 public final class WatchRequests {
     private static final int NO_PUT = 0;
     private static final int NO_DELETE = 1;
@@ -11,19 +11,19 @@ public final class WatchRequests {
     private WatchRequests() {}
 
     /**
-     * Creates a watch.
+     * Encodes a request that creates a watch.
      *
-     * @param id what the responses call the watch
-     * @param from the first revision whose changes to report
-     * @param isFragmented whether the member should send long responses in parts. It then needs a time that grows with the
-     *     square of the number of changes, in which it serves no other watch of the stream (seen on 3.6.17)
+     * @param id the ID that identifies the watch in responses
+     * @param from the first revision to report
+     * @param isFragmented whether the member should fragment large responses. That takes time quadratic in the number
+     *     of events, and blocks the stream's other watches (seen on 3.6.17)
      */
     public static byte[] create(
             long id, Namespace namespace, KeyRange range, WatchOptions options, long from, boolean isFragmented) {
         ProtoWriter watch = namespace
                 .range(new ProtoWriter(), 1, 2, range)
                 .number(3, from)
-                .flag(4, true) // Reports progress now and then.
+                .flag(4, true) // Request periodic progress notifications.
                 .flag(6, options.hasPrevious())
                 .number(7, id)
                 .flag(8, isFragmented);
@@ -36,19 +36,22 @@ public final class WatchRequests {
         return new ProtoWriter().message(1, watch).toGrpcMessage();
     }
 
-    /** Asks for a watch of a range without keys. Members always respond to that, with a refusal, and keep nothing. */
+    /**
+     * Encodes a ping: a request to watch an empty range. A member always responds with a rejection, and keeps no state
+     * for it.
+     */
     public static byte[] ping() {
         return new ProtoWriter()
                 .message(1, new ProtoWriter().text(1, "ping").text(2, "ping"))
                 .toGrpcMessage();
     }
 
-    /** Cancels a watch. */
+    /** Encodes a request that cancels a watch. */
     public static byte[] cancel(long id) {
         return new ProtoWriter().message(2, new ProtoWriter().number(1, id)).toGrpcMessage();
     }
 
-    /** Asks how far the watches of the stream have come. */
+    /** Encodes a progress request, which asks which revision the stream's watches have reached. */
     public static byte[] progress() {
         return new ProtoWriter().message(3, new ProtoWriter()).toGrpcMessage();
     }

@@ -9,13 +9,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A response of etcd's service {@code Watch}. One stream carries those of many watches.
+ * A response from etcd's {@code Watch} service. One stream carries the responses for many watches.
  *
- * @param id the watch; {@link #NO_WATCH} for all watches of the stream, or for one that was not created
- * @param compactRevision the first revision that is left, if the history that the watch needs was deleted. Otherwise 0
- * @param cancelReason why etcd has cancelled the watch, in its own words
- * @param isFragment whether more changes of this response follow in the next one
- * @param changes are read only when the watch is known, because its namespace decides about their keys
+ * @param id the watch ID; {@link #NO_WATCH} if the response applies to the whole stream, or if a watch could not be
+ *     created
+ * @param compactRevision the oldest remaining revision if the history that the watch needs was compacted; otherwise 0
+ * @param cancelReason etcd's reason for cancelling the watch, verbatim
+ * @param isFragment whether the events continue in the next response
+ * @param changes the events. They are decoded lazily, because decoding their keys requires the watch's namespace
  */
 public record WatchResponse(
         Header header,
@@ -27,7 +28,7 @@ public record WatchResponse(
         boolean isFragment,
         Changes changes) {
 
-    /** The id of responses that belong to no single watch. */
+    /** The watch ID in responses that are not for a specific watch. */
     public static final long NO_WATCH = -1;
 
     /** The changes of a response. */
@@ -38,12 +39,12 @@ public record WatchResponse(
             this.messages = messages;
         }
 
-        /** Returns whether the response has no changes, but only says how far the watch has come. */
+        /** Returns whether the response has no events, as in a progress notification. */
         public boolean isEmpty() {
             return messages.isEmpty();
         }
 
-        /** Reads the changes, once. */
+        /** Decodes the events. Call this only once, because it consumes the underlying readers. */
         public List<WatchedChange> read(Namespace namespace, KeyRange range) throws MalformedMessageException {
             KvResponses entries = new KvResponses(namespace);
             List<WatchedChange> read = new ArrayList<>(messages.size());
@@ -83,10 +84,10 @@ public record WatchResponse(
 
     /** Returns whether the client has dropped the response, because one of its changes exceeds the body limit. */
     public boolean isTooLarge() {
-        return isCanceled && isFragment; // etcd never sets both.
+        return isCanceled && isFragment; // WatchPart.tooLarge sets both flags; etcd never does.
     }
 
-    /** Reads a response without gRPC's prefix. */
+    /** Reads a response without the gRPC length prefix. */
     public static WatchResponse read(byte[] message) throws MalformedMessageException {
         ProtoReader reader = new ProtoReader(message);
         Header header = null;
@@ -111,7 +112,7 @@ public record WatchResponse(
             }
         }
         if (header == null && isCreated && isCanceled) {
-            header = Header.of(0, 0, 0, 0); // etcd grpc-proxy 3.6.17 refuses a range without keys in this way.
+            header = Header.of(0, 0, 0, 0); // etcd grpc-proxy 3.6.17 omits the header when it rejects an empty range.
         }
         return new WatchResponse(
                 HeaderMessages.require(header),

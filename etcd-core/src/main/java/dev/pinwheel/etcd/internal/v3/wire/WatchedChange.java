@@ -6,12 +6,12 @@ import java.util.Optional;
 /**
  * A change that etcd reports to a watch.
  *
- * @param entry the new entry. That of a deletion has only the key and the revision
- * @param previous the entry before, if the watch asked for it and etcd still has it
+ * @param entry the new entry. For a deletion, only the key and the mod revision are set
+ * @param previous the previous entry, if the watch requested it and etcd still has it
  */
 public record WatchedChange(boolean isDelete, KeyValue entry, Optional<KeyValue> previous) {
 
-    /** Returns the revision of the change, which it shares with the others of its transaction. */
+    /** Returns the change's revision. All changes in one transaction have the same revision. */
     public long revision() {
         return entry.modRevision();
     }

@@ -1,10 +1,11 @@
 /**
- * The wire format of the v3 API: converts requests to bytes and bytes to results. Pure functions, without I/O.
+ * The wire format of the v3 API: encodes requests and decodes responses, without any I/O.
  *
  * <p>{@link dev.pinwheel.etcd.internal.v3.wire.ProtoReader} and {@link dev.pinwheel.etcd.internal.v3.wire.ProtoWriter}
- * know protobuf. The classes named {@code …Requests}, {@code …Responses} and {@code …Messages} know etcd's messages;
- * field numbers are those of etcd's {@code rpc.proto}. Requests come with gRPC's prefix; responses go through a
- * {@link dev.pinwheel.etcd.internal.v3.wire.GrpcMessageReader} first, which removes it.
+ * implement protobuf. The {@code *Requests}, {@code *Responses} and {@code *Messages} classes implement etcd's
+ * messages, with the field numbers from {@code rpc.proto}. Encoded requests include the gRPC length prefix. The
+ * decoders expect a message without it, as returned by {@link dev.pinwheel.etcd.internal.v3.wire.GrpcMessageReader}, or
+ * an offset that skips it.
  */
 @NullMarked
 package dev.pinwheel.etcd.internal.v3.wire;
