@@ -104,7 +104,8 @@ record Availability(
         }
 
         void probe() {
-            boolean hasJustFailed = !isAnsweredSince && length().minus(lastFailure).compareTo(INTERVAL) < 0;
+            boolean hasJustFailed =
+                    !isAnsweredSince && length().minus(lastFailure).compareTo(INTERVAL) < 0;
             if (outage.get() == this && isReported && hasJustFailed) {
                 // A call has just failed, so probes would show nothing new.
                 environment.timer().after(INTERVAL, this::probe);

@@ -20,7 +20,9 @@ public record BlockingAuth(Calls calls) implements Auth {
     @Override
     public boolean isEnabled() {
         return calls.observe(
-                V3Names.AUTH_STATUS, "check whether authentication is enabled", on -> isEnabled(on.withSharedDeadline()));
+                V3Names.AUTH_STATUS,
+                "check whether authentication is enabled",
+                on -> isEnabled(on.withSharedDeadline()));
     }
 
     private static boolean isEnabled(Calls withinDeadline) {

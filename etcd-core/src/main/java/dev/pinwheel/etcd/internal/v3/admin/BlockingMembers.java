@@ -140,7 +140,8 @@ public record BlockingMembers(Calls calls, Cluster cluster) implements Members {
     }
 
     private static String leaderId(Calls withinDeadline) {
-        return withinDeadline.await(MemberCalls.status(CallKind.READ, "find the leader"))
+        return withinDeadline
+                .await(MemberCalls.status(CallKind.READ, "find the leader"))
                 .leaderId();
     }
 

@@ -53,7 +53,7 @@ record DeletedRanges(GuardKeys guards, Namespace namespace) {
         KeyRange range = delete.range();
         if (guards.areAll(range, namespace)) {
             throw new IllegalArgumentException(delete + " would delete the guard keys that exactly-once writes rely on."
- + " To delete them, use kv() without exactlyOnce()");
+                    + " To delete them, use kv() without exactlyOnce()");
         }
         Optional<KeyRange> inside = guards.within(range, namespace);
         return inside.map(keys -> GuardKeys.around(range, keys).stream()

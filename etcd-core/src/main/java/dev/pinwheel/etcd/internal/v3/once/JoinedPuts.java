@@ -129,7 +129,8 @@ final class JoinedPuts {
     private static Optional<Deadline> mostUrgentDeadline(List<JoinedPut> puts) {
         return puts.stream()
                 .filter(put -> put.deadline().isPresent())
-                .min(comparing(put -> TimeLimits.timeToWrite(put.limits().deadline().orElseThrow())))
+                .min(comparing(
+                        put -> TimeLimits.timeToWrite(put.limits().deadline().orElseThrow())))
                 .flatMap(JoinedPut::deadline);
     }
 

@@ -35,9 +35,9 @@ import java.util.function.Consumer;
  * QUEUED → SHED    → ENDED
  * </pre>
  *
- * <p>{@link #stop} ends a queued or shed write immediately. A running write that may have been applied has to be settled
- * first: it finds out whether a copy of its request was applied, and keeps late copies from being applied. A closing
- * client stops all writes, waits for a limited time, and then ends them in any phase.
+ * <p>{@link #stop} ends a queued or shed write immediately. A running write that may have been applied has to be
+ * settled first: it finds out whether a copy of its request was applied, and keeps late copies from being applied. A
+ * closing client stops all writes, waits for a limited time, and then ends them in any phase.
  */
 final class OnceWrite implements PendingWrite {
     private enum Phase {

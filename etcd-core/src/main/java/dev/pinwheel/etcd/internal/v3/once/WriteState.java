@@ -26,8 +26,8 @@ record WriteState(WriteTask task, long guardRevision, boolean isInDoubt, Cause c
     }
 
     /**
-     * Returns the first state of a write that has to reset its guard, because the guard's previous write was rejected or
-     * not sent.
+     * Returns the first state of a write that has to reset its guard, because the guard's previous write was rejected
+     * or not sent.
      */
     static WriteState beginAfterRefusal(long guardRevision) {
         return new WriteState(Request.RESET_GUARD, guardRevision, false, Cause.NONE);

@@ -18,9 +18,9 @@ sealed interface WriteTask {
         /** Changes the guard, so that no copy of the write can be applied anymore. */
         FENCE,
         /**
-         * Deletes the guard, so that no copy of the write can be applied anymore. The client sends this request if
-         * etcd rejected a {@link #FENCE}, or had no space for the write. etcd allows a deletion even if it has no
-         * free space.
+         * Deletes the guard, so that no copy of the write can be applied anymore. The client sends this request if etcd
+         * rejected a {@link #FENCE}, or had no space for the write. etcd allows a deletion even if it has no free
+         * space.
          */
         DELETE_GUARD,
         /** Searches etcd's history for the first change of a lost guard. */

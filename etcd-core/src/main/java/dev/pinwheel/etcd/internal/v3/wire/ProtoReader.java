@@ -152,8 +152,7 @@ final class ProtoReader {
             case FIXED_64 -> advance(Long.BYTES);
             case LENGTH_DELIMITED -> skipContent();
             case FIXED_32 -> advance(Integer.BYTES);
-            default ->
-                throw new MalformedMessageException("field " + field() + " has unknown wire type " + (tag & 7));
+            default -> throw new MalformedMessageException("field " + field() + " has unknown wire type " + (tag & 7));
         }
     }
 

@@ -44,7 +44,8 @@ class TimeoutMessagesTest {
             EtcdClient client = client(world);
             world.cluster().freeze(0);
 
-            assertThat(timeoutOf(() -> client.kv().exactlyOnce().put("k", "v"))).contains("http://", "its 1 s deadline");
+            assertThat(timeoutOf(() -> client.kv().exactlyOnce().put("k", "v")))
+                    .contains("http://", "its 1 s deadline");
         });
     }
 
@@ -76,13 +77,15 @@ class TimeoutMessagesTest {
     @Test
     void exactlyOncePutWithTtl_duringOverload_reportsFullDeadline() {
         World.run(ONE_MEMBER, world -> {
-            EtcdClient client = world.client("a", builder -> builder.maxConcurrentCalls(2).deadline(ofSeconds(1)));
+            EtcdClient client =
+                    world.client("a", builder -> builder.maxConcurrentCalls(2).deadline(ofSeconds(1)));
             client.kv().exactlyOnce().put("warm", "up");
             world.cluster().slowDisk(ofMillis(300));
             putMany(client.async().kv());
             world.sleep(ofMillis(1_100));
 
-            List<CompletableFuture<Put.Result>> puts = putMany(client.async().kv().exactlyOnce());
+            List<CompletableFuture<Put.Result>> puts =
+                    putMany(client.async().kv().exactlyOnce());
             world.sleep(ofSeconds(2));
 
             assertThat(puts.get(puts.size() - 1))
