@@ -12,7 +12,7 @@ public sealed interface StopReason {
     /**
      * The caller has cancelled the call or was interrupted, or the client was closed.
      *
-     * @param text the words that follow "was cancelled, because " in the exception's message
+     * @param text the words that follow "was cancelled because " in the exception's message
      */
     record Cancelled(String text) implements StopReason {}
 }

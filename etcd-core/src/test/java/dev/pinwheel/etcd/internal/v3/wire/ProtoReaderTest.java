@@ -27,7 +27,7 @@ class ProtoReaderTest {
         "0affffffff0f, is truncated in field 1",
         "20ffffffffffffffffffff01, longer than 64 bits",
         "2b, field 5 has unknown wire type 3",
-        "0a0b18ffffffffffffffffff01, negative revision -1",
+        "0a0b18ffffffffffffffffff01, negative revision: -1",
         "'', no header",
         "0a001200, entry without a key",
         "0a0012020801, entry without a key"

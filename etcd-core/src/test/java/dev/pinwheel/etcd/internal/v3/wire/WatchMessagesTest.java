@@ -106,7 +106,7 @@ class WatchMessagesTest {
         "'', no header",
         "0a005a00, an event with a missing key",
         "0a005a0512030a0162, outside namespace",
-        "0a005a0c120a0a067465616d2f61, ends inside",
+        "0a005a0c120a0a067465616d2f61, is truncated in",
         "0a005a0a12080a067465616d2f61, an event with a missing key or revision",
         "0a005a0c120a0a067465616d2f611801, outside the watched range",
     })
