@@ -151,7 +151,7 @@ class AdminMessagesTest {
 
     @Test // E7
     void unknownConstants_areMalformed() {
-        assertMalformed("AlarmResponse", "alarms { memberID: 10 }", MaintenanceMessages::alarms, "type 0");
+        assertMalformed("AlarmResponse", "alarms { memberID: 10 }", MaintenanceMessages::alarms, "type: 0");
         assertMalformed("AuthRoleGetResponse", "perm { key: 'b' range_end: 'a' }", AuthMessages::permissions, "range");
     }
 
