@@ -9,8 +9,8 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
 /**
- * Checks the messages of one snapshot: each says how many bytes follow, and the last one has the SHA-256 of all others.
- * Not thread-safe.
+ * Verifies a snapshot stream. Each message states how many bytes remain, and the last one contains the SHA-256 of all
+ * preceding data. Not thread-safe.
  */
 final class SnapshotCheck {
     private static final int CHECKSUM_BYTES = 32;
@@ -35,14 +35,14 @@ final class SnapshotCheck {
         }
         received += content.remaining();
         if (received + part.remaining() != total) {
-            throw new MalformedMessageException("a part of the snapshot is missing after " + received + " bytes");
+            throw new MalformedMessageException("snapshot data is missing after " + received + " bytes");
         }
         digest.update(content);
     }
 
     private void checkSum(ByteBuffer sent) throws MalformedMessageException {
         if (!sent.equals(ByteBuffer.wrap(digest.digest()))) {
-            throw new MalformedMessageException("the checksum of the snapshot is wrong");
+            throw new MalformedMessageException("snapshot checksum mismatch");
         }
         isComplete = true;
     }
@@ -52,7 +52,7 @@ final class SnapshotCheck {
         return received;
     }
 
-    /** How many bytes the database has; known after the first message. */
+    /** Returns the database size in bytes, which is known after the first message. */
     long total() {
         return total;
     }
@@ -72,7 +72,7 @@ final class SnapshotCheck {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException("every JDK has SHA-256", impossible);
+            throw new IllegalStateException("SHA-256 is not available", impossible);
         }
     }
 }

@@ -11,12 +11,12 @@ final class BatchSize {
      */
     static final long MAX_BYTES = 1_000_000;
 
-    private static final int REQUESTS_UNTIL_NEXT_TRY = 256;
+    private static final int REQUESTS_PER_INCREASE = 256;
 
     private final int max;
     private final long responseBytes;
     private int accepted;
-    private int untilNextTry;
+    private int requestsUntilIncrease;
     private long resultBytes; // The estimated size of one result.
 
     BatchSize(int max, int bodyLimit) {
@@ -30,18 +30,15 @@ final class BatchSize {
         return (int) Math.max(1, Math.min(accepted, responseBytes / Math.max(1, resultBytes)));
     }
 
-    /** Updates the estimated size of one result. The estimate rises at once, but falls slowly. */
+    /** Updates the estimated size of one result. The estimate rises immediately, but decays slowly. */
     void onResponse(long bytes) {
         resultBytes = Math.max(bytes, resultBytes * 7 / 8);
     }
 
-    /**
-     * Limits transactions to half of {@code calls}, after etcd has refused a transaction of that many calls as too
-     * large.
-     */
+    /** Caps the batch size at half of {@code calls}, the size of a batch that etcd rejected as too large. */
     void onTooLarge(int calls) {
         accepted = Math.min(accepted, Math.max(1, calls / 2));
-        untilNextTry = REQUESTS_UNTIL_NEXT_TRY;
+        requestsUntilIncrease = REQUESTS_PER_INCREASE;
     }
 
     /**
@@ -49,9 +46,9 @@ final class BatchSize {
      * transaction too large.
      */
     void onRequestEnded() {
-        if (accepted < max && --untilNextTry <= 0) {
+        if (accepted < max && --requestsUntilIncrease <= 0) {
             accepted = Math.min(max, 2 * accepted);
-            untilNextTry = REQUESTS_UNTIL_NEXT_TRY;
+            requestsUntilIncrease = REQUESTS_PER_INCREASE;
         }
     }
 }

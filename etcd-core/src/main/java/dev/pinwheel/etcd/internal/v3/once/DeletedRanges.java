@@ -16,13 +16,13 @@ import java.util.stream.Stream;
 
 /**
  * Excludes the guard keys from the ranges that a transaction deletes. An exactly-once write also puts its guard, and
- * etcd refuses a transaction that puts and deletes the same key.
+ * etcd rejects a transaction that puts and deletes the same key.
  *
  * @param namespace the namespace of the transaction's ranges
  */
 record DeletedRanges(GuardKeys guards, Namespace namespace) {
 
-    /** Returns the transaction with each deletion trimmed, or split in two, so that it spares the guards. */
+    /** Returns the transaction with each delete range trimmed, or split in two, to exclude the guard keys. */
     Txn without(Txn txn) {
         return isAffected(txn)
                 ? Txn.when(txn.conditions().toArray(Condition[]::new))
@@ -52,8 +52,8 @@ record DeletedRanges(GuardKeys guards, Namespace namespace) {
     private List<Delete> parts(Delete delete) {
         KeyRange range = delete.range();
         if (guards.areAll(range, namespace)) {
-            throw new IllegalArgumentException(delete + " would delete the keys that exactly-once writes need; use kv()"
-                    + " without exactlyOnce() for these keys");
+            throw new IllegalArgumentException(delete + " would delete the guard keys that exactly-once writes rely on."
+                    + " To delete them, use kv() without exactlyOnce()");
         }
         Optional<KeyRange> inside = guards.within(range, namespace);
         return inside.map(keys -> GuardKeys.around(range, keys).stream()

@@ -33,7 +33,7 @@ final class GuardHistory implements Source.Listener<WatchEvent> {
      * How often to check whether the cluster was restored from a backup. A restore can erase the guard's change from
      * the history, and the watch that waits for this change may not notice.
      */
-    private static final Duration NEXT_CHECK = Duration.ofSeconds(2);
+    private static final Duration RESTORE_CHECK_INTERVAL = Duration.ofSeconds(2);
 
     private final Calls calls;
     private final String guard;
@@ -62,7 +62,7 @@ final class GuardHistory implements Source.Listener<WatchEvent> {
 
     private void checkLater() {
         calls.timer()
-                .after(NEXT_CHECK, () -> Futures.guard(this::checkStillLost, answer::completeExceptionally))
+                .after(RESTORE_CHECK_INTERVAL, () -> Futures.guard(this::checkStillLost, answer::completeExceptionally))
                 .cancelWhenDone(answer);
     }
 
@@ -98,8 +98,8 @@ final class GuardHistory implements Source.Listener<WatchEvent> {
     }
 
     /**
-     * Returns whether etcd lacks the guard's revision. That revision once existed, so a "future revision" error means a
-     * restored cluster or another one.
+     * Returns whether the guard's revision is no longer available. That revision once existed, so a "future revision"
+     * error means that the cluster was restored from a backup, or is a different cluster.
      */
     private static boolean isMissing(Throwable failure) {
         return Refusals.is(failure, Reason.COMPACTED) || Refusals.isFutureRevision(failure);
@@ -125,7 +125,9 @@ final class GuardHistory implements Source.Listener<WatchEvent> {
             end(new FirstChange(
                     put.entry().modRevision(), GuardMark.of(put.entry().valueBytes())));
         } else {
-            end(Plain.RESTORED); // An earlier write has changed the guard, which is possible only after a restore.
+            // The unexpected version comes from a delayed copy of an earlier write, which can be applied only after a
+            // restore.
+            end(Plain.RESTORED);
         }
     }
 

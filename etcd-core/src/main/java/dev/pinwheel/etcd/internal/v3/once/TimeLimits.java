@@ -12,12 +12,13 @@ import java.util.Optional;
  * Divides the time until a write's deadline. The first two thirds are for sending the write. The last third is for the
  * fence: the request that blocks delayed copies of the write, and shows whether one was applied.
  *
- * @param deadline the write's deadline, whose allowed time counts from the start of this write
+ * @param deadline the write's deadline, with {@link Deadline#allowed} reduced to the time that was left when the write
+ *     started. Do not report it as the user's deadline
  */
 record TimeLimits(Optional<Deadline> deadline) {
-    private static final int SHARE_OF_THE_FENCE = 3;
+    private static final int FENCE_TIME_DIVISOR = 3;
     private static final Duration MIN_TIME = Duration.ofMillis(50);
-    private static final BackOff FOR_FENCES = new BackOff(Duration.ofSeconds(1), Duration.ofSeconds(16));
+    private static final BackOff FENCE_TIMEOUTS = new BackOff(Duration.ofSeconds(1), Duration.ofSeconds(16));
     private static final Duration MAX_READ = Duration.ofSeconds(10);
     private static final Duration MIN_GRANT = Duration.ofSeconds(4);
     private static final Duration MAX_GRANT = Duration.ofSeconds(10);
@@ -35,27 +36,27 @@ record TimeLimits(Optional<Deadline> deadline) {
     /** Returns the deadline for sending the write, which leaves the last third of the time for finding its outcome. */
     Optional<Deadline> forWriting() {
         return deadline.map(until -> {
-            Duration fence = until.allowed().dividedBy(SHARE_OF_THE_FENCE);
+            Duration fence = until.allowed().dividedBy(FENCE_TIME_DIVISOR);
             long endsAt = until.endsAt() - Timer.nanos(fence);
             return new Deadline(until.runtime(), until.allowed().minus(fence), endsAt, until.isChosen());
         });
     }
 
-    boolean isTimeForTheFence() {
+    boolean isSendTimeOver() {
         return deadline.isPresent() && timeToWrite(deadline.get()).compareTo(Duration.ZERO) <= 0;
     }
 
     /**
-     * Returns the time left for sending the write. It is zero or negative in the last third of the allowed time, and
-     * later.
+     * Returns the time left for sending the write, which is zero or negative once two thirds of the allowed time have
+     * passed.
      */
     static Duration timeToWrite(Deadline until) {
-        return until.left().minus(until.allowed().dividedBy(SHARE_OF_THE_FENCE));
+        return until.left().minus(until.allowed().dividedBy(FENCE_TIME_DIVISOR));
     }
 
     /**
-     * Returns the time for granting the guards' lease. It has a minimum and a maximum, because writes with other
-     * deadlines share the grant.
+     * Returns the timeout for granting the guards' lease. It is clamped, because writes with different deadlines share
+     * the grant.
      */
     Duration timeToGrant() {
         return deadline.map(TimeLimits::timeToWrite)
@@ -67,15 +68,14 @@ record TimeLimits(Optional<Deadline> deadline) {
     /**
      * Returns {@code calls} with the timeout for one request.
      *
-     * <p>The first timeout of a fence is short, because later writes may wait for the fence: if a member is cut off
-     * from the others, the client has to try the next member soon. The timeout grows with each retry, because the whole
-     * cluster may be slow.
+     * <p>A fence starts with a short timeout, so that it moves on quickly from a partitioned member: later writes may
+     * be waiting for it. The timeout grows with each retry, in case the whole cluster is slow.
      */
     Calls calls(Calls calls, Request request, int repetitions) {
         return switch (request) {
             case MAKE_GUARD, RESET_GUARD, WRITE ->
-                deadline.map(until -> untilTheFence(calls, until)).orElse(calls);
-            case FENCE, DELETE_GUARD -> calls.withoutWaiting().within(FOR_FENCES.pause(repetitions + 1));
+                deadline.map(until -> withinSendTime(calls, until)).orElse(calls);
+            case FENCE, DELETE_GUARD -> calls.withoutWaiting().within(FENCE_TIMEOUTS.pause(repetitions + 1));
             case READ_HISTORY -> calls.withoutWaiting().within(timeToRead());
         };
     }
@@ -84,8 +84,8 @@ record TimeLimits(Optional<Deadline> deadline) {
      * Limits a request to the time left for sending the write. If the user has set the deadline, the request may use
      * that time to wait for the election of a leader. Otherwise it waits only briefly for a leader.
      */
-    private static Calls untilTheFence(Calls calls, Deadline until) {
-        Duration time = atLeastShortest(timeToWrite(until));
+    private static Calls withinSendTime(Calls calls, Deadline until) {
+        Duration time = atLeastMinTime(timeToWrite(until));
         return until.isChosen() ? calls.withinChosen(time, false) : calls.within(time);
     }
 
@@ -96,11 +96,11 @@ record TimeLimits(Optional<Deadline> deadline) {
     private Duration timeToRead() {
         return deadline.map(Deadline::left)
                 .filter(left -> !left.isZero())
-                .map(TimeLimits::atLeastShortest)
+                .map(TimeLimits::atLeastMinTime)
                 .orElse(MAX_READ);
     }
 
-    private static Duration atLeastShortest(Duration time) {
+    private static Duration atLeastMinTime(Duration time) {
         return time.compareTo(MIN_TIME) < 0 ? MIN_TIME : time;
     }
 }

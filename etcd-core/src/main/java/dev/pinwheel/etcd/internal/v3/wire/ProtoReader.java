@@ -36,7 +36,7 @@ final class ProtoReader {
         this(message, 0, message.length);
     }
 
-    /** Reads a part of an array. */
+    /** Creates a reader for a slice of {@code data}. */
     ProtoReader(byte[] data, int start, int end) {
         this.data = data;
         this.position = start;
@@ -70,14 +70,14 @@ final class ProtoReader {
         }
         byte first = data[position];
         if (first >= TAG_OF_FIELD_1) {
-            tag = first; // The tags of the fields up to 15 have one byte.
+            tag = first; // Fast path: fields 1 to 15 have single-byte tags.
             position++;
             return true;
         }
         long next = varint();
         tag = (int) next;
         if (next != tag || field() == 0) {
-            throw new MalformedMessageException("the message has a field with the impossible tag " + next);
+            throw new MalformedMessageException("the message has an invalid field tag: " + next);
         }
         return true;
     }
@@ -118,18 +118,18 @@ final class ProtoReader {
         return Bytes.of(data, start, position);
     }
 
-    /** Returns a view of the value, which shares the memory of the message. */
+    /** Returns a view of the value without copying it. */
     ByteBuffer buffer() throws MalformedMessageException {
         int start = skipContent();
         return ByteBuffer.wrap(data, start, position - start);
     }
 
-    /** Returns what follows the prefix, which the value must have. */
+    /** Returns the value without {@code prefix}. Throws if the value does not start with that prefix. */
     Bytes bytesAfter(Bytes prefix) throws MalformedMessageException {
         int start = skipContent();
         int rest = start + prefix.length();
         if (rest != start && (rest > position || !prefix.equals(Bytes.of(data, start, rest)))) {
-            throw new MalformedMessageException("the response has a key outside of the namespace " + prefix);
+            throw new MalformedMessageException("the response has a key outside namespace " + prefix);
         }
         return Bytes.of(data, rest, position);
     }
@@ -152,12 +152,11 @@ final class ProtoReader {
             case FIXED_64 -> advance(Long.BYTES);
             case LENGTH_DELIMITED -> skipContent();
             case FIXED_32 -> advance(Integer.BYTES);
-            default ->
-                throw new MalformedMessageException("field " + field() + " has the unknown wire type " + (tag & 7));
+            default -> throw new MalformedMessageException("field " + field() + " has unknown wire type " + (tag & 7));
         }
     }
 
-    /** Moves behind the length and the content of the field. Returns where the content starts. */
+    /** Skips a length-delimited value, and returns the offset at which its content starts. */
     private int skipContent() throws MalformedMessageException {
         require(LENGTH_DELIMITED);
         long length = varint();
@@ -176,17 +175,17 @@ final class ProtoReader {
     private void require(int wireType) throws MalformedMessageException {
         if ((tag & 7) != wireType) {
             throw new MalformedMessageException(
-                    "field " + field() + " has the wire type " + (tag & 7) + " instead of " + wireType);
+                    "field " + field() + " has wire type " + (tag & 7) + " instead of " + wireType);
         }
     }
 
-    /** Reads an integer of a field whose tag the caller has compared, so that its type is known. */
+    /** Reads a varint without checking the wire type. To read a field's value this way, check its tag first. */
     long varint() throws MalformedMessageException {
         byte next = nextByte();
         long result = next & 0x7f;
         for (int shift = 7; next < 0; shift += 7) {
             if (shift >= Long.SIZE) {
-                throw new MalformedMessageException("the message has a number of more than 64 bits");
+                throw new MalformedMessageException("the message has a varint longer than 64 bits");
             }
             next = nextByte();
             result |= (next & 0x7fL) << shift;
@@ -202,6 +201,6 @@ final class ProtoReader {
     }
 
     private MalformedMessageException endsInsideField() {
-        return new MalformedMessageException("the message ends inside of field " + field());
+        return new MalformedMessageException("the message is truncated in field " + field());
     }
 }

@@ -18,16 +18,16 @@ class ProtoReaderTest {
 
     @ParameterizedTest
     @CsvSource({
-        "00, impossible tag 0",
-        "808080808001, impossible tag",
-        "0801, field 1 has the wire type 0 instead of 2",
-        "1a0161, field 3 has the wire type 2 instead of 0",
-        "0aff, ends inside of field 1",
-        "0affffffffffffffffff01, ends inside of field 1",
-        "0affffffff0f, ends inside of field 1",
-        "20ffffffffffffffffffff01, more than 64 bits",
-        "2b, field 5 has the unknown wire type 3",
-        "0a0b18ffffffffffffffffff01, negative revision -1",
+        "00, invalid field tag: 0",
+        "808080808001, invalid field tag",
+        "0801, field 1 has wire type 0 instead of 2",
+        "1a0161, field 3 has wire type 2 instead of 0",
+        "0aff, is truncated in field 1",
+        "0affffffffffffffffff01, is truncated in field 1",
+        "0affffffff0f, is truncated in field 1",
+        "20ffffffffffffffffffff01, longer than 64 bits",
+        "2b, field 5 has unknown wire type 3",
+        "0a0b18ffffffffffffffffff01, negative revision: -1",
         "'', no header",
         "0a001200, entry without a key",
         "0a0012020801, entry without a key"
