@@ -34,7 +34,7 @@ public final class WatchesV2Example {
                 if (event instanceof WatchEvent.Change change) {
                     System.out.println(change.action() + " " + change.node().key());
                 } else if (event instanceof WatchEvent.Gap gap) {
-                    System.out.println("changes may be missing; now there is " + gap.snapshot());
+                    System.out.println("may have missed changes; current state: " + gap.snapshot());
                 }
                 // Replace the file atomically, so that killing the process cannot leave it empty.
                 Path next = Path.of(stored + ".new");

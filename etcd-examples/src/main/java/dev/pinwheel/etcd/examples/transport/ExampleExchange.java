@@ -55,7 +55,7 @@ final class ExampleExchange implements SerialExchange.Stack, HttpResponse.BodySu
             exchange.attach(stack);
             limiter.start(stack.origin, stack.start);
         } catch (RuntimeException | Error refused) {
-            exchange.fail(new TransportException(Kind.OTHER, true, "the request cannot be sent: " + refused, refused));
+            exchange.fail(new TransportException(Kind.OTHER, true, "cannot send the request: " + refused, refused));
         }
     }
 

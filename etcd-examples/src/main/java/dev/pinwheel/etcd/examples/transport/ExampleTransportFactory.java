@@ -55,7 +55,7 @@ public final class ExampleTransportFactory implements TransportFactory {
         if (tls != null) {
             if (!tls.verifyHostname()) {
                 throw new UnsupportedOptionException(
-                        "tls", "this client checks host names for the whole JVM or not at all; verify them");
+                        "tls", "java.net.http can only disable hostname verification for the whole JVM. Leave it enabled");
             }
             client.sslContext(tls.context());
         }

@@ -30,14 +30,16 @@ class QuickstartTest {
         assertThat(code).isZero();
         assertThat(out.toString(UTF_8))
                 .contains("quickstart/greeting has the value hello, version 1")
-                .contains("once more, though it has changed: false")
+                .contains("the read is now stale: putIfUnchanged returned false")
+                .containsSubsequence("# Deliberate error 1 of 2", "Caught RefusedException, as expected")
+                .containsSubsequence("# Deliberate error 2 of 2", "Caught ClusterException, as expected")
                 .contains("quickstart/greeting = hello again, at revision")
                 .contains("held: true, fencing token")
                 .contains("(2 of 2 tried, outcome NOT_APPLIED)")
-                .contains("# Killing the member that the client prefers: http://127.0.0.1:")
-                .contains("The next call was answered by another: hello again");
+                .contains("# Killing the client's preferred member: http://127.0.0.1:")
+                .contains("The next read failed over to another member: hello again");
         Matcher preferred = Pattern.compile(
-                        "(?s)the client prefers: (http://\\S+).*The client prefers (http://\\S+) now")
+                        "(?s)preferred member: (http://\\S+).*The client now prefers (http://\\S+)")
                 .matcher(out.toString(UTF_8));
         assertThat(preferred.find()).isTrue();
         assertThat(preferred.group(2)).isNotEqualTo(preferred.group(1));
@@ -52,14 +54,16 @@ class QuickstartTest {
         assertThat(code).isZero();
         assertThat(out.toString(UTF_8))
                 .contains("/foo has the value bar")
+                .containsSubsequence("# Deliberate error 1 of 2", "Caught KeysException, as expected")
+                .containsSubsequence("# Deliberate error 2 of 2", "Caught ClusterException, as expected")
                 .contains("Key not found: /quickstart (code 100")
                 .contains("isKeyNotFound: true")
                 .contains("no endpoint answered PUT /v2/keys/foo (2 of 2 tried, outcome NOT_APPLIED)")
                 .contains("  1. http://127.0.0.1:")
                 .contains("  2. http://127.0.0.1:")
-                .contains("# Killing the member that the client prefers: http://127.0.0.1:")
-                .contains("The next call was answered by another: action get")
-                .contains("And so was the one after it, at once: action set");
+                .contains("# Killing the client's preferred member: http://127.0.0.1:")
+                .contains("The next read failed over to another member: action get")
+                .contains("The following write went straight to a healthy member: action set");
     }
 
     @Test
@@ -106,7 +110,7 @@ class QuickstartTest {
             delimiter = '|',
             value = {
                 "--help | 2 | usage: bin/quickstart",
-                "--endpoints | 2 | option --endpoints has no value",
+                "--endpoints | 2 | option --endpoints requires a value",
                 "--endpoints http//localhost:2379 | 1 | has no \"://\" after the scheme; put it before localhost:2379",
                 "--transport carrier-pigeon | 1 | no etcd transport named \"carrier-pigeon\"",
             })
