@@ -102,8 +102,7 @@ final class Deleter implements AutoCloseable {
 
     private MigrationException lostKeys(MigrationException cause) {
         return new MigrationException(
-                "a writer of v2 replaced the directories " + lost + " with keys, which were deleted in their place and"
-                        + " may not be restored; stop the writer, let it write them to v3, and repeat this step",
+                "a v2 client replaced the directories " + lost + " with keys of the same name. Those keys were deleted instead and may not have been restored. Stop that client, write the keys to v3, and rerun this step",
                 cause);
     }
 

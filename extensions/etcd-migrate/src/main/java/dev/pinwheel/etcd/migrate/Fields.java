@@ -30,13 +30,13 @@ final class Fields {
     static <T> T parse(KeyValue stored, Function<Fields, T> reader) {
         try {
             if (!stored.value().startsWith(FORMAT)) {
-                throw new IllegalArgumentException("it does not begin with " + FORMAT.strip());
+                throw new IllegalArgumentException("it does not start with " + FORMAT.strip());
             }
             return reader.apply(new Fields(stored.value()));
         } catch (IllegalArgumentException | IllegalStateException e) {
             throw new MigrationException(
-                    "the v3 key " + stored.key() + " is damaged or from a later version (" + e.getMessage()
-                            + "); use the version that wrote it",
+                    "the v3 key " + stored.key() + " is corrupt or was written by a newer version (" + e.getMessage()
+                            + "). Use the version that wrote it",
                     e);
         }
     }

@@ -28,7 +28,7 @@ public final class MigrationException extends RuntimeException {
 
     static MigrationException notCaughtUp(Duration timeout, Progress now) {
         return new MigrationException(
-                "the copy goes on, but has not caught up within " + timeout.toMillis() + " ms: ",
+                "the copy is still running, but did not catch up within " + timeout.toMillis() + " ms: ",
                 now.problem().orElse(now.toString()),
                 null);
     }
@@ -36,14 +36,14 @@ public final class MigrationException extends RuntimeException {
     /** Sets the thread's interrupt flag again, and returns the exception to throw. */
     static MigrationException interrupted(InterruptedException cause) {
         Thread.currentThread().interrupt();
-        return new MigrationException("interrupted; it is safe to repeat this step", cause);
+        return new MigrationException("interrupted. It is safe to rerun this step", cause);
     }
 
     /** Returns the exception to throw for the failure of another thread. */
     static MigrationException of(ExecutionException failed) {
         Throwable cause = requireNonNull(failed.getCause());
         if (isOutOfMemory(cause)) {
-            return new MigrationException("Java is out of memory; the heap must hold the whole tree of v2", cause);
+            return new MigrationException("the JVM ran out of memory. The heap must be large enough for the entire v2 tree", cause);
         }
         return cause instanceof MigrationException || cause instanceof EtcdException
                 ? new MigrationException("", String.valueOf(cause.getMessage()), cause)

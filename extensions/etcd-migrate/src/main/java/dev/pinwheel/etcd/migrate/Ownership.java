@@ -62,16 +62,16 @@ record Ownership(EtcdClient client, StateStore store, String owner) {
 
     private MigrationException replaced() {
         return new MigrationException(
-                "another copy to " + store.scope().prefix() + " has taken over; run only one at a time");
+                "another copy to " + store.scope().prefix() + " has taken over. Run only one copy at a time");
     }
 
     private Claim begin(State empty, boolean overwrite) {
         Inventory found = store.retry().get(() -> Inventory.scan(client.kv(), empty));
         if (!overwrite && !found.entries().isEmpty()) {
-            throw new MigrationException("v3 already has keys below "
-                    + store.scope().prefix() + " (" + found.entries().size() + ", first "
+            throw new MigrationException("v3 already has keys under "
+                    + store.scope().prefix() + " (" + found.entries().size() + " in total; the first is "
                     + found.entries().firstKey()
-                    + "); choose another --to-prefix, or add --overwrite to replace those that v2 has too");
+                    + "). Use a different --to-prefix, or add --overwrite to replace keys that also exist in v2");
         }
         State state =
                 empty.at(0, found.checksums()).withForeign(found.checksums().getOrDefault(0L, 0L));

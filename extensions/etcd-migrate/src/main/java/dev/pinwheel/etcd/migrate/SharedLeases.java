@@ -81,7 +81,7 @@ final class SharedLeases {
                 } else if (Retry.isFinal(failed)) {
                     throw failed;
                 } else {
-                    failure = Optional.of("a lease was not renewed: " + failed.getMessage());
+                    failure = Optional.of("failed to renew a lease: " + failed.getMessage());
                 }
             }
         }

@@ -32,8 +32,8 @@ final class SourceDeletion {
     static Deletion run(EtcdV2Client v2, StateStore store, LongConsumer progress) {
         StateStore.Stored stored = store.require();
         Verified verified = store.verified(stored)
-                .orElseThrow(() -> new MigrationException("no comparison has found the keys of "
-                        + store.scope().from() + " in v3, so none is deleted; run --verify first"));
+                .orElseThrow(() -> new MigrationException("cannot delete the v2 keys, because the copy of "
+                        + store.scope().from() + " has not been verified. Run --verify first"));
         Source source = new Source(v2, stored.state().scope().plus(store.scope()), store.retry());
         stored.state().requireSource(source.position());
         store.requireNoOverlap(stored.state().cluster());
@@ -57,8 +57,8 @@ final class SourceDeletion {
         Get count = Get.prefix(store.scope().prefix()).countOnly();
         if (state.checksums().containsKey(0L)
                 && store.retry().get(() -> store.kv().get(count)).count() == 0) {
-            throw new MigrationException("v3 has lost all keys below "
-                    + store.scope().prefix() + " since the comparison, so none is deleted. " + state.howToStartOver());
+            throw new MigrationException("cannot delete the v2 keys, because all v3 keys under "
+                    + store.scope().prefix() + " have disappeared since the copy was verified. " + state.howToStartOver());
         }
     }
 

@@ -72,7 +72,7 @@ record State(Scope scope, String cluster, long index, String owner, Map<Long, Lo
             digest.update(key.toByteArray());
             return ByteBuffer.wrap(digest.digest(value.toByteArray())).getLong();
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
+            throw new IllegalStateException("SHA-256 is not available", e);
         }
     }
 
@@ -101,7 +101,7 @@ record State(Scope scope, String cluster, long index, String owner, Map<Long, Lo
         if (isFinished()) {
             throw new MigrationException(
                     "the migration of " + scope.from()
-                            + " is finished: --delete-source has run, so a copy would delete the keys from v3 too. Use v3 as it is");
+                            + " is finished: --delete-source has already run, so copying again would also delete the keys from v3. Keep using the data in v3");
         }
     }
 
@@ -112,26 +112,24 @@ record State(Scope scope, String cluster, long index, String owner, Map<Long, Lo
     void requireSource(WatchPosition now) {
         if (!now.clusterId().equals(cluster)) {
             throw new MigrationException("the keys were copied from cluster " + cluster
-                    + ", but the v2 endpoints belong to " + now.clusterId() + "; check --endpoints");
+                    + ", but the v2 endpoints belong to " + now.clusterId() + ". Check --endpoints");
         }
         if (now.revision() < index) {
-            throw new MigrationException("v2 is at index " + now.revision() + ", but was at " + index
-                    + " before: it was restored from a backup, and v3 has newer data. " + howToStartOver());
+            throw new MigrationException("v2 is at index " + now.revision() + ", but had already reached " + index + ". It was restored from a backup, and v3 has newer data. " + howToStartOver());
         }
     }
 
     MigrationException changedByAnother() {
-        return new MigrationException("another program has changed keys below " + scope.prefix()
-                + " in v3, and the copy does not undo that. If the applications use v3 now, you no longer need the copy. --verify names the differences. "
+        return new MigrationException("another program has changed keys under " + scope.prefix()
+                + " in v3, so the copy stopped rather than overwrite them. If your applications already use v3, you no longer need the copy. Run --verify to list the differences. "
                 + howToStartOver());
     }
 
     String howToStartOver() {
         if (isFinished()) {
-            return "--delete-source has run, so v3 may have the only copy of some keys; do not start over";
+            return "--delete-source has already run, so v3 may have the only copy of some keys. Do not start over";
         }
-        return "If v2 has the right data, delete the v3 key " + StateStore.stateKey(scope)
-                + " and, if only the copy has used the prefix, all v3 keys below " + scope.prefix()
-                + " (otherwise those that v2 has deleted, or they stay). Then copy with --overwrite";
+        return "If v2 has the correct data, delete the v3 key " + StateStore.stateKey(scope)
+                + ". Also delete all v3 keys under " + scope.prefix() + " if only the copy has used that prefix. Otherwise, delete just the keys that were deleted from v2, or they will remain in v3. Then restart the copy with --overwrite";
     }
 }

@@ -42,8 +42,8 @@ record StateStore(Kv kv, Scope scope, Retry retry) {
     Stored parse(KeyValue found) {
         State state = State.parse(found);
         if (!state.scope().from().equals(scope.from())) {
-            throw new MigrationException(scope.prefix() + " has the copy of "
-                    + state.scope().from() + ", not of " + scope.from() + "; check --from and --to-prefix");
+            throw new MigrationException(scope.prefix() + " contains a copy of "
+                    + state.scope().from() + ", not " + scope.from() + ". Check --from and --to-prefix");
         }
         return new Stored(state, found.createRevision(), found.modRevision());
     }
@@ -67,7 +67,7 @@ record StateStore(Kv kv, Scope scope, Retry retry) {
             if (sharesKeys && !other.isFinished() && !found.key().equals(stateKey(scope))) {
                 throw new MigrationException("the migration of " + other.scope().from() + " to "
                         + other.scope().prefix()
-                        + " has some of the same keys; finish it, or give it up by deleting the v3 key " + found.key());
+                        + " overlaps this one. Finish it first, or abandon it by deleting the v3 key " + found.key());
             }
         }
     }
@@ -77,8 +77,7 @@ record StateStore(Kv kv, Scope scope, Retry retry) {
     }
 
     MigrationException noSuchCopy() {
-        return new MigrationException("v3 has no key " + stateKey(scope)
-                + ", so it knows of no such copy; check --from, --to-prefix and --to-endpoints, or copy first");
+        return new MigrationException("no such migration: the v3 key " + stateKey(scope) + " does not exist. Check --from, --to-prefix and --to-endpoints, or run the copy first");
     }
 
     /** Changes the state. No transaction that was sent before can take effect afterwards. */

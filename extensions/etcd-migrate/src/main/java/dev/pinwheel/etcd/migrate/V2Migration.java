@@ -106,7 +106,7 @@ public final class V2Migration implements AutoCloseable {
     @Override
     public void close() {
         isClosed = true;
-        failure.completeExceptionally(new MigrationException("the copy is closed; start another"));
+        failure.completeExceptionally(new MigrationException("the copy is closed. Start a new one to resume"));
         boolean wasInterrupted = false;
         for (Thread thread : threads) {
             while (thread.isAlive()) {

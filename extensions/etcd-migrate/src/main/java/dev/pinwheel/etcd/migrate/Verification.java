@@ -48,7 +48,7 @@ record Verification(EtcdV2Client v2, Leases leases, StateStore store) {
             }
         }
         throw new MigrationException(
-                "the copy wrote to v3 during each comparison; stop the writers of v2, and verify again");
+                "the copy wrote to v3 during every verification attempt. Stop all writes to v2, then verify again");
     }
 
     /**

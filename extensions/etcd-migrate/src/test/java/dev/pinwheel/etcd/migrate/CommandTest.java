@@ -42,22 +42,22 @@ class CommandTest extends WithCluster {
     @CsvSource(
             delimiter = '|',
             value = {
-                "--verify | option --from is missing",
-                "--from --verify | option --from has no value",
-                "--from /a --from /b | given twice",
-                "--from /a/.. | give one such as /app",
+                "--verify | option --from is required",
+                "--from --verify | option --from requires a value",
+                "--from /a --from /b | specified more than once",
+                "--from /a/.. | Use a path such as /app",
                 "--from /a --verify --delete-source | not both",
-                "--from /a --overwrite=false | takes no value",
-                "--from /a --to-prefix x | ends with a slash",
-                "--from /a --to-prefix pinwheel/ | does not overlap",
+                "--from /a --overwrite=false | does not take a value",
+                "--from /a --to-prefix x | must end with a slash",
+                "--from /a --to-prefix pinwheel/ | must not overlap",
                 "--from /a --hidden /b/_x | such as /a/_x",
                 "--from /a --to-prefix /z\uFFFD\uFFFDrich/ | could not decode the value of --to-prefix",
                 "--from /a --hidden=/a/_secret\uFFFD | LC_ALL",
                 "--from /a --timeout 0 | from 1 to 9999",
-                "--from /a --password=secret | there is no option --password",
+                "--from /a --password=secret | unknown option --password",
                 "--from /a --user root secret | argument 7 is not an option",
-                "--from /a --user root:secret | --user has a colon",
-                "--from /a --to-user root --to-password-file secret | cannot be read",
+                "--from /a --user root:secret | --user must not contain a colon",
+                "--from /a --to-user root --to-password-file secret | cannot read the file",
                 "--from /a --to-endpoints http://root:secret@MEMBER | --to-user"
             })
     @Tag("slow")

@@ -31,7 +31,7 @@ class DeleteSourceTest extends WithCluster {
         assertThat(comparison.missing()).containsExactly("/app/new");
         assertThat(comparison.different()).containsExactly("/app/changed");
         assertThat(comparison.extra()).containsExactly("/app/gone");
-        assertRefused(plan::deleteSource, "run --verify first");
+        assertRefused(plan::deleteSource, "Run --verify first");
     }
 
     @Test
@@ -189,10 +189,10 @@ class DeleteSourceTest extends WithCluster {
         copyAndVerify(plan);
 
         kv.delete("/app/a");
-        assertRefused(plan::deleteSource, "v3 has lost all keys");
+        assertRefused(plan::deleteSource, "all v3 keys under /app/ have disappeared");
         kv.delete(STATE);
         follow(plan);
-        assertRefused(plan::deleteSource, "run --verify first");
+        assertRefused(plan::deleteSource, "Run --verify first");
     }
 
     private void copyAndVerify(MigrationPlan chosen) {

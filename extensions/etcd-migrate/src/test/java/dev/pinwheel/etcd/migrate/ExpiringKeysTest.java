@@ -104,7 +104,7 @@ class ExpiringKeysTest extends WithCluster {
 
         assertThat(found.missing()).containsExactly("/app/late");
         assertThat(found.different()).containsExactly("/app/s0");
-        assertRefused(plan::deleteSource, "run --verify first");
+        assertRefused(plan::deleteSource, "Run --verify first");
     }
 
     @Test
@@ -131,7 +131,7 @@ class ExpiringKeysTest extends WithCluster {
         });
 
         assertThat(found.different()).containsExactly("/app/a");
-        assertRefused(plan::deleteSource, "run --verify first");
+        assertRefused(plan::deleteSource, "Run --verify first");
     }
 
     @Test
@@ -194,7 +194,7 @@ class ExpiringKeysTest extends WithCluster {
 
             verifyWhileDisturbed(random);
 
-            assertRefused(plan::deleteSource, "run --verify first");
+            assertRefused(plan::deleteSource, "Run --verify first");
         }
     }
 

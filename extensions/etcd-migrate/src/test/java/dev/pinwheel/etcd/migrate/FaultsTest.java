@@ -114,7 +114,7 @@ class FaultsTest extends WithCluster {
 
         eventually(() -> assertThat(copy.progress().problem()).isPresent());
         assertThat(copy.progress().changesBehind()).isPositive();
-        assertRefused(() -> copy.awaitCaughtUp(Duration.ofMillis(1)), "has not caught up");
+        assertRefused(() -> copy.awaitCaughtUp(Duration.ofMillis(1)), "did not catch up");
         etcd.members().get(0).restart();
         Retry.LIMITED.get(() -> keys.set("/app/a", "2"));
         copy.awaitCaughtUp(LIMIT);

@@ -37,7 +37,7 @@ class LeaseWarningTest extends WithCluster {
             warning.beforeCopying(count);
 
             assertThat(log.lines())
-                    .filteredOn(line -> line.contains("role root"))
+                    .filteredOn(line -> line.contains("root role"))
                     .hasSize(warnings);
         }
     }
@@ -55,7 +55,7 @@ class LeaseWarningTest extends WithCluster {
             new LeaseWarning(failingOnce).beforeCopying(1_001);
 
             assertThat(checks).hasValue(2);
-            assertThat(log.lines()).noneMatch(line -> line.contains("role root"));
+            assertThat(log.lines()).noneMatch(line -> line.contains("root role"));
         }
     }
 
@@ -71,9 +71,9 @@ class LeaseWarningTest extends WithCluster {
 
             assertThat(Thread.interrupted()).isTrue();
             assertThat(thrown).isInstanceOf(CallCancelledException.class);
-            assertThat(log.lines()).noneMatch(line -> line.contains("role root"));
+            assertThat(log.lines()).noneMatch(line -> line.contains("root role"));
             warning.beforeCopying(1_001);
-            assertThat(log.lines()).anyMatch(line -> line.contains("role root"));
+            assertThat(log.lines()).anyMatch(line -> line.contains("root role"));
         }
     }
 
@@ -84,7 +84,7 @@ class LeaseWarningTest extends WithCluster {
                 EtcdClient client = client("root", "wrong")) {
             new LeaseWarning(client).beforeCopying(1_001);
 
-            assertThat(log.lines()).noneMatch(line -> line.contains("role root"));
+            assertThat(log.lines()).noneMatch(line -> line.contains("root role"));
         }
     }
 
@@ -102,7 +102,7 @@ class LeaseWarningTest extends WithCluster {
 
         Command copy = run("--from=/app", "--ttl", "--to-user=mover", "--to-password-file=" + password);
 
-        assertThat(copy.stopAfter("role root").output()).contains("warning: 1001 keys with a TTL");
+        assertThat(copy.stopAfter("root role").output()).contains("warning: 1001 keys with a TTL");
     }
 
     private void enableAuthentication() {

@@ -36,7 +36,7 @@ class NamesTest extends WithCluster {
         });
 
         assertRefused(() -> follow(tooLarge), "/app/" + SHOWN + "/a is too large");
-        assertThat(run("--from=/x" + NAME).output()).contains("no directory /x" + SHOWN + ";");
+        assertThat(run("--from=/x" + NAME).output()).contains("directory /x" + SHOWN + " not found");
         assertThat(run("--from=/app", "--hidden=/" + NAME).output()).contains(SHOWN);
         assertThat(run("--" + NAME).output()).contains(SHOWN);
     }

@@ -63,7 +63,7 @@ class ProtectionTest extends WithCluster {
         kv.put("/app/a", "new");
 
         assertRefused(
-                () -> follow(plan), STATE + " and, if only the copy has used the prefix, all v3 keys below /app/");
+                () -> follow(plan), STATE + ". Also delete all v3 keys under /app/ if only the copy has used that prefix");
         kv.delete(STATE);
         kv.delete(Delete.prefix("/app/"));
         follow(plan.overwrite());
@@ -121,7 +121,7 @@ class ProtectionTest extends WithCluster {
         keys.delete("/app", DeleteOptions.recursive());
 
         assertRefused(() -> copy.followFor(LIMIT), "deleted or emptied");
-        assertRefused(() -> follow(plan), "v2 has no directory /app");
+        assertRefused(() -> follow(plan), "directory /app not found in v2");
         keys.makeDir("/app");
         assertRefused(() -> follow(plan), "deleted or emptied");
         assertThat(inV3()).containsExactly("a=1", "b=1");
@@ -129,9 +129,9 @@ class ProtectionTest extends WithCluster {
 
     @ParameterizedTest
     @CsvSource({
-        "cluster=\\w+, cluster=abc, check --endpoints",
+        "cluster=\\w+, cluster=abc, Check --endpoints",
         "index=\\d+, index=9999, restored from a backup",
-        "from=/app, from=/other, has the copy of /other",
+        "from=/app, from=/other, contains a copy of /other",
         "format=1, format=2, later version",
         "index=, x=, index is missing"
     })
@@ -151,8 +151,8 @@ class ProtectionTest extends WithCluster {
         follow(plan);
         MigrationPlan apple = V2Migration.from(v2, "/apple").to(v3);
 
-        assertRefused(() -> follow(plan.toPrefix("x/")), "some of the same keys");
-        assertRefused(() -> follow(apple.toPrefix("/app/le/")), "some of the same keys");
+        assertRefused(() -> follow(plan.toPrefix("x/")), "overlaps this one");
+        assertRefused(() -> follow(apple.toPrefix("/app/le/")), "overlaps this one");
         assertThat(follow(apple).progress().keysCopied()).isOne();
     }
 }

@@ -15,20 +15,25 @@ import java.util.stream.Stream;
 final class Arguments {
     static final String HELP = """
             migrate-v2 --endpoints URL,... --from DIRECTORY [--verify | --delete-source | --check-upgrade] [OPTION...]
-            Copies a directory of etcd's v2 API to the v3 API, and follows its changes until Ctrl-C. docs/migration/v2-to-v3.md has the steps.
-            --verify                compares both sides instead, and names the first differences
-            --delete-source         ends the copy for good, and deletes the v2 keys that have not changed since --verify
-            --check-upgrade         looks for keys in all of v2 that would stop etcd 3.6, also for hidden ones with a TTL
-            --to-endpoints URL,...  the cluster for v3; by default the same one, with the same certificates
-            --to-prefix PREFIX/     replaces DIRECTORY/ in the names
-            --hidden PATH           also copies this hidden key or directory, such as /app/_x; can be repeated
-            --ttl                   also copies keys with a time to live, with leases
-            --overwrite             replaces keys that v3 had before the first start
-            --json                  prints one JSON object a line, with all names
-            --timeout SECONDS       how long to wait for one response; 30 by default
-            For v2: --cacert FILE, --cert FILE --key FILE, --user NAME --password-file FILE
-            For v3: --to-cacert FILE, --to-cert FILE --to-key FILE, --to-user NAME --to-password-file FILE
-            Exit status: 0 done, 1 keys differ or are left, 2 wrong arguments, 3 failed.
+            Copies a directory from etcd's v2 API to its v3 API, and keeps the copy in sync until you press Ctrl-C.
+            See docs/migration/v2-to-v3.md for the full procedure.
+            --endpoints URL,...     the v2 cluster's endpoints
+            --from DIRECTORY        the v2 directory to migrate, such as /app, or / for all keys
+            --verify                compare v2 with v3 instead of copying, and list the first differences
+            --delete-source         stop the copy permanently, and delete the v2 keys unchanged since --verify
+            --check-upgrade         check all of v2 for keys that would block an upgrade to etcd 3.6,
+                                    including hidden keys with a TTL
+            --to-endpoints URL,...  the v3 cluster's endpoints (default: the v2 endpoints and certificates)
+            --to-prefix PREFIX/     replace DIRECTORY/ with PREFIX/ in the v3 key names
+            --hidden PATH           also copy this hidden key or directory, such as /app/_x (repeatable)
+            --ttl                   also copy keys that have a TTL, attaching them to leases
+            --overwrite             overwrite keys that existed in v3 before the copy first started
+            --json                  print one JSON object per line, with complete key lists
+            --timeout SECONDS       how long to wait for each response (default: 30)
+            TLS and authentication:
+              v2: --cacert FILE, --cert FILE --key FILE, --user NAME --password-file FILE
+              v3: --to-cacert FILE, --to-cert FILE --to-key FILE, --to-user NAME --to-password-file FILE
+            Exit status: 0 success, 1 keys differ or remain in v2, 2 invalid arguments, 3 failure.
             """;
 
     private static final Set<String> FLAGS =
@@ -61,28 +66,28 @@ final class Arguments {
             require(
                     name.startsWith("--") && !PemPaths.mayContainKey(name),
                     "argument " + (words.size() - rest.size()) + " is not an option");
-            require(FLAGS.contains(name) || WITH_VALUE.contains(name), "there is no option " + name);
-            require(!has(name) || name.equals("--hidden"), "option " + name + " is given twice");
+            require(FLAGS.contains(name) || WITH_VALUE.contains(name), "unknown option " + name);
+            require(!has(name) || name.equals("--hidden"), "option " + name + " was specified more than once");
             String value = "";
             if (word.length == 2) {
-                require(WITH_VALUE.contains(name), "option " + name + " takes no value");
+                require(WITH_VALUE.contains(name), "option " + name + " does not take a value");
                 value = word[1];
             } else if (WITH_VALUE.contains(name)) {
-                require(!rest.isEmpty() && !rest.element().startsWith("--"), "option " + name + " has no value");
+                require(!rest.isEmpty() && !rest.element().startsWith("--"), "option " + name + " requires a value");
                 value = rest.remove();
             }
             // The JVM substitutes U+FFFD for bytes that are invalid in the locale's encoding.
             require(
                     value.indexOf('\uFFFD') < 0,
                     "Java could not decode the value of " + name
-                            + "; pass it as UTF-8 and set a UTF-8 locale, such as LC_ALL=C.UTF-8");
+                            + ". Pass it as UTF-8 and set a UTF-8 locale, such as LC_ALL=C.UTF-8");
             values.computeIfAbsent(name, first -> new ArrayList<>()).add(value);
         }
         List<String> steps = Stream.of("--verify", "--delete-source", "--check-upgrade")
                 .filter(this::has)
                 .limit(2)
                 .toList();
-        require(steps.size() < 2, "give " + String.join(" or ", steps) + ", not both");
+        require(steps.size() < 2, "use either " + String.join(" or ", steps) + ", not both");
     }
 
     boolean has(String name) {
@@ -94,7 +99,7 @@ final class Arguments {
     }
 
     String get(String name) {
-        require(has(name), "option " + name + " is missing");
+        require(has(name), "option " + name + " is required");
         return all(name).get(0);
     }
 

@@ -72,7 +72,7 @@ final class Clients {
                 .toList();
         if (hasTls(tlsSide) && warnedOf.addAll(http)) {
             output.warning(tlsSide + "cacert does not apply to " + http
-                    + ", so passwords and data go there in clear text; write https:// to use TLS");
+                    + ", so passwords and data are sent in clear text. Use https:// to enable TLS");
         }
     }
 
@@ -96,12 +96,12 @@ final class Clients {
             String user = arguments.get(side + "user");
             Arguments.require(
                     !user.contains(":"),
-                    side + "user has a colon; give only the name, and the password with " + option);
+                    side + "user must not contain a colon. Pass the password with " + option);
             try {
                 builder.credentials(user, firstLineOf(file(option)));
             } catch (IOException | InvalidPathException e) {
                 throw new IllegalArgumentException(
-                        "the file of " + option + " cannot be read; give a text file whose first line is the password",
+                        "cannot read the file passed to " + option + ". It must be a text file whose first line is the password",
                         e);
             }
         }
@@ -134,7 +134,7 @@ final class Clients {
     private Duration timeout() {
         String seconds = arguments.has("--timeout") ? arguments.get("--timeout") : "30";
         Arguments.require(
-                seconds.matches("[1-9][0-9]{0,3}"), "--timeout is \"" + seconds + "\"; give seconds from 1 to 9999");
+                seconds.matches("[1-9][0-9]{0,3}"), "--timeout must be a number of seconds from 1 to 9999: \"" + seconds + "\"");
         return Duration.ofSeconds(Long.parseLong(seconds));
     }
 }

@@ -76,13 +76,13 @@ public final class MigrateCommand {
                 return runStep(arguments, plan(arguments, v2, v3), output);
             }
         } catch (IllegalArgumentException e) {
-            output.error(e.getMessage() + "\n--help lists the options.");
+            output.error(e.getMessage() + "\nRun with --help to list the options.");
             return WRONG_ARGUMENTS;
         } catch (MigrationException | EtcdException | IllegalStateException | OutOfMemoryError e) {
             output.error(e.getMessage() + advice(e));
             return FAILED;
         } catch (InterruptedException e) {
-            output.error("interrupted; it is safe to repeat this step");
+            output.error("interrupted. It is safe to rerun this step");
             return FAILED;
         } catch (RuntimeException unexpected) {
             output.error(Text.escaped(unexpected.toString()));
@@ -141,7 +141,7 @@ public final class MigrateCommand {
     /** Returns a line of advice for the failure, or an empty string if there is none. */
     private static String advice(Throwable failure) {
         if (failure instanceof OutOfMemoryError) {
-            return "\nGive Java more memory, as with JDK_JAVA_OPTIONS=-Xmx2g, and repeat this step.";
+            return "\nGive Java more memory, for example with JDK_JAVA_OPTIONS=-Xmx2g, and rerun this step.";
         }
         if (failure instanceof KeysException refused) {
             return refused.code() == ErrorCode.UNAUTHORIZED ? "\nCheck --user and --password-file." : "";
@@ -149,9 +149,9 @@ public final class MigrateCommand {
         if (failure instanceof RefusedException refused) {
             return switch (refused.reason()) {
                 case WRONG_PASSWORD, PERMISSION_DENIED ->
-                    "\nCheck --to-user and --to-password-file. The user must read and write the prefix and pinwheel/migrate-v2/.";
+                    "\nCheck --to-user and --to-password-file. The user needs read and write access to the target prefix and pinwheel/migrate-v2/.";
                 case OUT_OF_SPACE ->
-                    "\nv3 is full. Compact and defragment it, or raise --quota-backend-bytes; then run etcdctl alarm disarm, and repeat this step.";
+                    "\nv3 is full. Compact and defragment it, or raise --quota-backend-bytes. Then run etcdctl alarm disarm and rerun this step.";
                 default -> "";
             };
         }

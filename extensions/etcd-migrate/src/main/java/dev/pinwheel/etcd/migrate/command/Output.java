@@ -77,14 +77,14 @@ final class Output {
                 new Names("different", "different in v3", result.different()),
                 new Names("extra", "only in v3", result.extra()),
                 new Names("unreadable", "not copied, because v2 cannot send binary data", result.unreadable()),
-                new Names("withTtl", "note: left out because of a TTL", result.withTtl()),
+                new Names("withTtl", "note: keys left out because they have a TTL", result.withTtl()),
                 new Names(
                         "emptyDirectories",
-                        "note: empty directories, which v3 does not have",
+                        "note: empty directories, which v3 does not support",
                         result.emptyDirectories()),
-                new Names("hiddenNotFound", "note: hidden paths that v2 does not have", result.hiddenNotFound()));
+                new Names("hiddenNotFound", "note: hidden paths not found in v2", result.hiddenNotFound()));
         if (!isJson) {
-            out.println("note: etcd does not list hidden keys (_name); only those of --hidden were compared");
+            out.println("note: etcd does not list hidden keys (_name), so only those passed to --hidden were compared");
         }
     }
 
@@ -113,7 +113,7 @@ final class Output {
     }
 
     void upgrade(UpgradeCheck result) {
-        String ttl = result.hasKeysWithTtl() ? "some keys have a TTL, perhaps hidden ones" : "no key has a TTL";
+        String ttl = result.hasKeysWithTtl() ? "some keys have a TTL (they may be hidden)" : "no key has a TTL";
         print(
                 "upgrade",
                 (result.isReady() ? "ready" : "not ready") + " for etcd 3.6: "
@@ -122,7 +122,7 @@ final class Output {
                         .writeBooleanProperty("hasKeysWithTtl", result.hasKeysWithTtl()),
                 Names.forUrl("left", "left in v2", result.left()));
         if (!isJson) {
-            out.println("note: hidden keys without a TTL in / (_name) are not found, and 3.6 cannot read them");
+            out.println("note: this check cannot detect hidden keys in / (_name) that have no TTL, and etcd 3.6 cannot read them");
         }
     }
 
@@ -179,7 +179,7 @@ final class Output {
                 .limit(FIRST_NAMES)
                 .forEach(name -> out.println("  " + names.shown().apply(name)));
         if (names.all().size() > FIRST_NAMES) {
-            out.println("  ... --json names all");
+            out.println("  ... use --json for the full list");
         }
     }
 

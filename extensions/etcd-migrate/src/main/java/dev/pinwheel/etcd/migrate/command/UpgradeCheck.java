@@ -35,7 +35,7 @@ record UpgradeCheck(List<String> left, boolean hasKeysWithTtl) {
             List<String> left = listRoot(v2); // This quorum read makes the member apply earlier proposals.
             String metrics = v2.call(RawRequest.get("/metrics")).text();
             if (lines(metrics, APPLIED).isEmpty()) {
-                throw cannotTell("/metrics does not count applied requests, as that of etcd 3.5 does");
+                throw cannotTell("/metrics does not include etcd 3.5's count of applied requests");
             }
             Sample now = new Sample(lines(metrics, APPLIED + "op=\"SYNC\""), System.nanoTime());
             Sample first = firstByProcess.computeIfAbsent(
@@ -46,7 +46,7 @@ record UpgradeCheck(List<String> left, boolean hasKeysWithTtl) {
             }
             Thread.sleep(PAUSE.toMillis());
         }
-        throw cannotTell("no member has answered twice");
+        throw cannotTell("could not sample the same member's metrics twice");
     }
 
     boolean isReady() {
@@ -68,7 +68,6 @@ record UpgradeCheck(List<String> left, boolean hasKeysWithTtl) {
 
     private static IllegalStateException cannotTell(String reason) {
         return new IllegalStateException("cannot tell whether hidden keys have a TTL: " + reason
-                + "; give --endpoints one member of etcd 3.5,"
-                + " or check by hand, as \"Hidden keys in the root\" in docs/migration/v2-to-v3.md shows");
+                + ". Point --endpoints at a single etcd 3.5 member, or check manually (see \"Hidden keys in the root\" in docs/migration/v2-to-v3.md)");
     }
 }

@@ -50,7 +50,7 @@ class SecretsTest {
     void tlsOptionForHttp_warnsOnce(String options, int warnings) {
         run(options.split(" ", -1));
 
-        assertThat(errors()).contains("--from is missing");
+        assertThat(errors()).contains("--from is required");
         assertThat(errors().lines())
                 .filteredOn(line -> line.contains("clear text"))
                 .hasSize(warnings);
@@ -64,7 +64,7 @@ class SecretsTest {
         assertThat(errors()).startsWith("warning: --cacert does not apply to " + ETCD.endpoints());
         assertThat(out.toString(StandardCharsets.UTF_8))
                 .hasLineCount(1)
-                .contains("no such copy")
+                .contains("no such migration")
                 .doesNotContain("clear text");
     }
 

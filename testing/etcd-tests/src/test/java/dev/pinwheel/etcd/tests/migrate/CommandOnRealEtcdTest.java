@@ -42,7 +42,7 @@ class CommandOnRealEtcdTest {
 
             assertThat(run(etcd, 0, "--check-upgrade", "--from=/app"))
                     .startsWith("ready")
-                    .contains("hidden keys without a TTL");
+                    .contains("hidden keys in / (_name) that have no TTL");
         }
     }
 
