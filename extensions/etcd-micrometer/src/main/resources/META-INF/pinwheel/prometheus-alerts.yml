@@ -8,7 +8,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} cannot use etcd"
-          description: "The log line 'etcd is not available' has the failure of each endpoint. Check the members, their quorum and the network."
+          description: "The log line 'etcd is not available' lists each endpoint's failure. Check the members, their quorum and the network."
       - alert: EtcdClientOutOfSpace
         # The first refusal creates the series, so it is no increase.
         expr: |
@@ -18,14 +18,14 @@ groups:
               unless last_over_time(db_client_operation_duration_seconds_count[1h] offset 5m)))
         labels: {severity: critical}
         annotations:
-          summary: "etcd refuses the writes of {{ $labels.instance }}, because its database is full"
-          description: "Delete keys, compact, defragment each member, and disarm the alarm NOSPACE."
+          summary: "etcd is rejecting writes from {{ $labels.instance }} because its database is full"
+          description: "Delete keys, compact, defragment each member, and disarm the NOSPACE alarm."
       - alert: EtcdClientLockLost
         expr: increase(etcd_client_locks_lost_total[5m]) > 0
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} has lost a lock or a leadership"
-          description: "Two processes may have worked at the same time. The log names the lock. Check the data that it protects."
+          summary: "{{ $labels.instance }} has lost a lock or leadership"
+          description: "Two processes may have run the protected code concurrently. The log names the lock. Check the data that it protects."
       - alert: EtcdClientErrors
         # Missing keys, false conditions, cancellations and exceptions of the application in transact do not count.
         expr: |
@@ -36,8 +36,8 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value | humanizePercentage }} of the etcd calls of {{ $labels.instance }} fail"
-          description: "The panel 'Failed calls' shows the type of the errors."
+          summary: "{{ $value | humanizePercentage }} of etcd calls from {{ $labels.instance }} are failing"
+          description: "The 'Failed calls' panel shows the error types."
       - alert: EtcdClientSlow
         expr: |
           histogram_quantile(0.99, sum by (job, instance, client, le) (
@@ -45,46 +45,46 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "1 % of the etcd calls of {{ $labels.instance }} take longer than {{ $value | humanizeDuration }}"
+          summary: "1 % of etcd calls from {{ $labels.instance }} take longer than {{ $value | humanizeDuration }}"
           description: "If only writes are slow, check the members' disks. Otherwise look at failed attempts and waiting calls."
       - alert: EtcdClientSuspectEndpoint
         expr: etcd_client_endpoints{state="suspect"} > 0
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} avoids an etcd member"
+          summary: "{{ $labels.instance }} is avoiding an etcd member"
           description: "The log line 'is suspect' names it. Repair or remove it before another member fails."
       - alert: EtcdClientCallsWaiting
         expr: etcd_client_calls{state="waiting"} > 0
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} makes calls faster than etcd answers"
+          summary: "{{ $labels.instance }} is making calls faster than etcd can serve them"
           description: "If calls are slow, find out why. Otherwise make fewer calls, or raise maxConcurrentCalls."
       - alert: EtcdClientWatchBehind
         expr: etcd_client_watch_age_seconds > 30
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "A watch of {{ $labels.instance }} is {{ $value | humanizeDuration }} behind"
+          summary: "A watch in {{ $labels.instance }} is {{ $value | humanizeDuration }} behind"
           description: "If etcd is available, the consumer of the watch is blocked or too slow. Take a thread dump."
       - alert: EtcdClientWatchGap
         expr: increase(etcd_client_watch_gaps_total[5m]) > 0
         labels: {severity: warning}
         annotations:
-          summary: "A watch of {{ $labels.instance }} has missed changes: {{ $labels.reason }}"
-          description: "The log names the keys, and says whether the watch goes on. After HISTORY_CLEARED, let etcd keep more history."
+          summary: "A watch in {{ $labels.instance }} has missed changes: {{ $labels.reason }}"
+          description: "The log names the keys, and says whether the watch continues. For HISTORY_CLEARED, configure etcd to keep more history."
       - alert: EtcdClientLeaseLost
         expr: increase(etcd_client_leases_lost_total[5m]) > 0
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has lost a lease and its keys"
-          description: "If etcd was available, look for pauses of the process, and for others who revoke leases."
+          description: "If etcd was available, look for process pauses, and for other clients that revoke leases."
       - alert: EtcdConfigNotCurrent
         # Only Spring Boot applications with an import have this gauge.
         expr: etcd_config_state{state!="current"} == 1
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "The configuration of {{ $labels.instance }} is not the one in etcd: {{ $labels.state }}"
-          description: "The log and the health indicator etcd give the reason. Correct a refused value before the next start, which would fail."
+          summary: "The configuration of {{ $labels.instance }} is out of sync with etcd: {{ $labels.state }}"
+          description: "The log and the etcd health indicator show the reason. Fix any rejected value before restarting, or startup will fail."

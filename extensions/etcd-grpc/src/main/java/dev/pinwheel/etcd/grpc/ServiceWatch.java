@@ -45,7 +45,7 @@ final class ServiceWatch {
     private final Listener listener;
     private final KnownServers servers = new KnownServers(key -> LOG.log(
             WARNING,
-            "the gRPC resolver skips " + ServerText.printable(key.toString())
+            "the gRPC resolver is ignoring " + ServerText.printable(key.toString())
                     + ", because its value is not of the form {\"Addr\":\"host:port\"}"));
     private State state = State.WAITING;
     private @Nullable Mirror mirror;
@@ -137,7 +137,7 @@ final class ServiceWatch {
 
     /** If the cause persists, reopening fails too, and the listener hears about it then. */
     private void onMirrorEnded(RuntimeException cause) {
-        LOG.log(DEBUG, "the gRPC resolver's mirror has ended", cause);
+        LOG.log(DEBUG, "the gRPC resolver's etcd mirror stopped", cause);
         closeMirror(State.WAITING);
     }
 

@@ -166,7 +166,7 @@ class ServiceResolverTest {
         assertThat(tasksRun).isZero();
         assertThat(ports).containsExactly(1, 2);
         assertThat(log.lines())
-                .filteredOn(line -> line.contains("skips"))
+                .filteredOn(line -> line.contains("is ignoring"))
                 .singleElement()
                 .asString()
                 .doesNotContain("note\n");

@@ -63,7 +63,7 @@ public final class EtcdMetrics {
     @CheckReturnValue
     public EtcdMetrics withClientName(String name) {
         if (requireNonNull(name, "name").isBlank()) {
-            throw new IllegalArgumentException("the client's name \"" + name + "\" is blank; use one such as \"etcd\"");
+            throw new IllegalArgumentException("name must not be blank: \"" + name + "\"");
         }
         return new EtcdMetrics(meters, observations, name, convention, hasKeysInSpans);
     }

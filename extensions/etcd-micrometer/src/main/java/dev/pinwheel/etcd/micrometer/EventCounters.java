@@ -27,10 +27,10 @@ final class EventCounters implements ClientListener {
     EventCounters(MeterRegistry registry, String clientName) {
         this.registry = registry;
         this.clientName = clientName;
-        failovers = counter("etcd.client.failovers", "Calls that an endpoint answered after another had failed");
-        lostLeases = counter("etcd.client.leases.lost", "Leases that ended while the client kept them alive");
+        failovers = counter("etcd.client.failovers", "Calls that failed over to another endpoint");
+        lostLeases = counter("etcd.client.leases.lost", "Leases lost while the client was keeping them alive");
         lostRegistrations = counter("etcd.client.registrations.lost", "Registered keys that disappeared");
-        lostLocks = counter("etcd.client.locks.lost", "Locks and leaderships that ended while they were held");
+        lostLocks = counter("etcd.client.locks.lost", "Locks and leaderships lost while held");
         Stream.of(GapReason.values()).forEach(this::gaps);
     }
 
@@ -81,11 +81,11 @@ final class EventCounters implements ClientListener {
         String[] tags = ServerTags.of(endpoint).and("endpoint", endpoint.getAuthority()).stream()
                 .flatMap(tag -> Stream.of(tag.getKey(), tag.getValue()))
                 .toArray(String[]::new);
-        return counter(FAILED_ATTEMPTS, "Failed attempts of calls and watches", tags);
+        return counter(FAILED_ATTEMPTS, "Failed call and watch attempts", tags);
     }
 
     private Counter gaps(GapReason reason) {
-        return counter("etcd.client.watch.gaps", "Times that a watch missed changes", "reason", reason.name());
+        return counter("etcd.client.watch.gaps", "Number of times a watch missed changes", "reason", reason.name());
     }
 
     private Counter counter(String name, String description, String... tags) {

@@ -18,11 +18,11 @@ record StateGauges(MeterRegistry registry, String clientName, ClusterClient clie
 
     void register() {
         removeEarlierGauges();
-        gauge("available", "0 while no endpoint serves requests, else 1", stats -> stats.isAvailable() ? 1 : 0);
+        gauge("available", "0 if no endpoint is serving requests, otherwise 1", stats -> stats.isAvailable() ? 1 : 0);
         gauge("endpoints", "Endpoints", stats -> stats.endpoints() - stats.suspects(), "state", "good");
         gauge("endpoints", "Endpoints", ClientStats::suspects, "state", "suspect");
-        gauge("calls", "Calls that have not ended", ClientStats::callsRunning, "state", "running");
-        gauge("calls", "Calls that have not ended", ClientStats::callsWaiting, "state", "waiting");
+        gauge("calls", "Calls in progress", ClientStats::callsRunning, "state", "running");
+        gauge("calls", "Calls in progress", ClientStats::callsWaiting, "state", "waiting");
         gauge("watches", "Open watches and mirrors", ClientStats::watches);
         gauge("leases", "Leases that the client keeps alive", ClientStats::leases);
         gauge("locks", "Locks and leaderships", ClientStats::locksHeld, "state", "held");
@@ -31,7 +31,7 @@ record StateGauges(MeterRegistry registry, String clientName, ClusterClient clie
                         PREFIX + "watch.age",
                         () -> read(stats -> (double) stats.oldestWatch().toMillis()),
                         TimeUnit.MILLISECONDS)
-                .description("The longest time for which a watch has not been current")
+                .description("Time since the stalest watch was last up to date")
                 .tag("client", clientName)
                 .register(registry);
     }
@@ -47,8 +47,7 @@ record StateGauges(MeterRegistry registry, String clientName, ClusterClient clie
         if (earlier.stream().anyMatch(gauge -> !Double.isNaN(gauge.value()))) {
             LOG.log(
                     Level.WARNING,
-                    "two open clients have the name \"" + clientName + "\", so the gauges show only the newer one;"
-                            + " give each its own name with EtcdMetrics.withClientName");
+                    "two open clients are named \"" + clientName + "\", so the gauges show only the newer one. Set a unique name for each with EtcdMetrics.withClientName");
         }
         earlier.forEach(registry::remove);
     }

@@ -20,14 +20,14 @@ class MistakesTest extends WithCluster {
     @Test
     void wrongArguments_failAtOnce_withTheRemedy() {
         Map<String, Supplier<?>> mistakes = Map.of(
-                "the name of the lock is empty; give", () -> recipes.reentrantLock(""),
-                "the name of the read-write lock is empty; give", () -> recipes.readWriteLock(""),
-                "the name of the semaphore is empty; give", () -> recipes.semaphore("", 1),
-                "the name of the shards is empty; give", () -> recipes.shards("", 1, shard -> {}),
-                "the name of the sequence is empty; give", () -> recipes.sequence("", 1),
-                "permits is 0; give 1 to 1024", () -> recipes.semaphore("a", 0),
-                "count is 1025; give 1 to 1024", () -> recipes.shards("a", 1025, shard -> {}),
-                "blockSize is 0; give", () -> recipes.sequence("a", 0),
+                "lock name must not be empty", () -> recipes.reentrantLock(""),
+                "read-write lock name must not be empty", () -> recipes.readWriteLock(""),
+                "semaphore name must not be empty", () -> recipes.semaphore("", 1),
+                "shards name must not be empty", () -> recipes.shards("", 1, shard -> {}),
+                "sequence name must not be empty", () -> recipes.sequence("", 1),
+                "permits must be between 1 and 1024: 0", () -> recipes.semaphore("a", 0),
+                "count must be between 1 and 1024: 1025", () -> recipes.shards("a", 1025, shard -> {}),
+                "blockSize must be positive: 0. Set", () -> recipes.sequence("a", 0),
                 "ttl is PT0S; give", () -> recipes.withTtl(Duration.ZERO),
                 "atMost is PT-1S; give", () -> recipes.semaphore("a", 1).tryAcquire(Duration.ofSeconds(-1)));
 
@@ -47,7 +47,7 @@ class MistakesTest extends WithCluster {
         assertThat(calls)
                 .allSatisfy(call -> assertThatThrownBy(call::get)
                         .isInstanceOf(RefusedException.class)
-                        .hasMessageContainingAll("\"a/held/notes\"", "choose another name"));
+                        .hasMessageContainingAll("\"a/held/notes\"", "Use a different name"));
         assertThat(entries("a/")).hasSize(1);
     }
 
@@ -67,7 +67,7 @@ class MistakesTest extends WithCluster {
 
         assertThatThrownBy(recipes.sequence("a", 10)::next)
                 .isInstanceOf(RefusedException.class)
-                .hasMessageContaining("choose another name")
+                .hasMessageContaining("Use a different name")
                 .hasMessageNotContaining("secret");
         assertThat(entries("a")).extracting(KeyValue::value).containsExactly(value);
     }

@@ -143,7 +143,7 @@ class ShardsTest extends WithCluster {
         try (Worker worker = recipes.shards("a", 4, this::idle)) {
             assertThatThrownBy(() -> others.shards("a", 5, this::idle))
                     .isInstanceOf(RefusedException.class)
-                    .hasMessageContainingAll("count is 5", "have \"4\"", "stop them all first");
+                    .hasMessageContainingAll("count is 5", "use \"4\"", "stop all workers first");
             assertThat(other.leases().list()).hasSize(1);
         }
     }

@@ -65,7 +65,7 @@ class DiscoveryErrorsTest extends DiscoveryFixture {
 
         awaitHosts(startShop(HOST, PORT), "shop", "shop.test");
 
-        assertThat(output).contains("cannot register", "discovery cannot read", "OutOfMemoryError: on purpose");
+        assertThat(output).contains("failed to register", "discovery cannot read", "OutOfMemoryError: on purpose");
     }
 
     @Test
@@ -127,14 +127,14 @@ class DiscoveryErrorsTest extends DiscoveryFixture {
 
         assertThatThrownBy(discovery::probe)
                 .isInstanceOf(RefusedException.class)
-                .hasMessageContaining("the right to read services/");
+                .hasMessageContaining("permission to read services/");
         assertThat(context.getBean(ReactiveDiscoveryClient.class)
                         .reactiveProbe()
                         .toFuture())
                 .failsWithin(LIMIT)
                 .withThrowableThat()
                 .withCauseInstanceOf(RefusedException.class);
-        awaitLog(output, "the right to read and write services/shop/");
+        awaitLog(output, "permission to read and write services/shop/");
 
         try (EtcdClient root = builder(member.uri().toString())
                 .credentials(new Credentials("root", SECRET))

@@ -51,7 +51,7 @@ class EncryptionTest extends ApplicationFixture {
     void wrongCipher_warnsAtStartAndIsRefusedLater(CapturedOutput output) {
         etcd.kv().put("app/old", "{cipher}00ff");
         Environment environment = start(IMPORT, KEY).getEnvironment();
-        assertThat(output).contains("cannot be decrypted: old");
+        assertThat(output).contains("Failed to decrypt these properties: old");
 
         etcd.kv().put("app/new", cipher(SECRET));
         awaitLog(output, "configuration changed");
@@ -65,7 +65,7 @@ class EncryptionTest extends ApplicationFixture {
     void cipherWithoutKey_failsTheStartOnRequest(CapturedOutput output) {
         etcd.kv().put("app/a", cipher("1"));
         assertStartFails(
-                output, List.of("cannot be decrypted: a", "encrypt.key"), IMPORT, "encrypt.fail-on-error=true");
+                output, List.of("Failed to decrypt these properties: a", "encrypt.key"), IMPORT, "encrypt.fail-on-error=true");
     }
 
     @Test

@@ -56,7 +56,7 @@ class ImportTest extends ApplicationFixture {
 
         assertThat(start(IMPORT).getEnvironment().resolvePlaceholders("${a} ${b}"))
                 .isEqualTo("1 3");
-        assertThat(output).contains("left out for other profiles: app/application-dev.yml");
+        assertThat(output).contains("skipped for inactive profiles: app/application-dev.yml");
     }
 
     @Test
@@ -106,7 +106,7 @@ class ImportTest extends ApplicationFixture {
 
         assertThat(output)
                 .contains("addresses belong in pinwheel.etcd.endpoints")
-                .contains("does not know them: pinwheel.etcd.discovery.enable, pinwheel.etcd.endpoint,"
+                .contains("ignoring unknown properties: pinwheel.etcd.discovery.enable, pinwheel.etcd.endpoint,"
                         + " pinwheel.etcd.lockregistry.tll, pinwheel.etcd.shedlock.enable, pinwheel.etcd.ssl.bundel"
                         + System.lineSeparator());
     }
@@ -169,7 +169,7 @@ class ImportTest extends ApplicationFixture {
     @CsvSource({
         "app/shop/limit, shop.limit in etcd key \"app/shop/limit\" is not a valid int",
         "app/shop/color, shop.color in etcd key \"app/shop/color\" violates the constraint Size",
-        "app/all.yaml, etcd key \"app/all.yaml\" is not valid",
+        "app/all.yaml, etcd key \"app/all.yaml\" is invalid",
         "other/key, has no key that starts with \"app/\""
     })
     void badKeys_analysisHasNoValue(String key, String words, CapturedOutput output) {
@@ -179,14 +179,14 @@ class ImportTest extends ApplicationFixture {
 
     @ParameterizedTest
     @CsvSource({
-        "spring.config.import=etcd:a/;etcd:b/, needs one prefix",
-        "spring.config.import=etcd:127.0.0.1:2379, Addresses belong in",
-        "spring.config.import=etcd://root:" + SECRET + "@127.0.0.1/app, Addresses belong in",
-        "spring.config.import=etcd:${missing}/, placeholder without a value",
-        "pinwheel.etcd.endpoints=http://root:" + SECRET + "@127.0.0.1:0, cannot be built",
-        "pinwheel.etcd.endpoints=, cannot be built",
+        "spring.config.import=etcd:a/;etcd:b/, must specify a single key prefix",
+        "spring.config.import=etcd:127.0.0.1:2379, Server addresses belong in",
+        "spring.config.import=etcd://root:" + SECRET + "@127.0.0.1/app, Server addresses belong in",
+        "spring.config.import=etcd:${missing}/, unresolved placeholder",
+        "pinwheel.etcd.endpoints=http://root:" + SECRET + "@127.0.0.1:0, Failed to build",
+        "pinwheel.etcd.endpoints=, Failed to build",
         "pinwheel.etcd.password=" + SECRET + ", Set pinwheel.etcd.username",
-        "pinwheel.etcd.ssl.bundle=missing, no SSL bundle \"missing\"",
+        "pinwheel.etcd.ssl.bundle=missing, SSL bundle \"missing\" was not found",
         "pinwheel.etcd.transport=missing, no etcd transport named",
         "pinwheel.etcd.deadline=0s, deadline",
         "pinwheel.etcd.startup-timeout=0s, startupTimeout",

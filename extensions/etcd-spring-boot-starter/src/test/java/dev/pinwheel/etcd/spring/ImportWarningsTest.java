@@ -59,7 +59,7 @@ class ImportWarningsTest extends ApplicationFixture {
         assertThatThrownBy(() -> start(OPTIONAL_IMPORT, "spring.main.lazy-initialization=${from.etcd}"))
                 .hasStackTraceContaining("spring.main");
 
-        assertThat(output).containsOnlyOnce("starts without its optional configuration");
+        assertThat(output).containsOnlyOnce("starting without the optional configuration");
     }
 
     /** Returns the properties for a bundle whose alias names {@code named}, and which also holds a valid key. */

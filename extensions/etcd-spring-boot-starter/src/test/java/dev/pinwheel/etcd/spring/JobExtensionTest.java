@@ -79,7 +79,7 @@ class JobExtensionTest extends ApplicationFixture {
         SimpleLock lock = lock(new EtcdLockProvider(client.withDeadline(SHORT), "jobs/"));
 
         assertFails(extendInOutage(lock), ClusterException.class);
-        assertThat(output.getAll()).containsOnlyOnce(WARNING).contains("cannot extend the lock jobs/report");
+        assertThat(output.getAll()).containsOnlyOnce(WARNING).contains("cannot extend lock jobs/report");
     }
 
     @Test

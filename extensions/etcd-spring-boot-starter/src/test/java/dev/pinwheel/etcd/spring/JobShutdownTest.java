@@ -128,7 +128,7 @@ class JobShutdownTest extends ApplicationFixture {
             ClockProvider.setClock(Clock.systemUTC());
         }
 
-        assertThat(output).contains("jobs still hold 1 of the locks below jobs/");
+        assertThat(output).contains("jobs still hold 1 of the locks under jobs/");
     }
 
     @Test
@@ -140,6 +140,6 @@ class JobShutdownTest extends ApplicationFixture {
 
         assertThatThrownBy(running::unlock).isInstanceOf(LockException.class).hasMessageContaining("cannot release");
         assertThat(lock(otherInstance, "report")).isEmpty();
-        assertThat(output).contains("jobs still hold 1 of the locks below shedlock/shop/");
+        assertThat(output).contains("jobs still hold 1 of the locks under shedlock/shop/");
     }
 }

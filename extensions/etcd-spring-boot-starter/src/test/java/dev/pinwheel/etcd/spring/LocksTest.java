@@ -88,7 +88,7 @@ class LocksTest extends ApplicationFixture {
                 .extracting(entry -> entry.key().replaceAll("[0-9a-f]+$", "LEASE"))
                 .containsExactlyInAnyOrder("locks/shop/a%2Fb/LEASE", "locks/shop/a/LEASE", "locks/shop/a%252Fb/LEASE");
         assertThat(entries("shedlock/")).extracting(KeyValue::key).containsExactly("shedlock/shop/report");
-        assertThatThrownBy(() -> locks.obtain(new Object())).hasMessageContaining("give a String");
+        assertThatThrownBy(() -> locks.obtain(new Object())).hasMessageContaining("must be a String");
     }
 
     @Test
@@ -233,7 +233,7 @@ class LocksTest extends ApplicationFixture {
 
     @Test
     void wrongSettings_failTheStartWithTheFix(CapturedOutput output) {
-        assertStartFails(output, List.of("Set spring.application.name, or pinwheel.etcd.shedlock.prefix"), SHEDLOCK);
+        assertStartFails(output, List.of("Set spring.application.name or pinwheel.etcd.shedlock.prefix"), SHEDLOCK);
         assertStartFails(output, List.of("ends with a slash"), REGISTRY, "pinwheel.etcd.lock-registry.prefix=locks");
         assertStartFails(output, List.of("1s or more"), NAME, REGISTRY, "pinwheel.etcd.lock-registry.ttl=0");
     }

@@ -55,7 +55,7 @@ class PermissionsTest extends ApplicationFixture {
     void requiredImport_needsPrefixOfActiveProfile(CapturedOutput output) {
         assertStartFails(
                 output,
-                List.of("not let the user read \"app,eu/\""),
+                List.of("denied the user permission to read \"app,eu/\""),
                 IMPORT,
                 USER,
                 PASSWORD,
@@ -69,7 +69,7 @@ class PermissionsTest extends ApplicationFixture {
         root.kv().put("app/shop/color", "red");
 
         await().until(context.getBean(Shop.class)::getColor, "red"::equals);
-        assertThat(output).contains("may not read \"shared/\"").doesNotContain("cannot be followed");
+        assertThat(output).contains("lacks permission to read \"shared/\"").doesNotContain("cannot watch");
     }
 
     @Test

@@ -77,7 +77,7 @@ class PolledLockTest extends ApplicationFixture {
         }
 
         assertThat(cluster.journal().entries(WRITES)).hasSize(writes);
-        assertThat(output).containsOnlyOnce("needs the right to read and write locks/shop/");
+        assertThat(output).containsOnlyOnce("needs permission to read and write locks/shop/");
     }
 
     @Test

@@ -116,7 +116,7 @@ class RefusalTest extends ApplicationFixture {
                 List.of("pool/size", SECRET, "pool.size in etcd key"),
                 List.of("pool/size", "0", "pool.size in etcd key"),
                 List.of("feature", "on", "NoClassDefFoundError"),
-                List.of("all.yaml", "a: &a\n  b: *a", "an alias that contains itself"))) {
+                List.of("all.yaml", "a: &a\n  b: *a", "a recursive alias"))) {
             assertThat(logOf(output, () -> etcd.kv().put("app/" + change.get(0), change.get(1))))
                     .contains("configuration refused", change.get(2));
             assertThat(states(context)).containsExactly("refused");
@@ -172,8 +172,8 @@ class RefusalTest extends ApplicationFixture {
                             return tx.delete("app/logging/level/noisy");
                         })))
                 .contains(
-                        "without @RefreshScope has read them: delay, field",
-                        "never binds their bean again: pool.size",
+                        "injected into a bean without @RefreshScope: delay, field",
+                        "never rebinds their bean: pool.size",
                         "when the property is deleted: logging.level.noisy",
                         "overrides them: hosts[0] (commandLineArgs), shop.color (commandLineArgs), shop.limit (etcd:app/)");
         assertThat(logOf(output, () -> etcd.kv().put("app/shop/limit", "3"))).doesNotContain("WARN");
@@ -204,7 +204,7 @@ class RefusalTest extends ApplicationFixture {
         ApplicationContext context = start(OPTIONAL_IMPORT);
 
         assertThat(logOf(output, () -> etcd.kv().put("app/all.yaml", "{shop.color: purple, length: 6}")))
-                .contains("configuration changed", "has read them: length");
+                .contains("configuration changed", "a bean without @RefreshScope: length");
         assertThat(context.getBean(Opener.class).calls).hasValue(2);
     }
 
@@ -280,7 +280,7 @@ class RefusalTest extends ApplicationFixture {
 
         assertThat(context.getBean(Shop.class).getColor()).isEqualTo("blue");
         assertThat(LogFactory.getLog("added").isTraceEnabled()).isTrue();
-        assertThat(log).contains("cannot take back: logging.level.added").doesNotContain("shop.color");
+        assertThat(log).contains("cannot roll back", "the application restarts: logging.level.added").doesNotContain("shop.color");
         assertThat(log.contains("shop.limit"))
                 .isEqualTo(context.getBean(Shop.class).getLimit() == 5);
     }

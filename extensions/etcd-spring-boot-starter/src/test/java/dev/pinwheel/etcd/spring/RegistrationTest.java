@@ -128,12 +128,12 @@ class RegistrationTest extends DiscoveryFixture {
         ApplicationContext context = startShop(HOST, PORT);
         assertThat(hosts(context, "shop")).isEmpty();
         assertThat(context.getBean(DiscoveryClient.class).getServices()).isEmpty();
-        awaitLog(output, "cannot register");
+        awaitLog(output, "failed to register");
 
         member.restart();
 
         awaitHosts(context, "shop", "shop.test");
-        assertThat(output).containsOnlyOnce("cannot register").containsOnlyOnce("discovery cannot read");
+        assertThat(output).containsOnlyOnce("failed to register").containsOnlyOnce("discovery cannot read");
     }
 
     @Test
@@ -152,7 +152,7 @@ class RegistrationTest extends DiscoveryFixture {
     void noWebServer_doesNotRegister(CapturedOutput output) {
         startShop(HOST);
 
-        assertThat(output).contains("does not register in etcd", DISCOVERY + "port");
+        assertThat(output).contains("not registering in etcd", DISCOVERY + "port");
     }
 
     @ParameterizedTest

@@ -52,10 +52,10 @@ class RepeatedImportTest extends ApplicationFixture {
         member.kill();
 
         if (isRequired) {
-            assertStartFails(output, List.of("cannot be read"), arguments);
+            assertStartFails(output, List.of("Failed to read"), arguments);
         } else {
             start(arguments);
-            assertThat(output).contains("starts without its optional configuration");
+            assertThat(output).contains("starting without the optional configuration");
         }
     }
 

@@ -40,7 +40,7 @@ class RestoredSettersTest extends ManualReloadFixture {
 
         assertThat(String.join(" ", calls.subList(calls.size() / 2, calls.size())))
                 .isEqualTo(restored);
-        assertThat(output).contains("configuration refused").doesNotContain("also rejects");
+        assertThat(output).contains("configuration refused").doesNotContain("also rejected");
     }
 
     /** Stands in for static fields: a bean and its copies all write to it. */

@@ -35,7 +35,7 @@ class WaitForReadyTest extends ApplicationFixture {
 
         start(OPTIONAL_IMPORT, WAIT);
 
-        assertThat(output).contains("the application starts without its optional configuration");
+        assertThat(output).contains("starting without the optional configuration");
     }
 
     @Test

@@ -89,8 +89,8 @@ final class BlockSequence implements Sequence {
         if (free < 1 || free > Long.MAX_VALUE - blockSize || entry.leaseId() != 0) {
             throw new RefusedException(
                     RefusedException.Reason.ALREADY_EXISTS,
-                    "the key of the " + this + " must have no lease, and a number from 1 to "
-                            + (Long.MAX_VALUE - blockSize) + "; choose another name, or write the next free number");
+                    "the key for " + this + " must have no lease and must contain a number from 1 to "
+                            + (Long.MAX_VALUE - blockSize) + ". Use a different name, or set the key to the next unused number");
         }
         return free;
     }

@@ -68,21 +68,21 @@ public final class ClientRecipes implements Recipes {
     public Sequence sequence(String name, int blockSize) {
         if (blockSize < 1) {
             throw new IllegalArgumentException(
-                    "blockSize is " + blockSize + "; give how many numbers one write reserves, such as 1000");
+                    "blockSize must be positive: " + blockSize + ". Set it to the number of values to reserve per write, such as 1000");
         }
         return new BlockSequence(context, requireName("sequence", name), blockSize);
     }
 
     private static String requireName(String recipe, String name) {
         if (name.isEmpty()) {
-            throw new IllegalArgumentException("the name of the " + recipe + " is empty; give at least one character");
+            throw new IllegalArgumentException(recipe + " name must not be empty");
         }
         return name;
     }
 
     private static int requireCount(String argument, int count) {
         if (count < 1 || count > MAX_COUNT) {
-            throw new IllegalArgumentException(argument + " is " + count + "; give 1 to " + MAX_COUNT);
+            throw new IllegalArgumentException(argument + " must be between 1 and " + MAX_COUNT + ": " + count);
         }
         return count;
     }

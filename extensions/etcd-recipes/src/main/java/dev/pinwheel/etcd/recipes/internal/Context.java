@@ -38,7 +38,7 @@ record Context(EtcdClient etcd, RecipeSupport support, Duration ttl) {
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new CallCancelledException(
-                    "the wait for the " + subject + " was cancelled, because its thread was interrupted",
+                    "waiting for " + subject + " was cancelled because the thread was interrupted",
                     Outcome.NOT_APPLIED);
         }
     }

@@ -51,11 +51,11 @@ record ShardKeys(String name, int count) {
                     .filter(worker -> !worker.valueBytes().equals(Bytes.utf8(Integer.toString(count))))
                     .map(worker -> worker.valueBytes().toString())
                     .findFirst()
-                    .orElse("another one");
+                    .orElse("a different count");
             throw new RefusedException(
                     RefusedException.Reason.ALREADY_EXISTS,
-                    "count is " + count + ", but the workers of the " + this + " have " + other
-                            + "; give their count, or stop them all first");
+                    "count is " + count + ", but the running workers for " + this + " use " + other
+                            + ". Use the same count, or stop all workers first");
         }
     }
 

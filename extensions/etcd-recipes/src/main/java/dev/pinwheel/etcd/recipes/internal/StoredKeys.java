@@ -69,7 +69,7 @@ final class StoredKeys {
     static RefusedException foreign(Object recipe, KeyValue entry) {
         return new RefusedException(
                 RefusedException.Reason.ALREADY_EXISTS,
-                "the key " + entry.keyBytes() + " is below the name of the " + recipe
-                        + ", but does not belong to it; choose another name, or delete the key");
+                "key " + entry.keyBytes() + " is under the prefix used by " + recipe
+                        + ", but does not belong to it. Use a different name, or delete the key");
     }
 }

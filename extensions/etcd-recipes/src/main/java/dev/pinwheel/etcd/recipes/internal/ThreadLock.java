@@ -58,7 +58,7 @@ final class ThreadLock implements EtcdReentrantLock {
 
     private boolean takeInterruptibly(long nanos) throws InterruptedException {
         if (Thread.interrupted()) {
-            throw new InterruptedException("the wait for the " + this + " was interrupted");
+            throw new InterruptedException("interrupted while waiting for " + this);
         }
         return take(place -> acquire(place, nanos));
     }
@@ -148,13 +148,13 @@ final class ThreadLock implements EtcdReentrantLock {
 
     private Place owned() {
         return queues.owned(fullName)
-                .orElseThrow(() -> new IllegalMonitorStateException("this thread has not taken the " + this
-                        + "; if another thread has to release a lock, use locks().acquire"));
+                .orElseThrow(() -> new IllegalMonitorStateException("the current thread does not hold " + this
+                        + ". To release a lock from another thread, acquire it with locks().acquire(...)"));
     }
 
     @Override
     public Condition newCondition() {
-        throw new UnsupportedOperationException("a lock between processes has no conditions; watch a key instead");
+        throw new UnsupportedOperationException("distributed locks do not support conditions. Watch a key instead");
     }
 
     @Override

@@ -251,7 +251,7 @@ class LockProviderTest {
 
         assertThatThrownBy(() -> lock(first, ZERO))
                 .isInstanceOf(LockException.class)
-                .hasMessageContainingAll("jobs/report", "another prefix")
+                .hasMessageContainingAll("jobs/report", "a different lock prefix")
                 .hasMessageNotContaining("secret")
                 .hasNoCause();
         assertThat(stored().version()).isEqualTo(1);

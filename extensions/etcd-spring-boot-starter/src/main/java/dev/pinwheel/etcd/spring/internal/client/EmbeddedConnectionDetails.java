@@ -12,7 +12,7 @@ final class EmbeddedConnectionDetails implements EtcdConnectionDetails, AutoClos
 
     EmbeddedConnectionDetails() {
         LogFactory.getLog(getClass())
-                .info("the embedded etcd listens at " + endpoints().get(0) + "; its keys end with the application");
+                .info("embedded etcd is listening on " + endpoints().get(0) + ". Its data will be lost when the application stops");
     }
 
     @Override

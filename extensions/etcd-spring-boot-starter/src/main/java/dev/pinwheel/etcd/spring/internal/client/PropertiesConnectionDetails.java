@@ -28,7 +28,7 @@ public record PropertiesConnectionDetails(EtcdProperties properties, Supplier<Ss
         String password = Objects.requireNonNullElse(properties.password(), "");
         Optional<String> user = Optional.ofNullable(properties.username()).filter(StringUtils::hasText);
         if (user.isEmpty() && !password.isEmpty()) {
-            throw new SetupException("pinwheel.etcd.password is set without a user.", "Set pinwheel.etcd.username.");
+            throw new SetupException("pinwheel.etcd.password is set without a username.", "Set pinwheel.etcd.username.");
         }
         return user.map(name -> new Credentials(name.strip(), password));
     }
@@ -39,8 +39,8 @@ public record PropertiesConnectionDetails(EtcdProperties properties, Supplier<Ss
             return bundleName().map(name -> bundles.get().getBundle(name));
         } catch (NoSuchSslBundleException e) {
             throw new SetupException(
-                    "There is no SSL bundle \"" + e.getBundleName() + "\".",
-                    "Correct pinwheel.etcd.ssl.bundle, or define the bundle below spring.ssl.bundle.",
+                    "SSL bundle \"" + e.getBundleName() + "\" was not found.",
+                    "Check pinwheel.etcd.ssl.bundle, or define the bundle under spring.ssl.bundle.",
                     e);
         }
     }

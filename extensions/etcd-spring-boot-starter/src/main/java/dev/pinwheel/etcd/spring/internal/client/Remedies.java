@@ -17,7 +17,7 @@ public final class Remedies {
             return refusal.getMessage() + ". Check pinwheel.etcd.username and pinwheel.etcd.password";
         }
         if (refusal.reason() == RefusedException.Reason.PERMISSION_DENIED) {
-            return refusal.getMessage() + ". The user needs the right to " + ServerText.printable(right);
+            return refusal.getMessage() + ". The user needs permission to " + ServerText.printable(right);
         }
         return String.valueOf(refusal.getMessage());
     }

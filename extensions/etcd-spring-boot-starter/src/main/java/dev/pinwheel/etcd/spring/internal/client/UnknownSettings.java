@@ -60,7 +60,7 @@ final class UnknownSettings {
                 .toList();
         if (!unknown.isEmpty()) {
             LogFactory.getLog(UnknownSettings.class)
-                    .warn("these properties have no effect, because the starter does not know them: "
+                    .warn("ignoring unknown properties: "
                             + ServerText.printable(String.join(", ", unknown)));
         }
     }

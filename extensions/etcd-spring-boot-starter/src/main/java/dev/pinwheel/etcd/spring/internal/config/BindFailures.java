@@ -53,15 +53,15 @@ public final class BindFailures implements FailureAnalyzer {
                                 causes(failure, BindException.class).findFirst().map(BindFailures::wrongType))
                         .or(() -> causes(failure, BeanCreationException.class)
                                 .findFirst()
-                                .map(bean -> "The bean " + bean.getBeanName() + " fails with " + type))
-                        .orElse("A listener or another part of the reload fails with " + type)
+                                .map(bean -> "Bean " + bean.getBeanName() + " failed with " + type))
+                        .orElse("A listener or another part of the reload failed with " + type)
                 + ".";
     }
 
     private static String wrongType(BindException failure) {
         ConfigurationProperty last = failure.getProperty();
         if (last != null && failure.getName().isAncestorOf(last.getName())) {
-            return failure.getTarget().getType() + " rejects its values, the last of which is "
+            return failure.getTarget().getType() + " rejected its property values. The last property bound was "
                     + ServerText.printable(last.getName().toString()) + in(last);
         }
         return ServerText.printable(failure.getName().toString()) + in(failure.getProperty()) + " is not a valid "
@@ -71,7 +71,7 @@ public final class BindFailures implements FailureAnalyzer {
     private static String unbound(UnboundConfigurationPropertiesException failure) {
         return failure.getUnboundProperties().stream()
                 .map(property -> ServerText.printable(property.getName().toString()) + in(property))
-                .collect(Collectors.joining(", ", "The bean has no place for ", ""));
+                .collect(Collectors.joining(", ", "The bean has no property matching ", ""));
     }
 
     private static String violations(ValidationErrors errors) {

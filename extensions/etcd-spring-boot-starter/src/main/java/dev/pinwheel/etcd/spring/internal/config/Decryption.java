@@ -61,7 +61,7 @@ public record Decryption(SourceGroup group, Map<String, String> failures, boolea
     }
 
     public String problem() {
-        return "These values cannot be decrypted: " + Names.list(failures.keySet()) + ".";
+        return "Failed to decrypt these properties: " + Names.list(failures.keySet()) + ".";
     }
 
     public String remedy() {

@@ -64,7 +64,7 @@ final class Documents {
     static List<Map<String, Object>> parse(KeyOrigin origin, String text) {
         if (text.length() > MAX_CHARACTERS) {
             throw new SetupException(
-                    "The document in " + origin + " has more than " + MAX_CHARACTERS + " characters.", "Split it.");
+                    "The document in " + origin + " is longer than " + MAX_CHARACTERS + " characters.", "Split it across several keys.");
         }
         try {
             Set<String> assigned = isProperties(origin.key())
@@ -77,7 +77,7 @@ final class Documents {
             List<PropertySource<?>> documents = load(origin, text);
             if (documents.size() > MAX_DOCUMENTS) {
                 throw new SetupException(
-                        "The file in " + origin + " has more than " + MAX_DOCUMENTS + " documents.", "Join them.");
+                        "The file in " + origin + " has more than " + MAX_DOCUMENTS + " documents.", "Merge some of them.");
             }
             return documents.stream()
                     .map(document -> properties((EnumerablePropertySource<?>) document, origin.key(), assigned))
@@ -92,10 +92,10 @@ final class Documents {
                             + (yaml.getProblemMark().getColumn() + 1)
                     : "";
             throw new SetupException(
-                    "The document in " + origin + " is not valid" + place + ".",
+                    "The document in " + origin + " is invalid" + place + ".",
                     isProperties(origin.key())
-                            ? "Check that each backslash in a value is written twice."
-                            : "Check for tabs, open quotes, repeated names, and the form \"name: value\"."
+                            ? "Check that every backslash in a value is escaped with a second backslash."
+                            : "Check for tabs, unclosed quotes, duplicate keys, and entries not in the form \"name: value\"."
                                     + (isOneWord(text) ? " " + singlePropertyHint(origin) + "." : ""));
         }
     }
@@ -119,7 +119,7 @@ final class Documents {
                 && documents.stream()
                         .anyMatch(
                                 document -> document.getProperty("document") instanceof String all && !all.isEmpty())) {
-            throw new IOException("not a map");
+            throw new IOException("the YAML document is not a map");
         }
         return documents;
     }

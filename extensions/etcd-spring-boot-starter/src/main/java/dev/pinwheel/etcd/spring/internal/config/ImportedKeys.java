@@ -69,12 +69,12 @@ record ImportedKeys(String name, boolean isOptional, List<Part> parts, List<Stri
         String path = environment.resolvePlaceholders(written).strip();
         if (path.isEmpty() || path.startsWith("//") || path.contains("://") || path.contains(";")) {
             throw new SetupException(
-                    "spring.config.import needs one prefix of keys, or one file, after \"etcd:\".",
-                    "Write for example etcd:config/shop/, with commas between imports. Addresses belong in pinwheel.etcd.endpoints.");
+                    "spring.config.import must specify a single key prefix or file after \"etcd:\".",
+                    "Use a location such as etcd:config/shop/, and separate multiple imports with commas. Server addresses belong in pinwheel.etcd.endpoints.");
         }
         if (path.contains("${")) {
             throw new SetupException(
-                    "The import etcd:" + path + " has a placeholder without a value.",
+                    "The import etcd:" + path + " has an unresolved placeholder.",
                     "Set that property outside of etcd.");
         }
         return path;

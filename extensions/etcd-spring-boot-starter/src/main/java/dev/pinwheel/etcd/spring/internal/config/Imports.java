@@ -17,7 +17,7 @@ import org.springframework.core.env.PropertySources;
 /** All of an application's imports, and the client properties used to read them. */
 public final class Imports {
     static final String RIGHTS =
-            "The user needs the right to read each imported prefix, and that of each active profile (PREFIX,PROFILE/).";
+            "The user needs permission to read each imported prefix and each active profile's prefix (PREFIX,PROFILE/).";
 
     private final EtcdProperties properties;
     private final List<ImportedKeys> imports;
@@ -64,7 +64,7 @@ public final class Imports {
         List<Part> unread =
                 keys.denied(snapshot).filter(part -> !snapshot.hasRead(part)).toList();
         if (!unread.isEmpty()) {
-            throw new SetupException(etcd + " does not let the user read " + list(unread.stream()) + ".", RIGHTS);
+            throw new SetupException(etcd + " denied the user permission to read " + list(unread.stream()) + ".", RIGHTS);
         }
         if (!keys.hasKeys(snapshot)) {
             throw new SetupException(
@@ -73,8 +73,8 @@ public final class Imports {
                                     .filter(part -> part.isExpected()
                                             || part.equals(keys.parts().get(0))))
                             + ".",
-                    "Write a key there, correct spring.config.import, or import optional:" + keys.name()
-                            + (keys.looksMistaken() ? ". Addresses belong in pinwheel.etcd.endpoints." : "."));
+                    "Create a matching key, fix spring.config.import, or use optional:" + keys.name()
+                            + (keys.looksMistaken() ? ". Server addresses belong in pinwheel.etcd.endpoints." : "."));
         }
     }
 
@@ -88,7 +88,7 @@ public final class Imports {
         }
         return new ConfigStatus.Report(
                 denied.stream().allMatch(snapshot::hasRead) ? State.STALE : State.NEVER_READ,
-                "the user may not read " + list(denied.stream()));
+                "the user lacks permission to read " + list(denied.stream()));
     }
 
     private String list(Stream<Part> parts) {

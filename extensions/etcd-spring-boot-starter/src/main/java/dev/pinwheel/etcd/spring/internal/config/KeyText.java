@@ -48,7 +48,7 @@ final class KeyText {
 
     private static SetupException notText(KeyOrigin origin) {
         return new SetupException(
-                "The value of " + origin + " is not text in UTF-8.",
+                "The value of " + origin + " is not valid UTF-8 text.",
                 "Save it as UTF-8, or move the key out of the imported prefix.");
     }
 }

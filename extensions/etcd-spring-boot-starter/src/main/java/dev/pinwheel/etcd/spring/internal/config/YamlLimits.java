@@ -42,7 +42,7 @@ final class YamlLimits {
 
     private void visit(Node node, int level, long nameLength) {
         characters += nameLength + length(node);
-        require(level <= MAX_LEVELS, "an alias that contains itself, or more than " + MAX_LEVELS + " levels");
+        require(level <= MAX_LEVELS, "a recursive alias or more than " + MAX_LEVELS + " levels of nesting");
         require(++nodes <= MAX_NODES, "more than " + MAX_NODES + " values");
         require(characters <= MAX_CHARACTERS, "more than " + MAX_CHARACTERS + " characters in names and values");
         if (node instanceof SequenceNode list) {
@@ -66,7 +66,7 @@ final class YamlLimits {
     private void require(boolean holds, String excess) {
         if (!holds) {
             throw new SetupException(
-                    "The document in " + origin + " has " + excess + ", with its aliases written out.",
+                    "The document in " + origin + " has " + excess + " after expanding aliases.",
                     "Check the aliases, or split the document.");
         }
     }

@@ -54,15 +54,15 @@ record EndpointFormat(String prefix, JsonParser json) {
             fields.putAll(json.parseMap(entry.value()));
             metadata = metadata(fields.get("Metadata"));
         } catch (RuntimeException e) {
-            throw new IllegalArgumentException("it is not a JSON object in UTF-8", e);
+            throw new IllegalArgumentException("it is not a UTF-8 encoded JSON object", e);
         }
         int slash = key.indexOf('/');
         if (slash < 1) {
-            throw new IllegalArgumentException("its key is not " + prefix + "NAME/ID");
+            throw new IllegalArgumentException("its key is not of the form " + prefix + "NAME/ID");
         }
         Matcher address = ADDRESS.matcher(String.valueOf(fields.get("Addr")));
         if (!address.matches() || !isHost(address.group(1)) || !Instance.isPort(Integer.parseInt(address.group(2)))) {
-            throw new IllegalArgumentException("its \"Addr\" is not host:port");
+            throw new IllegalArgumentException("its \"Addr\" is not of the form host:port");
         }
         return new Instance(
                 key.substring(0, slash),

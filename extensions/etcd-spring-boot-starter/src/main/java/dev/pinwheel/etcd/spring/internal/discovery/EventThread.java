@@ -38,7 +38,7 @@ final class EventThread {
                 publisher.publishEvent(event);
             } catch (Throwable e) {
                 LogFactory.getLog(EventThread.class)
-                        .warn("a listener for " + event.getClass().getSimpleName() + " has failed", e);
+                        .warn("a listener for " + event.getClass().getSimpleName() + " threw an exception", e);
             }
         });
     }

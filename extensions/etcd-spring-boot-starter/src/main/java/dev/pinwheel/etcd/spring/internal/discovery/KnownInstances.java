@@ -104,7 +104,7 @@ final class KnownInstances {
             return new Known(entry, Optional.of(format.read(entry)));
         } catch (IllegalArgumentException e) {
             if (before == null || before.instance().isPresent()) {
-                warnings.accept("discovery skips the entry "
+                warnings.accept("service discovery is ignoring entry "
                         + ServerText.printable(entry.keyBytes().toString()) + ", because " + e.getMessage());
             }
             return new Known(entry, Optional.empty());

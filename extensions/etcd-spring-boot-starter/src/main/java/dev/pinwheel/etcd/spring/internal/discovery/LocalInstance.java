@@ -36,14 +36,14 @@ final class LocalInstance {
                 !name.isBlank() && !name.contains("/"),
                 "name",
                 name,
-                "a name without a slash; by default it is spring.application.name");
+                "a name without a slash (the default is spring.application.name)");
         String plainHost = given(properties.host()).orElseGet(() -> ownAddress(binder));
         host = plainHost.contains(":") && !plainHost.startsWith("[") ? "[" + plainHost + "]" : plainHost;
         DiscoveryProperties.require(
                 EndpointFormat.isHost(host),
                 "host",
                 plainHost,
-                "a host name or an IP address, without scheme and port");
+                "a hostname or IP address, without a scheme or port");
         isSecure = Objects.requireNonNullElseGet(properties.secure(), () -> serverHasTls(binder));
     }
 
@@ -93,8 +93,8 @@ final class LocalInstance {
                     Objects.requireNonNullElse(network.findFirstNonLoopbackAddress(), InetAddress.getLoopbackAddress());
             if (address.isLoopbackAddress()) {
                 LogFactory.getLog(LocalInstance.class)
-                        .warn("only this machine can reach the address " + address.getHostAddress()
-                                + ", and no other was found; set " + DiscoveryProperties.PREFIX + ".host");
+                        .warn("found only the loopback address " + address.getHostAddress()
+                                + ", which other machines cannot reach. Set " + DiscoveryProperties.PREFIX + ".host");
             }
             return address;
         }

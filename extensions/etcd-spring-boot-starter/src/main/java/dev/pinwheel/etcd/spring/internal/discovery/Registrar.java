@@ -67,8 +67,7 @@ final class Registrar implements SmartLifecycle, ApplicationListener<Availabilit
     public void start() {
         Optional<Instance> instance = local.find();
         if (instance.isEmpty()) {
-            LOG.info("this application does not register in etcd, because it has no web server; for another server,"
-                    + " set " + DiscoveryProperties.PREFIX + ".port");
+            LOG.info("not registering in etcd, because this application has no web server. To register another kind of server, set " + DiscoveryProperties.PREFIX + ".port");
         } else if (worker == null) {
             Worker started = new Worker(instance.get());
             worker = started;
@@ -133,13 +132,13 @@ final class Registrar implements SmartLifecycle, ApplicationListener<Availabilit
                 while (isReady && !isStopped) {
                     changes.acquire();
                 }
-                LOG.info("ending the registration of " + key);
+                LOG.info("deregistering " + key);
                 writeAgain(registration);
             } catch (InterruptedException stopped) {
                 throw stopped;
             } catch (Throwable e) {
                 if (failures.add(e) && !isStopped) {
-                    LOG.warn("cannot register " + key + " for now, and will try again: " + failures.reason(e));
+                    LOG.warn("failed to register " + key + ", will retry: " + failures.reason(e));
                 }
                 boolean unused = changes.tryAcquire(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
                 return;
@@ -161,7 +160,7 @@ final class Registrar implements SmartLifecycle, ApplicationListener<Availabilit
                                 entry.modRevision() <= registration.position().revision())
                         .ifPresent(entry -> registration.update(entry.valueBytes()));
             } catch (EtcdException e) {
-                LOG.info("callers may keep " + key + " for a while: " + e.getMessage());
+                LOG.info("other services may still discover " + key + " for a while after it deregisters: " + e.getMessage());
             }
         }
 

@@ -85,7 +85,7 @@ final class ServiceDirectory implements AutoCloseable {
         RefusedException refused = refusal;
         if (refused != null && hasLookedUp) {
             throw new RefusedException(
-                    refused.reason(), "discovery cannot read " + prefix + ": " + failures.reason(refused));
+                    refused.reason(), "service discovery cannot read " + prefix + ": " + failures.reason(refused));
         }
         return List.copyOf(services.keySet());
     }
@@ -113,7 +113,7 @@ final class ServiceDirectory implements AutoCloseable {
         var unused = mirror.onKeyChanges(revision -> changes.addAll(revision.keys()));
         if (failures.clear()) {
             known.outage(System.nanoTime());
-            LOG.info("discovery reads " + prefix + " again");
+            LOG.info("service discovery can read " + prefix + " again");
         }
         List<KeyChange> latest = new ArrayList<>();
         while (!isClosed) {
@@ -149,8 +149,7 @@ final class ServiceDirectory implements AutoCloseable {
     private void failed(Throwable failure) {
         refusal = !hasRead && failure instanceof RefusedException refused ? refused : null;
         if (failures.add(failure) && !isClosed) {
-            LOG.warn("discovery cannot read " + prefix + " for now, and keeps the " + services.size()
-                    + " services that it knows: " + failures.reason(failure));
+            LOG.warn("service discovery cannot read " + prefix + " and will use its " + services.size() + " cached services while it retries: " + failures.reason(failure));
         }
         firstRead.complete(null);
     }

@@ -21,8 +21,8 @@ public record JobRun(Instant atLeastUntil, Instant atMostUntil, String owner) {
     }
 
     private static LockException foreign(KeyValue entry) {
-        return new LockException("the key " + entry.keyBytes()
-                + " is not a lock of this provider; delete it, or choose another prefix for the locks");
+        return new LockException("key " + entry.keyBytes()
+                + " is not an EtcdLockProvider lock. Delete it, or use a different lock prefix");
     }
 
     public String toText() {

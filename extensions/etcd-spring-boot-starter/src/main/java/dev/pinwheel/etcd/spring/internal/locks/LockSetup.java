@@ -13,7 +13,7 @@ public final class LockSetup {
     public static void requireLibrary(ApplicationContext context, String property, String type, String artifact) {
         if (!ClassUtils.isPresent(type, context.getClassLoader())) {
             throw new SetupException(
-                    property + " is true, but a library is not on the class path.",
+                    property + " is true, but a required library is not on the class path.",
                     "Add the dependency " + artifact + ".");
         }
     }
@@ -27,8 +27,8 @@ public final class LockSetup {
             String name = context.getEnvironment().getProperty("spring.application.name", "");
             if (name.isBlank()) {
                 throw new SetupException(
-                        group + ".enabled is true, but the application has no name for the keys of its locks.",
-                        "Set spring.application.name, or " + group + ".prefix.");
+                        group + ".enabled is true, but the application has no name to use in its lock keys.",
+                        "Set spring.application.name or " + group + ".prefix.");
             }
             return folder + withoutSlashes(name) + "/";
         }

@@ -66,7 +66,7 @@ final class InjectedValues {
                 try {
                     scan(bean);
                 } catch (IllegalStateException | BeansException | LinkageError e) {
-                    LOG.debug("the bean " + bean + " cannot be inspected", e);
+                    LOG.debug("cannot inspect bean " + bean, e);
                 }
             }
         }
@@ -144,7 +144,7 @@ final class InjectedValues {
             if (!works(place)) {
                 throw new SetupException(
                         Names.list(place.namesIn(change).toList()) + " is missing or is not a valid " + place.expected()
-                                + " for the bean " + place.beanName() + ".",
+                                + " for bean " + place.beanName() + ".",
                         Reload.REMEDY);
             }
         }

@@ -63,7 +63,7 @@ final class ReloadWatchdog {
             return false;
         }
         String reason = "the configuration reload has not finished within " + timeout.toSeconds()
-                + " s, and blocks later changes. Look for a long-running method in a @RefreshScope bean, or check"
+                + " s and is blocking later changes. Look for a long-running method in a @RefreshScope bean, or check"
                 + " what the etcd-config-watch thread is waiting for";
         status.reloadBlocked(reason);
         LOG.warn(reason);

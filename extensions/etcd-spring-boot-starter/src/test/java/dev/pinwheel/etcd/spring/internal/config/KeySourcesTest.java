@@ -60,7 +60,7 @@ class KeySourcesTest {
         byte[] saved = "a=C:\\\\über".getBytes(ISO_8859_1);
 
         assertThat(read(entry("all.properties", saved))).isEqualTo(Map.of("a", "C:\\über"));
-        assertThatThrownBy(() -> read(entry("a", saved))).hasMessageContaining("\"app/a\" is not text in UTF-8");
+        assertThatThrownBy(() -> read(entry("a", saved))).hasMessageContaining("\"app/a\" is not valid UTF-8 text");
     }
 
     @Test
@@ -191,7 +191,7 @@ class KeySourcesTest {
     @ParameterizedTest
     @ValueSource(strings = {"a=1\nb=2", "kind=\"document\"", "a: 1\n---\nb=2"})
     void yamlThatIsNotAMap_isRejected(String text) {
-        assertThatThrownBy(() -> read(entry("all.yml", text))).hasMessageContaining("is not valid");
+        assertThatThrownBy(() -> read(entry("all.yml", text))).hasMessageContaining("is invalid");
     }
 
     @ParameterizedTest
@@ -207,7 +207,7 @@ class KeySourcesTest {
                 .collect(Collectors.joining("", "a0: &a0 [x]\n", ""));
         Map.of(
                         "a: &a\n  b: *a",
-                        "an alias that contains itself",
+                        "a recursive alias",
                         doubling,
                         "more than 100000 values",
                         "a: &a " + "x".repeat(20_000) + "\nb: [" + "*a, ".repeat(1000) + "]",
@@ -217,9 +217,9 @@ class KeySourcesTest {
                         "---\na: 1\n".repeat(1001),
                         "more than 1000 documents",
                         "a: " + "[".repeat(10_000),
-                        "is not valid",
+                        "is invalid",
                         "spring.config.activate.on-profile: a & b | c",
-                        "a condition that is not valid")
+                        "an invalid activation condition")
                 .forEach((text, words) ->
                         assertThatThrownBy(() -> read(entry("all.yaml", text))).hasMessageContaining(words));
         assertThat(read(entry("all.yaml", "a: &a {x: 1}\nb: {<<: *a}\nc: [" + "*a, ".repeat(100) + "]")))
@@ -237,7 +237,7 @@ class KeySourcesTest {
     @Test
     void brokenDocument_namesLineButNoText() {
         assertThatThrownBy(() -> read(entry("all.yaml", "db:\n\tpassword: s3cret")))
-                .hasMessageContaining("\"app/all.yaml\" is not valid at line 2, column 1")
+                .hasMessageContaining("\"app/all.yaml\" is invalid at line 2, column 1")
                 .hasMessageNotContaining("s3cret")
                 .hasNoCause();
     }
