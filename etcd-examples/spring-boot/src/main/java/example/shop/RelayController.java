@@ -4,7 +4,7 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestClient;
 
-/** Calls the service "shop" by its name. The load balancer chooses one of the instances in etcd. */
+/** Calls the "shop" service by name. The load balancer picks one of the instances registered in etcd. */
 @RestController
 class RelayController {
     private final RestClient shop;

@@ -7,7 +7,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
 
-/** A job that one of the instances runs for each time. */
+/** A scheduled job. Its lock in etcd lets only one instance perform each run. */
 @Component
 class ReportJob {
     static final String LAST_REPORT = "reports/shop/last";

@@ -9,7 +9,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.web.client.RestClient;
 
-/** A web service with its configuration, its instances and the lock of its job in etcd. */
+/** A web service that uses etcd for configuration, service discovery and locking a scheduled job. */
 @SpringBootApplication
 @ConfigurationPropertiesScan
 @EnableScheduling

@@ -3,7 +3,7 @@ package example.shop;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.cloud.context.config.annotation.RefreshScope;
 
-/** With {@code RefreshScope}, each change creates a new instance, which all threads see complete. */
+/** With {@code RefreshScope}, each change creates a new instance, so no thread sees a partly bound one. */
 @RefreshScope
 @ConfigurationProperties("shop")
 public class ShopProperties {

@@ -5,11 +5,11 @@ import dev.pinwheel.etcd.v3.kv.AsyncKv;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
-/** An example of docs/programming/keys-and-values.md, word for word; a test compares the two and runs this. */
+/** An example in docs/programming/keys-and-values.md. A test runs it and checks that the page matches. */
 public final class JoinedCallsExample {
     private JoinedCallsExample() {}
 
-    /** Writes a hundred keys with few requests. */
+    /** Writes a hundred keys, batched into a few requests. */
     public static void freeSeats(EtcdClient etcd) {
         // keys-and-values.md begins
         AsyncKv kv = etcd.async().kv().joined(); // For many threads: etcd.kv().joined()

@@ -8,7 +8,7 @@ import dev.pinwheel.etcd.v3.watch.WatchOptions;
 import dev.pinwheel.etcd.v3.watch.Watcher;
 import java.util.Map;
 
-/** The example of docs/programming/watches.md for gaps, word for word; a test compares the two and runs this. */
+/** The gap example in docs/programming/watches.md. A test runs it and checks that the page matches. */
 public final class WatchGapExample {
     private WatchGapExample() {}
 
@@ -16,7 +16,7 @@ public final class WatchGapExample {
      * Removes changed keys from a cache, until its thread is interrupted.
      *
      * @param etcd a client
-     * @param cache values by their keys
+     * @param cache the cached values, by key
      */
     public static void invalidate(EtcdClient etcd, Map<String, String> cache) {
         // watches.md begins

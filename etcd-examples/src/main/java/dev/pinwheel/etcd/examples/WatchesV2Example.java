@@ -11,15 +11,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 
-/** The watch of docs/migration/v2.md, word for word; a test compares the two and runs this. */
+/** The watch example in docs/migration/v2.md. A test runs it and checks that the page matches. */
 public final class WatchesV2Example {
     private WatchesV2Example() {}
 
     /**
-     * Follows a directory from where it was left, until its thread is interrupted.
+     * Watches a directory, resuming from the saved position if there is one, until the thread is interrupted.
      *
      * @param etcd a client
-     * @param stored where the position is kept
+     * @param stored the file that stores the watch position
      * @throws IOException if the position cannot be read or written
      */
     public static void follow(EtcdV2Client etcd, Path stored) throws IOException {

@@ -1,4 +1,4 @@
-/** Runnable examples: {@link dev.pinwheel.etcd.examples.Quickstart} first. */
+/** Runnable examples. Start with {@link dev.pinwheel.etcd.examples.Quickstart}. */
 @NullMarked
 package dev.pinwheel.etcd.examples;
 

@@ -48,7 +48,7 @@ final class ExampleExchange implements SerialExchange.Stack, HttpResponse.BodySu
         this.exchange = exchange;
     }
 
-    /** Sends the request of an exchange that has started. Every failure is reported to the exchange (T2.2). */
+    /** Sends the request for a started exchange. Every failure is reported to the exchange (T2.2). */
     static void send(HttpClient client, ExchangeLimiter limiter, HttpRequest wanted, SerialExchange exchange) {
         try {
             ExampleExchange stack = new ExampleExchange(client, limiter, wanted, exchange);
@@ -95,7 +95,7 @@ final class ExampleExchange implements SerialExchange.Stack, HttpResponse.BodySu
         deliver();
     }
 
-    /** Answers a read with the oldest part of the body or its end, or requests more from the client. */
+    /** If a read is pending, delivers the next queued chunk or the end of the body. If the queue is empty, requests more data from HttpClient. */
     private void deliver() {
         while (wanted.compareAndSet(true, false)) {
             Object first = arrived.poll();
@@ -129,11 +129,12 @@ final class ExampleExchange implements SerialExchange.Stack, HttpResponse.BodySu
             exchange.fail(new TransportException(reason.kind(), true, String.valueOf(reason.getMessage()), reason));
             return;
         }
-        // Over HTTP/2, the client holds a lock while the listener has the head, and a cancellation waits for that lock.
+        // Cancel on another thread to avoid blocking. Over HTTP/2, HttpClient holds a lock while the listener handles
+        // the response headers, and cancelling needs the same lock.
         client.executor().orElseThrow().execute(() -> cancel(reason));
     }
 
-    /** Reports the end itself, because the client may signal nothing after a cancellation. */
+    /** Cancels the request and fails the exchange directly, because HttpClient may signal nothing after a cancellation. */
     private void cancel(TransportException reason) {
         Flow.Subscription subscription = body;
         CompletableFuture<?> future = response;
@@ -146,7 +147,7 @@ final class ExampleExchange implements SerialExchange.Stack, HttpResponse.BodySu
         }
     }
 
-    /** Completes at once, so that the response does not wait for its body. */
+    /** Returns a completed stage, so that the response future does not wait for the body. */
     @Override
     public CompletionStage<Void> getBody() {
         return CompletableFuture.completedStage(null);

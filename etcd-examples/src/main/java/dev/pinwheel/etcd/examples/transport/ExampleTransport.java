@@ -26,7 +26,7 @@ final class ExampleTransport implements Transport {
     }
 
     /**
-     * Idle connections stay open until the garbage collector frees the client, which has no close method before Java
+     * Aborts the open exchanges. Idle connections stay open until the HttpClient is garbage collected, because it has no close method before Java
      * 21.
      */
     @Override

@@ -14,11 +14,11 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** Creates transports on java.net.http. {@code ExampleTckTest} lists the rules that this client cannot keep. */
+/** Creates transports on java.net.http. {@code ExampleTckTest} lists the rules that HttpClient cannot satisfy. */
 public final class ExampleTransportFactory implements TransportFactory {
     private static final int THREADS_LINGER_SECONDS = 1;
 
-    /** For the ServiceLoader. */
+    /** Public no-argument constructor, as ServiceLoader requires. */
     public ExampleTransportFactory() {
         // Nothing to prepare.
     }
@@ -35,7 +35,8 @@ public final class ExampleTransportFactory implements TransportFactory {
 
     @Override
     public Transport create(TransportConfig config) {
-        // Idle threads end on their own. After close, the client still needs some to report that exchanges have ended.
+        // Never shut this pool down: after close(), HttpClient still needs threads to report that exchanges have ended.
+        // Idle threads exit on their own.
         Executor executor = new ThreadPoolExecutor(
                 0,
                 Integer.MAX_VALUE,

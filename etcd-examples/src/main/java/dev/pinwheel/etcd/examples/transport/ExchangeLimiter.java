@@ -7,8 +7,7 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the concurrent exchanges with each origin, which java.net.http does not. Waiting exchanges start in the order
- * of their arrival, outside the lock. Thread-safe.
+ * Limits the number of concurrent exchanges per origin, because java.net.http has no such limit. Queued exchanges start in FIFO order, outside the lock. Thread-safe.
  */
 final class ExchangeLimiter {
     private final int limit;
@@ -19,7 +18,7 @@ final class ExchangeLimiter {
         this.limit = limit;
     }
 
-    /** Runs a task at once, or after others have ended. */
+    /** Runs the task immediately if the origin is under its limit, and queues it otherwise. */
     void start(String origin, Runnable task) {
         if (canStart(origin, task)) {
             task.run();
@@ -41,7 +40,7 @@ final class ExchangeLimiter {
         return queue != null && queue.remove(task);
     }
 
-    /** Starts the next task after one has ended. */
+    /** Releases a finished exchange's slot, and starts the origin's next queued task, if any. */
     void ended(String origin) {
         Runnable next = next(origin);
         if (next != null) {

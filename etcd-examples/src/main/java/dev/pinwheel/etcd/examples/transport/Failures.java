@@ -36,7 +36,7 @@ final class Failures {
 
     private static Kind afterBegin(Throwable failure) {
         if (failure instanceof SSLHandshakeException) {
-            return Kind.TLS; // A client certificate that was refused late (T5.6).
+            return Kind.TLS; // The server rejected the client certificate after sending had started (T5.6).
         }
         if (failure instanceof ProtocolException || failure.getCause() instanceof ProtocolException) {
             return Kind.PROTOCOL;

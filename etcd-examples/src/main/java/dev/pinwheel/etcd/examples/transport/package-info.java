@@ -1,5 +1,5 @@
 /**
- * An example for authors of transports: a transport on {@code java.net.http}.
+ * An example for transport authors, built on {@code java.net.http}.
  *
  * <p>This module does not declare the factory as a service, so that the other examples do not find it. Declare yours in
  * {@code module-info.java} and in {@code META-INF/services}.
