@@ -11,15 +11,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 
-/** The watch of docs/migration/v2.md, word for word; a test compares the two and runs this. */
+/** The watch example in docs/migration/v2.md. A test runs it and checks that the page matches. */
 public final class WatchesV2Example {
     private WatchesV2Example() {}
 
     /**
-     * Follows a directory from where it was left, until its thread is interrupted.
+     * Watches a directory, resuming from the saved position if there is one, until the thread is interrupted.
      *
      * @param etcd a client
-     * @param stored where the position is kept
+     * @param stored the file that stores the watch position
      * @throws IOException if the position cannot be read or written
      */
     public static void follow(EtcdV2Client etcd, Path stored) throws IOException {
@@ -34,7 +34,7 @@ public final class WatchesV2Example {
                 if (event instanceof WatchEvent.Change change) {
                     System.out.println(change.action() + " " + change.node().key());
                 } else if (event instanceof WatchEvent.Gap gap) {
-                    System.out.println("changes may be missing; now there is " + gap.snapshot());
+                    System.out.println("may have missed changes; current state: " + gap.snapshot());
                 }
                 // Replace the file atomically, so that killing the process cannot leave it empty.
                 Path next = Path.of(stored + ".new");
