@@ -116,16 +116,17 @@ public final class GrpcStream {
      * in again first.
      *
      * @param refusal etcd's error message
+     * @param subject describes the rejected operation in the exception
      * @param then receives the result, which is {@code LOST} if the request may succeed on another stream
      */
-    public void explain(String refusal, Consumer<End> then) {
+    public void explain(String refusal, Object subject, Consumer<End> then) {
         GrpcStatus status = GrpcStatus.ofRefusal(refusal);
         switch (ErrorMeaning.of(status)) {
-            case TOKEN_REFUSED -> renewToken(status, false, then);
-            case RIGHTS_CHANGED -> renewToken(status, true, then);
-            case REFUSED -> then.accept(refused(status));
+            case TOKEN_REFUSED -> renewToken(subject, status, false, then);
+            case RIGHTS_CHANGED -> renewToken(subject, status, true, then);
+            case REFUSED -> then.accept(refused(subject, status));
             case NOT_PROCESSED, UNFINISHED ->
-                then.accept(new End(End.Kind.LOST, refused(status).exception()));
+                then.accept(new End(End.Kind.LOST, refused(subject, status).exception()));
         }
     }
 
@@ -144,8 +145,8 @@ public final class GrpcStream {
         }
     }
 
-    private End refused(GrpcStatus status) {
-        return new End(End.Kind.REFUSED, () -> Refusals.of(stream.request(), stream.endpoint(), status));
+    private End refused(Object subject, GrpcStatus status) {
+        return new End(End.Kind.REFUSED, () -> Refusals.of(subject, stream.endpoint(), status));
     }
 
     private End afterFailedLogin(CallResult failure) {
@@ -153,13 +154,13 @@ public final class GrpcStream {
         return new End(kind, () -> CallExceptions.of(stream.request(), failure));
     }
 
-    private void renewToken(GrpcStatus status, boolean isOutdated, Consumer<End> then) {
+    private void renewToken(Object subject, GrpcStatus status, boolean isOutdated, Consumer<End> then) {
         if (stream.hasRenewableToken()) {
             stream.renewToken(failure -> then.accept(failure.filter(result -> !(result instanceof CallFailure))
                     .map(this::afterFailedLogin)
-                    .orElseGet(() -> new End(End.Kind.LOST, refused(status).exception()))));
+                    .orElseGet(() -> new End(End.Kind.LOST, refused(subject, status).exception()))));
         } else {
-            End refused = refused(status);
+            End refused = refused(subject, status);
             then.accept(isOutdated ? new End(End.Kind.LOST, refused.exception()) : refused);
         }
     }
@@ -191,10 +192,10 @@ public final class GrpcStream {
         @Override
         public void ended(MessageStream ended, AttemptResult result) {
             if (result instanceof RefusedToken refused) {
-                renewToken(statusOf(refused.response()), refused.isOutdated(), GrpcStream.this::end);
+                renewToken(stream.request(), statusOf(refused.response()), refused.isOutdated(), GrpcStream.this::end);
             } else if (result instanceof Response response) {
                 GrpcStatus status = statusOf(response);
-                end(status.isSuccess() ? new End(End.Kind.COMPLETED, () -> completed(response)) : refused(status));
+                end(status.isSuccess() ? new End(End.Kind.COMPLETED, () -> completed(response)) : refused(stream.request(), status));
             } else if (result instanceof InternalFailure) {
                 end(new End(End.Kind.REFUSED, () -> stream.exception(result)));
             } else {

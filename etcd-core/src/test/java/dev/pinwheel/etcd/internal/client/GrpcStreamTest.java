@@ -124,7 +124,7 @@ class GrpcStreamTest {
     void refusalInAMessage_isExplained() throws InterruptedException {
         GrpcStream stream = open(streams(any -> any));
         Inbox<End> ends = new Inbox<>(runtime());
-        stream.explain("rpc error: code = PermissionDenied desc = etcdserver: permission denied", ends::add);
+        stream.explain("rpc error: code = PermissionDenied desc = etcdserver: permission denied", "a watch", ends::add);
         assertThat(ends.expect("end").exception().get())
                 .isInstanceOf(RefusedException.class)
                 .hasMessageContaining("etcdserver: permission denied (code 7)");

@@ -269,7 +269,7 @@ class PasswordChangeTest {
                         grpcError(2, "auth: authentication failed, password was given for no password user"));
         try (EtcdClient client = client()) {
             assertThat(catchThrowableOfType(RefusedException.class, () -> client.awaitAvailable(Duration.ofMinutes(1))))
-                    .hasMessageContaining("this user has no password")
+                    .hasMessageContaining("This user has no password")
                     .returns(RefusedException.Reason.WRONG_PASSWORD, RefusedException::reason);
         }
     }

@@ -53,10 +53,10 @@ class OptionNamesTest extends WithCluster {
         v3.auth().enable();
         Path password = Files.writeString(dir.resolve("password"), "wrong");
 
-        assertThat(run("--from=/app").output()).contains("give --to-user").doesNotContain("credentials");
+        assertThat(run("--from=/app").output()).contains("Set --to-user").doesNotContain("credentials");
         assertThat(run("--from=/app", "--to-user=root", "--to-password-file=" + password)
                         .output())
-                .contains("check --to-user")
+                .contains("Check --to-user")
                 .doesNotContain("credentials");
     }
 

@@ -25,6 +25,14 @@ class DeniedRecipesTest extends WithCluster {
                 () -> team.reentrantLock("r").lock());
     }
 
+    @Test
+    void deniedSequenceOrWorker_namesTheRecipe() {
+        cluster.faults().always().inject(DENIED);
+
+        assertDenied("cannot use sequence \"ids\"", () -> team.sequence("ids", 10).next());
+        assertDenied("cannot use shards \"s\"", () -> team.shards("s", 2, shard -> {}).close());
+    }
+
     private static void assertDenied(String operation, ThrowingCallable call) {
         assertThatThrownBy(call)
                 .isInstanceOf(RefusedException.class)

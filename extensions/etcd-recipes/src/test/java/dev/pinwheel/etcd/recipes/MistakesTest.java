@@ -29,7 +29,7 @@ class MistakesTest extends WithCluster {
                 "count must be between 1 and 1024: 1025", () -> recipes.shards("a", 1025, shard -> {}),
                 "blockSize must be positive: 0. Set", () -> recipes.sequence("a", 0),
                 "ttl is PT0S; give", () -> recipes.withTtl(Duration.ZERO),
-                "atMost is PT-1S; give", () -> recipes.semaphore("a", 1).tryAcquire(Duration.ofSeconds(-1)));
+                "atMost must not be negative: PT-1S. Use", () -> recipes.semaphore("a", 1).tryAcquire(Duration.ofSeconds(-1)));
 
         mistakes.forEach((message, call) ->
                 assertThatIllegalArgumentException().isThrownBy(call::get).withMessageStartingWith(message));

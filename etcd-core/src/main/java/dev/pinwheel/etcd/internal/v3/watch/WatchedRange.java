@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.watch;
 
+import dev.pinwheel.etcd.internal.v3.KeyText;
 import dev.pinwheel.etcd.internal.v3.wire.Namespace;
 import dev.pinwheel.etcd.internal.v3.wire.WatchedChange;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
@@ -11,9 +12,10 @@ import java.util.Optional;
  * @param keys the range without the namespace
  * @param hidden keys whose changes are not delivered
  * @param isInternal whether the client mirrors the range for its own use, and reopens that mirror if it fails
+ * @param subject describes the watch or mirror if etcd rejects it
  */
 public record WatchedRange(
-        KeyRange keys, Namespace namespace, RangeReader reader, Optional<KeyRange> hidden, boolean isInternal) {
+        KeyRange keys, Namespace namespace, RangeReader reader, Optional<KeyRange> hidden, boolean isInternal, Object subject) {
 
     /** Rejects a range whose end equals its start, because no key can be in it. */
     public WatchedRange {
@@ -24,7 +26,7 @@ public record WatchedRange(
 
     /** Returns a copy marked as internal, so that the application is not notified when a mirror of it ends. */
     public WatchedRange asInternal() {
-        return new WatchedRange(keys, namespace, reader, hidden, true);
+        return new WatchedRange(keys, namespace, reader, hidden, true, subject);
     }
 
     /** Returns whether the changed key is in {@code hidden}, so that the watch must not deliver the change. */
@@ -35,6 +37,6 @@ public record WatchedRange(
     /** Describes the key range in log and exception messages. */
     @Override
     public String toString() {
-        return keys.toString();
+        return KeyText.of(keys);
     }
 }

@@ -179,7 +179,7 @@ class KvTest {
     void firstWriteWithoutAValue_isRefused() {
         assertThatThrownBy(() -> kv.putIfAbsent(Put.keepValue("a").withLease(7)))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("give one with Put.of");
+                .hasMessageContaining("uses keepValue. Create it with Put.of");
         assertThatThrownBy(() -> client.leases().register(Put.keepValue("a"), Duration.ofSeconds(9)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("give it with Put.of");
@@ -307,7 +307,7 @@ class KvTest {
         Kv impatient = client.withDeadline(Duration.ofMillis(50)).kv();
         assertThatThrownBy(() -> impatient.get(Get.prefix("key")))
                 .isInstanceOf(DeadlineExceededException.class)
-                .hasMessageEndingWith("use scan, which reads it page by page");
+                .hasMessageEndingWith("use scan to read it page by page");
         for (Get small : List.of(
                 Get.key("key"), Get.prefix("key").countOnly(), Get.prefix("key").limit(9))) {
             assertThatThrownBy(() -> impatient.get(small)).hasMessageNotContaining("scan");

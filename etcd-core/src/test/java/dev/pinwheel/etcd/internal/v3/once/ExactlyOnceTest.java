@@ -253,7 +253,7 @@ class ExactlyOnceTest {
                 EtcdException.class, () -> once.put(Put.of("a", "1").withTtl(Duration.ofSeconds(60))));
         assertThat(failed.outcome()).isEqualTo(Outcome.NOT_APPLIED);
         assertThat(failed)
-                .hasMessageContainingAll("lease was not granted", code == 8 ? "space exceeded" : "timed out")
+                .hasMessageContainingAll("because the lease grant failed", code == 8 ? "space exceeded" : "timed out")
                 .hasMessageNotContaining("UNKNOWN");
     }
 

@@ -197,7 +197,7 @@ class RangeWatchTest {
                             "rpc error: code = PermissionDenied desc = etcdserver: permission denied"));
             assertThatThrownBy(watcher::next)
                     .isInstanceOf(RefusedException.class)
-                    .hasMessageContaining("grant the user a role");
+                    .hasMessageContaining("Grant the user a role");
         }
     }
 
@@ -279,7 +279,7 @@ class RangeWatchTest {
             assertThat(next(server).kind()).isEqualTo(Kind.CANCEL);
             assertThat(next(server).kind()).isEqualTo(Kind.CANCEL);
         }
-        assertThat(reports).containsExactlyInAnyOrder("the watch of \"a\"", "the mirror of \"a\"");
+        assertThat(reports).containsExactlyInAnyOrder("the watch on \"a\"", "the mirror of \"a\"");
     }
 
     private static void open(EtcdClient forgetful) {

@@ -74,7 +74,8 @@ final class BlockSequence implements Sequence {
                 end = first + blockSize;
             }
             return first;
-        } catch (EtcdException failure) {
+        } catch (EtcdException thrown) {
+            EtcdException failure = Context.nameIfDenied(this, thrown);
             if (!(failure instanceof CallCancelledException)) {
                 own.complete(Optional.of(failure));
             }

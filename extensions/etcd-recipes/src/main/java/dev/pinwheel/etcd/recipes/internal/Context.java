@@ -1,7 +1,9 @@
 package dev.pinwheel.etcd.recipes.internal;
 
 import dev.pinwheel.etcd.CallCancelledException;
+import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.provider.BackgroundView;
 import dev.pinwheel.etcd.provider.QueueRules;
 import dev.pinwheel.etcd.provider.RecipeSupport;
@@ -14,6 +16,18 @@ import java.util.function.BiFunction;
 
 /** The client view and lease TTL that a recipe uses. */
 record Context(EtcdClient etcd, RecipeSupport support, Duration ttl) {
+
+    /** Adds the recipe's name to a permission error, which otherwise describes only an internal request. */
+    static EtcdException nameIfDenied(Object recipe, EtcdException failure) {
+        if (failure instanceof RefusedException refused
+                && refused.reason() == RefusedException.Reason.PERMISSION_DENIED) {
+            var named = new RefusedException(
+                    refused.reason(), "cannot use " + recipe + ": " + refused.getMessage(), refused.outcome());
+            named.addSuppressed(refused);
+            return named;
+        }
+        return failure;
+    }
 
     /**
      * Returns a context whose calls ignore {@code waitForReady}, for work that has its own retry loop. It keeps the

@@ -88,6 +88,27 @@ class DeniedOperationsTest {
     }
 
     @Test
+    void watchDeniedOnTheStream_namesItsRange() {
+        try (var watcher = team.kv().watch(PREFIX, WatchOptions.after(1))) {
+            assertDenied("watch on prefix \"a/\"", () -> watcher.next(Duration.ofSeconds(30)));
+        }
+    }
+
+    @Test
+    void cancelledWatch_showsItsPrefix() {
+        var watch = root.async().kv().watch(PREFIX, WatchOptions.after(1), event -> {});
+        root.close();
+
+        assertThatThrownBy(watch::join).hasMessageContaining("prefix \"a/\" was cancelled");
+    }
+
+    @Test
+    void deniedExactlyOnceWrite_namesTheNamespace() {
+        assertDenied("put \"k\"", () -> team.kv().exactlyOnce().put("k", "v"));
+        assertDenied("put \"k\"", () -> team.kv().exactlyOnce().joined().put("k", "v"));
+    }
+
+    @Test
     void deniedLock_namesTheLockAndItsKeys() {
         String acquire = "acquire lock \"job\" (keys under \"job/\")";
         assertDenied(acquire, () -> team.locks().acquire("job").close());

@@ -167,13 +167,13 @@ class KvOnRealEtcdTest {
         try (EtcdClient client = client(transport, open)) {
             Kv kv = client.kv();
             Bytes large = Bytes.of(new byte[1_700_000]);
-            assertRefused(() -> kv.put("large", large), Reason.TOO_LARGE, "raise --max-request-bytes");
+            assertRefused(() -> kv.put("large", large), Reason.TOO_LARGE, "raise etcd's --max-request-bytes");
             Bytes larger = Bytes.of(new byte[5_000_000]);
-            assertRefused(() -> kv.put("large", larger), Reason.TOO_LARGE, "raise --max-request-bytes");
+            assertRefused(() -> kv.put("large", larger), Reason.TOO_LARGE, "raise etcd's --max-request-bytes");
             assertRefused(() -> kv.put(Put.of("a", "1").withLease(4711)), Reason.LEASE_NOT_FOUND, "lease not found");
         }
         try (EtcdClient guest = client(transport, secured)) {
-            assertRefused(() -> guest.kv().put("a", "1"), Reason.PERMISSION_DENIED, "give credentials(user, password)");
+            assertRefused(() -> guest.kv().put("a", "1"), Reason.PERMISSION_DENIED, "Set credentials(user, password)");
         }
     }
 
@@ -206,7 +206,7 @@ class KvOnRealEtcdTest {
             assertThat(root.async().kv().get("a").join().map(KeyValue::value)).contains("1");
         }
         try (EtcdClient wrong = builder.credentials("root", "wrong").build()) {
-            assertRefused(() -> wrong.kv().put("a", "1"), Reason.WRONG_PASSWORD, "check credentials(user, password)");
+            assertRefused(() -> wrong.kv().put("a", "1"), Reason.WRONG_PASSWORD, "Check credentials(user, password)");
         }
     }
 
