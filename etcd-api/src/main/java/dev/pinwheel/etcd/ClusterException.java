@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The message has one line for each failure, in the order of the attempts:
  *
  * <pre>
- * no endpoint answered PUT /v2/keys/config/flags (3 of 3 tried, outcome UNKNOWN: the write may have been applied)
+ * PUT /v2/keys/config/flags failed (3 of 3 endpoints tried, outcome UNKNOWN: the write may have been applied)
  *   1. http://10.0.0.1:2379  cannot connect: Connection refused
- *   2. http://10.0.0.2:2379  no connection within 2 s (see responseTimeout)
+ *   2. http://10.0.0.2:2379  the response body stalled for 2 s (see responseTimeout)
  *   3. http://10.0.0.3:2379  503: etcdserver: no leader (code 301)
  * </pre>
  */

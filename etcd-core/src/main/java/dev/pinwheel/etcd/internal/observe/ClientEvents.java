@@ -39,9 +39,6 @@ public final class ClientEvents {
     private static final int MAX_ATTEMPTS = 10_000;
     private static final int MAX_EVENTS = 100_000;
 
-    /** Begins the description of a failure at one of several addresses, as in "at 10.0.0.1: cannot connect". */
-    private static final String AT = "at ";
-
     private final List<ListenerCalls> listeners = new CopyOnWriteArrayList<>();
     private final Executor executor;
     private final ClientRuntime runtime;
@@ -191,7 +188,7 @@ public final class ClientEvents {
             if (unreachable.add(failure.endpoint())) {
                 LOG.log(Level.INFO, () -> "routing calls to " + answered + " instead of " + what);
             }
-        } else if (failure.description().startsWith(AT) && unreachableAddresses.add(what)) {
+        } else if (Targets.hasAddressPrefix(failure.description()) && unreachableAddresses.add(what)) {
             LOG.log(Level.INFO, () -> "routing calls to another address of " + what);
         }
     }
@@ -359,15 +356,11 @@ public final class ClientEvents {
     }
 
     private static String withoutAddress(URI target, String failure) {
-        return failure.replace(addressPrefix(target), "");
+        return failure.replace(Targets.addressPrefix(target), "");
     }
 
     private static boolean isAboutAnotherAddress(URI target, String failure) {
-        return failure.startsWith(AT) && !failure.startsWith(addressPrefix(target));
-    }
-
-    private static String addressPrefix(URI target) {
-        return Targets.addressOf(target).map(address -> AT + address + ": ").orElse("");
+        return Targets.hasAddressPrefix(failure) && !failure.startsWith(Targets.addressPrefix(target));
     }
 
     private static String describe(List<EndpointFailure> failures) {

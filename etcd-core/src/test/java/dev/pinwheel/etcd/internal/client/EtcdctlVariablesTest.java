@@ -40,7 +40,7 @@ class EtcdctlVariablesTest {
     void unusableVariable_isNamed() {
         assertRefused(
                 Map.of("ETCDCTL_ENDPOINTS", "http//a:2379"),
-                "ETCDCTL_ENDPOINTS: endpoint \"http//a:2379\" has no \"://\" after the scheme; put it before a:2379");
+                "ETCDCTL_ENDPOINTS: endpoint \"http//a:2379\" has no \"://\" after the scheme. Insert it before \"a:2379\"");
         assertRefused(
                 Map.of("ETCDCTL_USER", "ann"), "ETCDCTL_USER: the password is missing. Set ETCDCTL_PASSWORD as well");
         assertRefused(

@@ -187,7 +187,7 @@ class ProbesTest {
             assertThat(client.endpoints()).containsExactly(uri("a"), uri("b"));
             await().untilAsserted(() -> assertThat(events.told)
                     .containsExactly(
-                            "a suspect: no response head within 100 ms; the request may have been received (see responseTimeout)",
+                            "a suspect: timed out after 100 ms waiting for response headers; the request may have been received (see responseTimeout)",
                             "a recovered"));
         }
     }

@@ -103,7 +103,7 @@ class FailoverTest {
 
                 assertThat(faulty.hosts()).as(fault.getKey()).containsExactly("a");
                 assertThat(stopped.outcome()).as(fault.getKey()).isEqualTo(Outcome.UNKNOWN);
-                assertThat(stopped).hasMessageContaining("is not repeated as it may have been received (1 of 3 tried");
+                assertThat(stopped).hasMessageContaining("was not retried, because etcd may have received it (1 of 3 endpoints tried");
                 assertThat(client.endpoints().get(0)).as("F5: the pin moves on").isEqualTo(URI.create("http://b:2379"));
             }
         }
@@ -174,7 +174,7 @@ class FailoverTest {
                     ClusterException.class, () -> client.keys().get("/foo"));
 
             assertThat(failed).hasMessage("""
-                no endpoint answered GET /v2/keys/foo (3 of 3 tried)
+                GET /v2/keys/foo failed (3 of 3 endpoints tried)
                   1. http://a:2379  cannot connect: scripted
                   2. http://b:2379  the connection was lost before the response was complete. If the server is a load balancer or a tunnel, check that an etcd member is running behind it. If it expects TLS on this port, use https://b:2379
                   3. http://c:2379  500: Raft Internal Error: etcdserver: request timed out (code 300)\
@@ -195,7 +195,7 @@ class FailoverTest {
 
             assertThat(failed)
                     .hasMessageStartingWith(
-                            "no endpoint answered PUT /v2/keys/foo (3 of 3 tried, outcome NOT_APPLIED)");
+                            "PUT /v2/keys/foo failed (3 of 3 endpoints tried, outcome NOT_APPLIED)");
             assertThat(failed.outcome()).isEqualTo(Outcome.NOT_APPLIED);
         }
     }
@@ -228,7 +228,7 @@ class FailoverTest {
             assertThat(stopped.outcome()).isEqualTo(Outcome.UNKNOWN);
             assertThat(stopped)
                     .hasMessageContaining(
-                            "1. http://a:2379  no response head within 100 ms; the request may have been received (see responseTimeout)");
+                            "1. http://a:2379  timed out after 100 ms waiting for response headers; the request may have been received (see responseTimeout)");
         }
     }
 
@@ -270,7 +270,7 @@ class FailoverTest {
                     () -> assertThatThrownBy(() -> client.withDeadline(Duration.ofMillis(300))
                                     .keys()
                                     .get("/foo"))
-                            .hasMessageContaining("did not end within its deadline of 300 ms"));
+                            .hasMessageContaining("exceeded its 300 ms deadline"));
         }
     }
 

@@ -52,8 +52,8 @@ class InvalidResponseTest {
         InvalidResponseException invalid = invalidGet();
 
         assertThat(invalid)
-                .hasMessage("http://a:2379 answered GET /v2/keys/foo with a body that is not valid etcd JSON"
-                        + " (status 200, text/html); it begins: <html>.<h1>Welcome.</h1></html>");
+                .hasMessage("http://a:2379 responded to GET /v2/keys/foo with a body that is not valid etcd JSON"
+                        + " (status 200, text/html); the body starts with: <html>.<h1>Welcome.</h1></html>");
         assertThat(invalid.endpoint()).isEqualTo(URI.create("http://a:2379"));
         assertThat(invalid.status()).isEqualTo(200);
     }
@@ -100,7 +100,7 @@ class InvalidResponseTest {
     void malformedSuccess_isInvalid_withTheReason(String body, String fault) {
         transport.on("a", new Reaction.Answer(200, JSON, body));
 
-        assertThat(invalidGet()).hasMessageContaining(fault).hasMessageContaining("http://a:2379 answered");
+        assertThat(invalidGet()).hasMessageContaining(fault).hasMessageContaining("http://a:2379 responded to");
     }
 
     @ParameterizedTest

@@ -203,7 +203,7 @@ class MembersTest {
 
         assertThatThrownBy(() -> client.members().list())
                 .isInstanceOf(InvalidResponseException.class)
-                .hasMessageContaining("http://a:2379 answered GET /v2/members with")
+                .hasMessageContaining("http://a:2379 responded to GET /v2/members with")
                 .hasMessageContaining(fault);
     }
 

@@ -184,7 +184,7 @@ class RedirectTest {
             assertTakes(
                     100,
                     () -> assertThatThrownBy(() -> client.keys().get("/foo"))
-                            .hasMessageContaining("http://a:2379  no response head within 100 ms"));
+                            .hasMessageContaining("http://a:2379  timed out after 100 ms waiting for response headers"));
         }
     }
 
@@ -202,7 +202,7 @@ class RedirectTest {
             assertTakes(
                     100,
                     () -> assertThatThrownBy(() -> client.keys().get("/foo"))
-                            .hasMessageContaining("no response head within 100 ms"));
+                            .hasMessageContaining("timed out after 100 ms waiting for response headers"));
             assertThat(transport.hosts()).doesNotContain("b");
         }
     }

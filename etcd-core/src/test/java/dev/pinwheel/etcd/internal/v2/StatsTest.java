@@ -231,7 +231,7 @@ class StatsTest {
             assertThatThrownBy(
                             () -> root.stats().at(URI.create("http://b:2379")).self())
                     .isInstanceOf(ClusterException.class)
-                    .hasMessageContaining("1 of 1 tried");
+                    .hasMessageContaining("1 of 1 endpoints tried");
         }
         assertThat(transport.hosts()).containsExactly("c", "c", "b");
         assertThat(transport.sent())

@@ -35,7 +35,7 @@ class QuickstartTest {
                 .containsSubsequence("# Deliberate error 2 of 2", "Caught ClusterException, as expected")
                 .contains("quickstart/greeting = hello again, at revision")
                 .contains("held: true, fencing token")
-                .contains("(2 of 2 tried, outcome NOT_APPLIED)")
+                .contains("(2 of 2 endpoints tried, outcome NOT_APPLIED)")
                 .contains("# Killing the client's preferred member: http://127.0.0.1:")
                 .contains("The next read failed over to another member: hello again");
         Matcher preferred = Pattern.compile(
@@ -58,7 +58,7 @@ class QuickstartTest {
                 .containsSubsequence("# Deliberate error 2 of 2", "Caught ClusterException, as expected")
                 .contains("Key not found: /quickstart (code 100")
                 .contains("isKeyNotFound: true")
-                .contains("no endpoint answered PUT /v2/keys/foo (2 of 2 tried, outcome NOT_APPLIED)")
+                .contains("PUT /v2/keys/foo failed (2 of 2 endpoints tried, outcome NOT_APPLIED)")
                 .contains("  1. http://127.0.0.1:")
                 .contains("  2. http://127.0.0.1:")
                 .contains("# Killing the client's preferred member: http://127.0.0.1:")
@@ -84,7 +84,7 @@ class QuickstartTest {
 
             assertThat(run("--endpoints", dead.endpoints().get(0).toString(), "--transport", "jetty"))
                     .isOne();
-            assertThat(err.toString(UTF_8)).contains("no endpoint answered").doesNotContain("\tat ");
+            assertThat(err.toString(UTF_8)).contains(" failed (1 of 1 endpoints tried").doesNotContain("\tat ");
         }
     }
 
@@ -100,7 +100,7 @@ class QuickstartTest {
             assertThat(out.toString(UTF_8))
                     .contains("answered by " + etcd.endpoints()[0])
                     .contains("Key not found")
-                    .contains("no endpoint answered")
+                    .contains(" failed (2 of 2 endpoints tried")
                     .doesNotContain("Killing");
         }
     }
@@ -111,7 +111,7 @@ class QuickstartTest {
             value = {
                 "--help | 2 | usage: bin/quickstart",
                 "--endpoints | 2 | option --endpoints requires a value",
-                "--endpoints http//localhost:2379 | 1 | has no \"://\" after the scheme; put it before localhost:2379",
+                "--endpoints http//localhost:2379 | 1 | has no \"://\" after the scheme. Insert it before \"localhost:2379\"",
                 "--transport carrier-pigeon | 1 | no etcd transport named \"carrier-pigeon\"",
             })
     void wrongOption_isExplained_andExitCodeIsNotZero(String args, int code, String message) {
