@@ -51,7 +51,7 @@ class ProbesTest {
             assertThat(client.endpoints()).containsExactly(uri("b"), uri("a"));
             await().untilAsserted(() -> assertThat(events.told)
                     .containsExactly(
-                            "a suspect: has not responded to GET /version for 500 ms; it may be down or hang"));
+                            "a suspect: no response to GET /version for 500 ms. It may be down or hung"));
         }
     }
 
@@ -204,7 +204,7 @@ class ProbesTest {
             await().until(() -> client.keys().get("/foo").endpoint().equals(uri("c")));
 
             await().untilAsserted(() -> assertThat(events.told)
-                    .containsExactly("a suspect: has not reached a quorum for 1000 ms; it may be busy or cut off"));
+                    .containsExactly("a suspect: no successful quorum probe for 1 s. It may be hung, overloaded or partitioned"));
         }
     }
 

@@ -58,7 +58,7 @@ class FailoverTest {
             assertThat(refusal.index()).isEqualTo(7);
             assertThat(refusal.outcome()).isEqualTo(Outcome.NOT_APPLIED);
             assertThat(refusal)
-                    .hasMessage("GET /v2/keys/foo was refused: Key not found: /foo (code 100, index 7, from"
+                    .hasMessage("GET /v2/keys/foo was rejected: Key not found: /foo (code 100, index 7, from"
                             + " http://a:2379)");
             assertThat(transport.hosts()).containsExactly("a");
         }

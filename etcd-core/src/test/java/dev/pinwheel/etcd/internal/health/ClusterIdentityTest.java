@@ -49,7 +49,7 @@ class ClusterIdentityTest {
             assertThat(client.health().endpoints())
                     .filteredOn(one -> !one.isHealthy())
                     .singleElement()
-                    .returns("belongs to the cluster f, and this client to a", EndpointHealth::description);
+                    .returns("belongs to cluster f, but this client uses cluster a", EndpointHealth::description);
 
             b.refusal = "etcdserver: no leader";
             c.refusal = "etcdserver: no leader";

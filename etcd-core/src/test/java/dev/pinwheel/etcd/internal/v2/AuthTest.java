@@ -123,7 +123,7 @@ class AuthTest {
         assertThat(List.of(there, later)).allSatisfy(exception -> {
             assertThat(exception.isUserExists()).isTrue();
             assertThat(exception)
-                    .hasMessage("PUT /v2/auth/users/alice was refused: auth: User alice already exists. (status 409,"
+                    .hasMessage("PUT /v2/auth/users/alice was rejected: auth: User alice already exists. (status 409,"
                             + " from http://a:2379)");
         });
         assertThat(requests()).containsOnly("GET /v2/auth/users/alice ");
@@ -290,7 +290,7 @@ class AuthTest {
     void misleadingMessage_isExplained() {
         transport.on("a", refused(409, "auth: No root user available, please create one"));
 
-        assertThatThrownBy(() -> client.auth().enable()).hasMessageContaining("the member has lost its quorum");
+        assertThatThrownBy(() -> client.auth().enable()).hasMessageContaining("the member has lost quorum");
     }
 
     @ParameterizedTest

@@ -117,7 +117,7 @@ class MembersTest {
                 MembersException.class, () -> client.members().remove("abc"));
 
         assertThat(refused)
-                .hasMessageStartingWith("DELETE /v2/members/abc was refused: " + message)
+                .hasMessageStartingWith("DELETE /v2/members/abc was rejected: " + message)
                 .hasMessageEndingWith("(status " + status + ", from http://a:2379)");
         assertThat(refused.status()).isEqualTo(status);
         assertThat(refused.serverMessage()).isEqualTo(message);

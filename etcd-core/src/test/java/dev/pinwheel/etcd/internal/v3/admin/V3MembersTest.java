@@ -39,7 +39,7 @@ class V3MembersTest {
         try (EtcdClient client = etcd.client()) {
             assertThatThrownBy(client.members()::leader)
                     .isInstanceOf(NoLeaderException.class)
-                    .hasMessageContaining("try again when the members have elected one");
+                    .hasMessageContaining("Retry once the cluster has elected one");
         }
     }
 

@@ -182,7 +182,7 @@ class KvTest {
                 .hasMessageContaining("uses keepValue. Create it with Put.of");
         assertThatThrownBy(() -> client.leases().register(Put.keepValue("a"), Duration.ofSeconds(9)))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("give it with Put.of");
+                .hasMessageContaining("Create it with Put.of");
     }
 
     @Test
