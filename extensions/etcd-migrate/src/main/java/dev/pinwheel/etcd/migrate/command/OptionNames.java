@@ -17,7 +17,7 @@ final class OptionNames {
                 .replace("credentials(user, password) in the builder", "--to-user and --to-password-file")
                 .replace(", or the supplier of credentialsFrom", "")
                 .replace(
-                        "raise it in the builder if such a response is right",
+                        "raise it in the builder if you expect responses this large",
                         "migrate smaller directories, one at a time")
                 .replaceAll("; exactlyOnce\\(\\) (avoids this|needs up to \\d+ of them)", "")
                 .replace(" (see maxConcurrentCalls)", "")

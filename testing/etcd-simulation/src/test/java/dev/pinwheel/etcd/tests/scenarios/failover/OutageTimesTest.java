@@ -43,10 +43,10 @@ class OutageTimesTest {
                     ofSeconds(2),
                     () -> assertThatThrownBy(() -> client.awaitAvailable(ofSeconds(2)))
                             .isInstanceOf(DeadlineExceededException.class)
-                            .hasMessageStartingWith("etcd was not available within 2000 ms")
+                            .hasMessageStartingWith("etcd was not available within 2 s")
                             .hasMessageContaining(client.endpoints().get(0).getAuthority()));
             assertThatThrownBy(() -> client.awaitAvailable(Duration.ZERO))
-                    .hasMessageContaining("give a time above zero");
+                    .hasMessageContaining("atMost must be positive");
         });
     }
 
