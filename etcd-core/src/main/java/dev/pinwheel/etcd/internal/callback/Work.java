@@ -24,7 +24,7 @@ public final class Work {
         this.abort = abort;
     }
 
-    /** Returns a {@code Work} that delegates to this one until {@link #goOnWith} is called. */
+    /** Returns a {@code Work} that delegates to this one until {@link #delegateTo} is called. */
     public Work composed() {
         Work composed = new Work(() -> {}, () -> {});
         composed.next = this;
@@ -32,7 +32,7 @@ public final class Work {
     }
 
     /** Delegates to {@code other} from now on. Pass null if the next future is not backed by a client operation. */
-    public void goOnWith(@Nullable Work other) {
+    public void delegateTo(@Nullable Work other) {
         next = null;
         if (other != null && other.last(work -> {}) != this) { // Avoid a cycle.
             next = other;
@@ -69,7 +69,7 @@ public final class Work {
 
     /**
      * Returns the end of the chain. Marks each link before reading its {@code next}, so that a concurrent
-     * {@link #goOnWith} cannot miss the mark.
+     * {@link #delegateTo} cannot miss the mark.
      */
     private Work last(Consumer<Work> mark) {
         Work last = this;

@@ -206,7 +206,7 @@ public sealed class CallFuture<T> extends CompletableFuture<T> permits ObservedF
         Work both = work.composed();
         CallFuture<U> composed = (CallFuture<U>) inherited.apply(value -> {
             CompletionStage<U> stage = next.apply(value);
-            both.goOnWith(stage instanceof CallFuture<U> call ? call.work : null);
+            both.delegateTo(stage instanceof CallFuture<U> call ? call.work : null);
             return stage;
         });
         composed.work = both;

@@ -91,7 +91,7 @@ public final class Caller implements Interruptible {
         if (task != null) {
             task.run();
         } else if (!isOver) {
-            runtime.parkApplication(() -> isOver || !tasks.isEmpty(), ClientRuntime.FOR_EVER);
+            runtime.parkApplication(() -> isOver || !tasks.isEmpty(), ClientRuntime.FOREVER);
         }
     }
 

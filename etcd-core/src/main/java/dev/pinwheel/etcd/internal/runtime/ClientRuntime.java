@@ -15,7 +15,7 @@ import java.util.random.RandomGenerator;
 public interface ClientRuntime {
 
     /** The timeout that means "wait indefinitely". */
-    long FOR_EVER = Long.MAX_VALUE;
+    long FOREVER = Long.MAX_VALUE;
 
     /** Returns a reading of a monotonic clock. */
     long nanoTime();
@@ -78,7 +78,7 @@ public interface ClientRuntime {
         boolean wasInterrupted = false;
         while (!future.isDone()) {
             try {
-                await(future, FOR_EVER);
+                await(future, FOREVER);
             } catch (InterruptedException interrupt) {
                 wasInterrupted = true;
             }

@@ -67,7 +67,7 @@ public class SystemRuntime implements ClientRuntime {
 
     @Override
     public void park(long nanos) {
-        if (nanos == FOR_EVER) {
+        if (nanos == FOREVER) {
             LockSupport.park(this);
         } else {
             LockSupport.parkNanos(this, nanos);
@@ -89,7 +89,7 @@ public class SystemRuntime implements ClientRuntime {
         park(SHORT_WAIT);
         long waited = nanoTime() - start;
         if (waited >= SHORT_WAIT) {
-            parkManaged(isOver, nanos == FOR_EVER ? nanos : nanos - waited);
+            parkManaged(isOver, nanos == FOREVER ? nanos : nanos - waited);
         }
     }
 

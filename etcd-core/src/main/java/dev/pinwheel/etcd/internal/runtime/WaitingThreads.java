@@ -29,7 +29,7 @@ public final class WaitingThreads {
                 if (left <= 0) {
                     return false;
                 }
-                runtime.parkApplication(condition, nanos == ClientRuntime.FOR_EVER ? nanos : left);
+                runtime.parkApplication(condition, nanos == ClientRuntime.FOREVER ? nanos : left);
             }
             return true;
         } finally {

@@ -30,7 +30,7 @@ final class Inbox<T> {
 
     /** Waits for the next item without a limit. */
     T take() throws InterruptedException {
-        consumer.await(() -> !items.isEmpty(), ClientRuntime.FOR_EVER);
+        consumer.await(() -> !items.isEmpty(), ClientRuntime.FOREVER);
         return items.remove();
     }
 

@@ -359,7 +359,7 @@ class PasswordChangeTest {
 
     private static Credentials blockUntilInterrupted() {
         while (!Thread.currentThread().isInterrupted()) {
-            runtime().park(ClientRuntime.FOR_EVER);
+            runtime().park(ClientRuntime.FOREVER);
         }
         return new Credentials("ann", "old");
     }
