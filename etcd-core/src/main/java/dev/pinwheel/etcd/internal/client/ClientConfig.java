@@ -38,8 +38,9 @@ record ClientConfig(
                             + " or use a hostname from the certificate in the endpoints");
         }
         try {
-            return factory.create(
-                    transport.toBuilder().bodyLimit(settings.bodyLimit()).build());
+            return factory.create(transport.toBuilder()
+                    .bodyLimit(settings.limits().bodyLimit())
+                    .build());
         } catch (LinkageError error) {
             // Don't wrap the error: callers may catch its subtype, or read the missing class from its message.
             error.addSuppressed(new IllegalStateException(VersionConflicts.explain(error)));
