@@ -77,9 +77,10 @@ final class Extensions {
     private static byte[] name(String host) {
         if (IP_ADDRESS.matcher(host).matches()) {
             try {
-                // A valid IP literal is parsed without a DNS lookup.
+                // Brackets prevent a DNS lookup if the literal is invalid. The JDK unwraps an IPv4-mapped address.
+                String literal = (host.contains(":") ? "[" : "[::ffff:") + host + "]";
                 return Der.implicit(
-                        IP_ADDRESS_NUMBER, InetAddress.getByName(host).getAddress());
+                        IP_ADDRESS_NUMBER, InetAddress.getByName(literal).getAddress());
             } catch (UnknownHostException wrong) {
                 throw new IllegalArgumentException("host " + host + " is not a valid IP address", wrong);
             }
