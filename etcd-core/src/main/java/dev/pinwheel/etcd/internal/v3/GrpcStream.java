@@ -158,7 +158,8 @@ public final class GrpcStream {
         if (stream.hasRenewableToken()) {
             stream.renewToken(failure -> then.accept(failure.filter(result -> !(result instanceof CallFailure))
                     .map(this::afterFailedLogin)
-                    .orElseGet(() -> new End(End.Kind.LOST, refused(subject, status).exception()))));
+                    .orElseGet(() ->
+                            new End(End.Kind.LOST, refused(subject, status).exception()))));
         } else {
             End refused = refused(subject, status);
             then.accept(isOutdated ? new End(End.Kind.LOST, refused.exception()) : refused);
@@ -195,7 +196,10 @@ public final class GrpcStream {
                 renewToken(stream.request(), statusOf(refused.response()), refused.isOutdated(), GrpcStream.this::end);
             } else if (result instanceof Response response) {
                 GrpcStatus status = statusOf(response);
-                end(status.isSuccess() ? new End(End.Kind.COMPLETED, () -> completed(response)) : refused(stream.request(), status));
+                end(
+                        status.isSuccess()
+                                ? new End(End.Kind.COMPLETED, () -> completed(response))
+                                : refused(stream.request(), status));
             } else if (result instanceof InternalFailure) {
                 end(new End(End.Kind.REFUSED, () -> stream.exception(result)));
             } else {

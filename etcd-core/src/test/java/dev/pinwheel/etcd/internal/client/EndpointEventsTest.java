@@ -79,7 +79,8 @@ final class EndpointEventsTest {
             client.keys().get("/foo");
             client.keys().get("/foo");
 
-            String silence = "timed out after 100 ms waiting for response headers; the request may have been received (see responseTimeout)";
+            String silence =
+                    "timed out after 100 ms waiting for response headers; the request may have been received (see responseTimeout)";
             await().untilAsserted(() -> assertThat(events.seen)
                     .containsExactly(
                             "attemptFailed a GET /v2/keys/foo: " + silence,

@@ -50,8 +50,7 @@ class ProbesTest {
             assertThat(transport.count("a", "/version")).isEqualTo(1);
             assertThat(client.endpoints()).containsExactly(uri("b"), uri("a"));
             await().untilAsserted(() -> assertThat(events.told)
-                    .containsExactly(
-                            "a suspect: no response to GET /version for 500 ms. It may be down or hung"));
+                    .containsExactly("a suspect: no response to GET /version for 500 ms. It may be down or hung"));
         }
     }
 
@@ -203,8 +202,10 @@ class ProbesTest {
         try (EtcdV2Client client = probing(Duration.ZERO, SOON, "a", "b", "c")) {
             await().until(() -> client.keys().get("/foo").endpoint().equals(uri("c")));
 
-            await().untilAsserted(() -> assertThat(events.told)
-                    .containsExactly("a suspect: no successful quorum probe for 1 s. It may be hung, overloaded or partitioned"));
+            await().untilAsserted(
+                            () -> assertThat(events.told)
+                                    .containsExactly(
+                                            "a suspect: no successful quorum probe for 1 s. It may be hung, overloaded or partitioned"));
         }
     }
 

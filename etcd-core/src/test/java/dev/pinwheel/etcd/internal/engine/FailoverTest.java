@@ -103,7 +103,9 @@ class FailoverTest {
 
                 assertThat(faulty.hosts()).as(fault.getKey()).containsExactly("a");
                 assertThat(stopped.outcome()).as(fault.getKey()).isEqualTo(Outcome.UNKNOWN);
-                assertThat(stopped).hasMessageContaining("was not retried, because etcd may have received it (1 of 3 endpoints tried");
+                assertThat(stopped)
+                        .hasMessageContaining(
+                                "was not retried, because etcd may have received it (1 of 3 endpoints tried");
                 assertThat(client.endpoints().get(0)).as("F5: the pin moves on").isEqualTo(URI.create("http://b:2379"));
             }
         }
@@ -194,8 +196,7 @@ class FailoverTest {
                     ClusterException.class, () -> client.keys().set("/foo", "bar"));
 
             assertThat(failed)
-                    .hasMessageStartingWith(
-                            "PUT /v2/keys/foo failed (3 of 3 endpoints tried, outcome NOT_APPLIED)");
+                    .hasMessageStartingWith("PUT /v2/keys/foo failed (3 of 3 endpoints tried, outcome NOT_APPLIED)");
             assertThat(failed.outcome()).isEqualTo(Outcome.NOT_APPLIED);
         }
     }

@@ -101,8 +101,9 @@ class ManyCallsTest {
                         .isInstanceOfSatisfying(
                                 DeadlineExceededException.class,
                                 exceeded -> assertThat(exceeded.outcome()).isEqualTo(Outcome.NOT_APPLIED))
-                        .hasMessage("PUT /v2/keys/foo exceeded its 100 ms deadline. It was not sent because it was still waiting"
-                                + " behind other calls on this client (see maxConcurrentCalls)");
+                        .hasMessage(
+                                "PUT /v2/keys/foo exceeded its 100 ms deadline. It was not sent because it was still waiting"
+                                        + " behind other calls on this client (see maxConcurrentCalls)");
             }
             settle();
             assertThat(first).isNotDone();
@@ -126,7 +127,8 @@ class ManyCallsTest {
             Thread third = start(() -> {
                 assertThatThrownBy(() -> client.keys().set("/foo", "bar"))
                         .isInstanceOf(CallCancelledException.class)
-                        .hasMessageContaining("its thread was interrupted. It was not sent because it was still waiting behind other calls");
+                        .hasMessageContaining(
+                                "its thread was interrupted. It was not sent because it was still waiting behind other calls");
                 keepsFlag.complete(Thread.interrupted());
             });
             settle();

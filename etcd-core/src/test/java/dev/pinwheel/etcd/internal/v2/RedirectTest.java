@@ -184,7 +184,8 @@ class RedirectTest {
             assertTakes(
                     100,
                     () -> assertThatThrownBy(() -> client.keys().get("/foo"))
-                            .hasMessageContaining("http://a:2379  timed out after 100 ms waiting for response headers"));
+                            .hasMessageContaining(
+                                    "http://a:2379  timed out after 100 ms waiting for response headers"));
         }
     }
 

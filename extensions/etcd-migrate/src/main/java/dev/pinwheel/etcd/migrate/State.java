@@ -115,7 +115,8 @@ record State(Scope scope, String cluster, long index, String owner, Map<Long, Lo
                     + ", but the v2 endpoints belong to " + now.clusterId() + ". Check --endpoints");
         }
         if (now.revision() < index) {
-            throw new MigrationException("v2 is at index " + now.revision() + ", but had already reached " + index + ". It was restored from a backup, and v3 has newer data. " + howToStartOver());
+            throw new MigrationException("v2 is at index " + now.revision() + ", but had already reached " + index
+                    + ". It was restored from a backup, and v3 has newer data. " + howToStartOver());
         }
     }
 
@@ -130,6 +131,7 @@ record State(Scope scope, String cluster, long index, String owner, Map<Long, Lo
             return "--delete-source has already run, so v3 may have the only copy of some keys. Do not start over";
         }
         return "If v2 has the correct data, delete the v3 key " + StateStore.stateKey(scope)
-                + ". Also delete all v3 keys under " + scope.prefix() + " if only the copy has used that prefix. Otherwise, delete just the keys that were deleted from v2, or they will remain in v3. Then restart the copy with --overwrite";
+                + ". Also delete all v3 keys under " + scope.prefix()
+                + " if only the copy has used that prefix. Otherwise, delete just the keys that were deleted from v2, or they will remain in v3. Then restart the copy with --overwrite";
     }
 }

@@ -29,8 +29,11 @@ class DeniedRecipesTest extends WithCluster {
     void deniedSequenceOrWorker_namesTheRecipe() {
         cluster.faults().always().inject(DENIED);
 
-        assertDenied("cannot use sequence \"ids\"", () -> team.sequence("ids", 10).next());
-        assertDenied("cannot use shards \"s\"", () -> team.shards("s", 2, shard -> {}).close());
+        assertDenied(
+                "cannot use sequence \"ids\"", () -> team.sequence("ids", 10).next());
+        assertDenied(
+                "cannot use shards \"s\"",
+                () -> team.shards("s", 2, shard -> {}).close());
     }
 
     private static void assertDenied(String operation, ThrowingCallable call) {

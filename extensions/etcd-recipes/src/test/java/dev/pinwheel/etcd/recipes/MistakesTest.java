@@ -29,7 +29,8 @@ class MistakesTest extends WithCluster {
                 "count must be between 1 and 1024: 1025", () -> recipes.shards("a", 1025, shard -> {}),
                 "blockSize must be positive: 0. Set", () -> recipes.sequence("a", 0),
                 "ttl must be positive and at most 9000000000 s: PT0S", () -> recipes.withTtl(Duration.ZERO),
-                "atMost must not be negative: PT-1S. Use", () -> recipes.semaphore("a", 1).tryAcquire(Duration.ofSeconds(-1)));
+                "atMost must not be negative: PT-1S. Use",
+                        () -> recipes.semaphore("a", 1).tryAcquire(Duration.ofSeconds(-1)));
 
         mistakes.forEach((message, call) ->
                 assertThatIllegalArgumentException().isThrownBy(call::get).withMessageStartingWith(message));

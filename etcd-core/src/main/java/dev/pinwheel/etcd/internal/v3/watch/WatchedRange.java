@@ -15,7 +15,12 @@ import java.util.Optional;
  * @param subject describes the watch or mirror if etcd rejects it
  */
 public record WatchedRange(
-        KeyRange keys, Namespace namespace, RangeReader reader, Optional<KeyRange> hidden, boolean isInternal, Object subject) {
+        KeyRange keys,
+        Namespace namespace,
+        RangeReader reader,
+        Optional<KeyRange> hidden,
+        boolean isInternal,
+        Object subject) {
 
     /** Rejects a range whose end equals its start, because no key can be in it. */
     public WatchedRange {

@@ -38,8 +38,7 @@ class QuickstartTest {
                 .contains("(2 of 2 endpoints tried, outcome NOT_APPLIED)")
                 .contains("# Killing the client's preferred member: http://127.0.0.1:")
                 .contains("The next read failed over to another member: hello again");
-        Matcher preferred = Pattern.compile(
-                        "(?s)preferred member: (http://\\S+).*The client now prefers (http://\\S+)")
+        Matcher preferred = Pattern.compile("(?s)preferred member: (http://\\S+).*The client now prefers (http://\\S+)")
                 .matcher(out.toString(UTF_8));
         assertThat(preferred.find()).isTrue();
         assertThat(preferred.group(2)).isNotEqualTo(preferred.group(1));
@@ -84,7 +83,9 @@ class QuickstartTest {
 
             assertThat(run("--endpoints", dead.endpoints().get(0).toString(), "--transport", "jetty"))
                     .isOne();
-            assertThat(err.toString(UTF_8)).contains(" failed (1 of 1 endpoints tried").doesNotContain("\tat ");
+            assertThat(err.toString(UTF_8))
+                    .contains(" failed (1 of 1 endpoints tried")
+                    .doesNotContain("\tat ");
         }
     }
 

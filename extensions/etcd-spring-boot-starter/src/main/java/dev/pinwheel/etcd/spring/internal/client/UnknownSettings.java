@@ -60,8 +60,7 @@ final class UnknownSettings {
                 .toList();
         if (!unknown.isEmpty()) {
             LogFactory.getLog(UnknownSettings.class)
-                    .warn("ignoring unknown properties: "
-                            + ServerText.printable(String.join(", ", unknown)));
+                    .warn("ignoring unknown properties: " + ServerText.printable(String.join(", ", unknown)));
         }
     }
 

@@ -64,7 +64,8 @@ public final class Imports {
         List<Part> unread =
                 keys.denied(snapshot).filter(part -> !snapshot.hasRead(part)).toList();
         if (!unread.isEmpty()) {
-            throw new SetupException(etcd + " denied the user permission to read " + list(unread.stream()) + ".", RIGHTS);
+            throw new SetupException(
+                    etcd + " denied the user permission to read " + list(unread.stream()) + ".", RIGHTS);
         }
         if (!keys.hasKeys(snapshot)) {
             throw new SetupException(

@@ -40,10 +40,7 @@ final class LocalInstance {
         String plainHost = given(properties.host()).orElseGet(() -> ownAddress(binder));
         host = plainHost.contains(":") && !plainHost.startsWith("[") ? "[" + plainHost + "]" : plainHost;
         DiscoveryProperties.require(
-                EndpointFormat.isHost(host),
-                "host",
-                plainHost,
-                "a hostname or IP address, without a scheme or port");
+                EndpointFormat.isHost(host), "host", plainHost, "a hostname or IP address, without a scheme or port");
         isSecure = Objects.requireNonNullElseGet(properties.secure(), () -> serverHasTls(binder));
     }
 
