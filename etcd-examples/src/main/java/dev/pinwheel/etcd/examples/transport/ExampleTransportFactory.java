@@ -56,7 +56,9 @@ public final class ExampleTransportFactory implements TransportFactory {
         if (tls != null) {
             if (!tls.verifyHostname()) {
                 throw new UnsupportedOptionException(
-                        "tls", "java.net.http can only disable hostname verification for the whole JVM. Leave it enabled");
+                        "tls",
+                        "java.net.http can only disable hostname verification for the whole JVM."
+                                + " Leave it enabled");
             }
             client.sslContext(tls.context());
         }

@@ -137,7 +137,10 @@ final class ServiceResolver extends NameResolver implements ServiceWatch.Listene
                     .onError(Status.UNAVAILABLE.withDescription(description).withCause(cause));
         } else {
             // onError would make pick_first close its working connection.
-            LOG.log(WARNING, "the gRPC resolver " + description + "; the channel will keep using its last known addresses", cause);
+            LOG.log(
+                    WARNING,
+                    "the gRPC resolver " + description + "; the channel will keep using its last" + " known addresses",
+                    cause);
         }
     }
 }

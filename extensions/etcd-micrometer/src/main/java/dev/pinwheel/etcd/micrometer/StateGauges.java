@@ -47,7 +47,8 @@ record StateGauges(MeterRegistry registry, String clientName, ClusterClient clie
         if (earlier.stream().anyMatch(gauge -> !Double.isNaN(gauge.value()))) {
             LOG.log(
                     Level.WARNING,
-                    "two open clients are named \"" + clientName + "\", so the gauges show only the newer one. Set a unique name for each with EtcdMetrics.withClientName");
+                    "two open clients are named \"" + clientName + "\", so the gauges show only the newer"
+                            + " one. Set a unique name for each with EtcdMetrics.withClientName");
         }
         earlier.forEach(registry::remove);
     }

@@ -102,7 +102,9 @@ final class Deleter implements AutoCloseable {
 
     private MigrationException lostKeys(MigrationException cause) {
         return new MigrationException(
-                "a v2 client replaced the directories " + lost + " with keys of the same name. Those keys were deleted instead and may not have been restored. Stop that client, write the keys to v3, and rerun this step",
+                "a v2 client replaced the directories " + lost + " with keys of the same name."
+                        + " Those keys were deleted instead and may not have been restored."
+                        + " Stop that client, write the keys to v3, and rerun this step",
                 cause);
     }
 

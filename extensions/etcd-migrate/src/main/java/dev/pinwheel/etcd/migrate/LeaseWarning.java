@@ -39,7 +39,10 @@ final class LeaseWarning {
         if (!isRoot) {
             LOG.log(
                     Level.WARNING,
-                    keysWithLease + " keys with a TTL will share a few leases. Because the v3 user lacks the root role, etcd checks permissions for every key on the lease on each put, which can stall the cluster. Stop the copy and grant the user the root role");
+                    keysWithLease + " keys with a TTL will share a few leases."
+                            + " Because the v3 user lacks the root role, etcd checks permissions for every"
+                            + " key on the lease on each put, which can stall the cluster."
+                            + " Stop the copy and grant the user the root role");
         }
     }
 

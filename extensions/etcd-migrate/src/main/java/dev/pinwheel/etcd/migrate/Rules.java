@@ -111,7 +111,8 @@ record Rules(Scope scope, Ttls ttls, Target target, Function<Duration, Long> lea
     }
 
     private MigrationException sourceGone() {
-        return new MigrationException(scope.from() + " was deleted or emptied in v2, so the copy stopped rather than delete the keys from v3. "
+        return new MigrationException(scope.from() + " was deleted or emptied in v2, so the copy stopped"
+                + " rather than delete the keys from v3. "
                 + target.state().howToStartOver());
     }
 }

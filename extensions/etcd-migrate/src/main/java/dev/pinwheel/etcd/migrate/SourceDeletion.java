@@ -58,7 +58,8 @@ final class SourceDeletion {
         if (state.checksums().containsKey(0L)
                 && store.retry().get(() -> store.kv().get(count)).count() == 0) {
             throw new MigrationException("cannot delete the v2 keys, because all v3 keys under "
-                    + store.scope().prefix() + " have disappeared since the copy was verified. " + state.howToStartOver());
+                    + store.scope().prefix() + " have disappeared since the copy was"
+                    + " verified. " + state.howToStartOver());
         }
     }
 

@@ -99,9 +99,9 @@ record State(Scope scope, String cluster, long index, String owner, Map<Long, Lo
 
     void requireUnfinished() {
         if (isFinished()) {
-            throw new MigrationException(
-                    "the migration of " + scope.from()
-                            + " is finished: --delete-source has already run, so copying again would also delete the keys from v3. Keep using the data in v3");
+            throw new MigrationException("the migration of " + scope.from()
+                    + " is finished: --delete-source has already run, so copying again would also"
+                    + " delete the keys from v3. Keep using the data in v3");
         }
     }
 
@@ -115,13 +115,17 @@ record State(Scope scope, String cluster, long index, String owner, Map<Long, Lo
                     + ", but the v2 endpoints belong to " + now.clusterId() + ". Check --endpoints");
         }
         if (now.revision() < index) {
-            throw new MigrationException("v2 is at index " + now.revision() + ", but had already reached " + index + ". It was restored from a backup, and v3 has newer data. " + howToStartOver());
+            throw new MigrationException("v2 is at index " + now.revision() + ", but had already"
+                    + " reached " + index + ". It was restored from a backup, and v3 has"
+                    + " newer data. " + howToStartOver());
         }
     }
 
     MigrationException changedByAnother() {
         return new MigrationException("another program has changed keys under " + scope.prefix()
-                + " in v3, so the copy stopped rather than overwrite them. If your applications already use v3, you no longer need the copy. Run --verify to list the differences. "
+                + " in v3, so the copy stopped rather than overwrite them."
+                + " If your applications already use v3, you no longer need the copy."
+                + " Run --verify to list the differences. "
                 + howToStartOver());
     }
 
@@ -130,6 +134,8 @@ record State(Scope scope, String cluster, long index, String owner, Map<Long, Lo
             return "--delete-source has already run, so v3 may have the only copy of some keys. Do not start over";
         }
         return "If v2 has the correct data, delete the v3 key " + StateStore.stateKey(scope)
-                + ". Also delete all v3 keys under " + scope.prefix() + " if only the copy has used that prefix. Otherwise, delete just the keys that were deleted from v2, or they will remain in v3. Then restart the copy with --overwrite";
+                + ". Also delete all v3 keys under " + scope.prefix() + " if only the copy has used that"
+                + " prefix. Otherwise, delete just the keys that were deleted from v2, or they will remain in"
+                + " v3. Then restart the copy with --overwrite";
     }
 }

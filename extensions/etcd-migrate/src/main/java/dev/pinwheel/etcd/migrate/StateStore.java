@@ -77,7 +77,8 @@ record StateStore(Kv kv, Scope scope, Retry retry) {
     }
 
     MigrationException noSuchCopy() {
-        return new MigrationException("no such migration: the v3 key " + stateKey(scope) + " does not exist. Check --from, --to-prefix and --to-endpoints, or run the copy first");
+        return new MigrationException("no such migration: the v3 key " + stateKey(scope) + " does not exist."
+                + " Check --from, --to-prefix and --to-endpoints, or run the copy first");
     }
 
     /** Changes the state. No transaction that was sent before can take effect afterwards. */

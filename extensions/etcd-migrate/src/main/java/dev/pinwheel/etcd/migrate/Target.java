@@ -149,7 +149,8 @@ final class Target {
             if (writes.size() == 1) {
                 throw new MigrationException(
                         "the value of " + writes.get(0).key().utf8()
-                                + " is too large for v3. Raise --max-request-bytes on the v3 members or shorten the value, then restart the copy",
+                                + " is too large for v3. Raise --max-request-bytes on the v3 members or"
+                                + " shorten the value, then restart the copy",
                         refused);
             }
             commitOrSplit(writes.subList(0, writes.size() / 2));

@@ -63,7 +63,8 @@ class ProtectionTest extends WithCluster {
         kv.put("/app/a", "new");
 
         assertRefused(
-                () -> follow(plan), STATE + ". Also delete all v3 keys under /app/ if only the copy has used that prefix");
+                () -> follow(plan),
+                STATE + ". Also delete all v3 keys under /app/ if only the copy has used" + " that prefix");
         kv.delete(STATE);
         kv.delete(Delete.prefix("/app/"));
         follow(plan.overwrite());

@@ -40,7 +40,8 @@ class ReleasedCommandTest extends WithCluster {
         String help = run("--help").output();
         for (String option : released("option ")) {
             // With a second --help or --endpoints, the command must still know the option.
-            String twice = "option " + option.replace(" VALUE", "") + " was specified more than once\nRun with --help to list the options.\n";
+            String twice = "option " + option.replace(" VALUE", "") + " was specified more than once\nRun"
+                    + " with --help to list the options.\n";
             assertThat(run(("--help " + option).split(" ", -1)).output()).isIn(help, twice);
             assertThat(run("--help", option.replace(' ', '=')).output()).isIn(help, twice);
             // The script refuses an option that the help does not list.

@@ -65,7 +65,10 @@ class EncryptionTest extends ApplicationFixture {
     void cipherWithoutKey_failsTheStartOnRequest(CapturedOutput output) {
         etcd.kv().put("app/a", cipher("1"));
         assertStartFails(
-                output, List.of("Failed to decrypt these properties: a", "encrypt.key"), IMPORT, "encrypt.fail-on-error=true");
+                output,
+                List.of("Failed to decrypt these" + " properties: a", "encrypt.key"),
+                IMPORT,
+                "encrypt.fail-on-error=true");
     }
 
     @Test

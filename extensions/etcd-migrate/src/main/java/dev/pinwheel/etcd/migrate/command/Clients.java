@@ -95,13 +95,13 @@ final class Clients {
         if (arguments.has(side + "user") || arguments.has(option)) {
             String user = arguments.get(side + "user");
             Arguments.require(
-                    !user.contains(":"),
-                    side + "user must not contain a colon. Pass the password with " + option);
+                    !user.contains(":"), side + "user must not contain a colon. Pass the password with " + option);
             try {
                 builder.credentials(user, firstLineOf(file(option)));
             } catch (IOException | InvalidPathException e) {
                 throw new IllegalArgumentException(
-                        "cannot read the file passed to " + option + ". It must be a text file whose first line is the password",
+                        "cannot read the file passed to " + option + ". It must be a text file whose first"
+                                + " line is the password",
                         e);
             }
         }
@@ -134,7 +134,8 @@ final class Clients {
     private Duration timeout() {
         String seconds = arguments.has("--timeout") ? arguments.get("--timeout") : "30";
         Arguments.require(
-                seconds.matches("[1-9][0-9]{0,3}"), "--timeout must be a number of seconds from 1 to 9999: \"" + seconds + "\"");
+                seconds.matches("[1-9][0-9]{0,3}"),
+                "--timeout must be a number of seconds from 1 to" + " 9999: \"" + seconds + "\"");
         return Duration.ofSeconds(Long.parseLong(seconds));
     }
 }

@@ -149,9 +149,11 @@ public final class MigrateCommand {
         if (failure instanceof RefusedException refused) {
             return switch (refused.reason()) {
                 case WRONG_PASSWORD, PERMISSION_DENIED ->
-                    "\nCheck --to-user and --to-password-file. The user needs read and write access to the target prefix and pinwheel/migrate-v2/.";
+                    "\nCheck --to-user and --to-password-file. The user needs read and write access to the"
+                            + " target prefix and pinwheel/migrate-v2/.";
                 case OUT_OF_SPACE ->
-                    "\nv3 is full. Compact and defragment it, or raise --quota-backend-bytes. Then run etcdctl alarm disarm and rerun this step.";
+                    "\nv3 is full. Compact and defragment it, or raise --quota-backend-bytes."
+                            + " Then run etcdctl alarm disarm and rerun this step.";
                 default -> "";
             };
         }

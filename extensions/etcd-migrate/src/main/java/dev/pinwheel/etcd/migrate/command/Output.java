@@ -122,7 +122,8 @@ final class Output {
                         .writeBooleanProperty("hasKeysWithTtl", result.hasKeysWithTtl()),
                 Names.forUrl("left", "left in v2", result.left()));
         if (!isJson) {
-            out.println("note: this check cannot detect hidden keys in / (_name) that have no TTL, and etcd 3.6 cannot read them");
+            out.println("note: this check cannot detect hidden keys in / (_name) that have no TTL, and etcd"
+                    + " 3.6 cannot read them");
         }
     }
 

@@ -68,6 +68,7 @@ record UpgradeCheck(List<String> left, boolean hasKeysWithTtl) {
 
     private static IllegalStateException cannotTell(String reason) {
         return new IllegalStateException("cannot tell whether hidden keys have a TTL: " + reason
-                + ". Point --endpoints at a single etcd 3.5 member, or check manually (see \"Hidden keys in the root\" in docs/migration/v2-to-v3.md)");
+                + ". Point --endpoints at a single etcd 3.5 member, or check manually (see \"Hidden keys in"
+                + " the root\" in docs/migration/v2-to-v3.md)");
     }
 }

@@ -90,7 +90,8 @@ final class BlockSequence implements Sequence {
             throw new RefusedException(
                     RefusedException.Reason.ALREADY_EXISTS,
                     "the key for " + this + " must have no lease and must contain a number from 1 to "
-                            + (Long.MAX_VALUE - blockSize) + ". Use a different name, or set the key to the next unused number");
+                            + (Long.MAX_VALUE - blockSize) + ". Use a different name, or set the key to the"
+                            + " next unused number");
         }
         return free;
     }

@@ -42,7 +42,8 @@ public class MetricsConfiguration {
                         Gauge.builder(
                                         "etcd.config.state",
                                         () -> status.report().orElseThrow().state() == state ? 1 : 0)
-                                .description("1 for the current state of the imported configuration, 0 for all other states")
+                                .description("1 for the current state of the imported configuration, 0 for"
+                                        + " all other states")
                                 .tag("state", state.name().toLowerCase(Locale.ROOT))
                                 .register(meters);
                     }

@@ -12,7 +12,8 @@ final class EmbeddedConnectionDetails implements EtcdConnectionDetails, AutoClos
 
     EmbeddedConnectionDetails() {
         LogFactory.getLog(getClass())
-                .info("embedded etcd is listening on " + endpoints().get(0) + ". Its data will be lost when the application stops");
+                .info("embedded etcd is listening on " + endpoints().get(0) + ". Its data will be lost when"
+                        + " the application stops");
     }
 
     @Override

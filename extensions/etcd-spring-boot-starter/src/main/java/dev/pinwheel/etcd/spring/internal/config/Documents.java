@@ -64,7 +64,8 @@ final class Documents {
     static List<Map<String, Object>> parse(KeyOrigin origin, String text) {
         if (text.length() > MAX_CHARACTERS) {
             throw new SetupException(
-                    "The document in " + origin + " is longer than " + MAX_CHARACTERS + " characters.", "Split it across several keys.");
+                    "The document in " + origin + " is longer than " + MAX_CHARACTERS + " characters.",
+                    "Split it across several keys.");
         }
         try {
             Set<String> assigned = isProperties(origin.key())
@@ -77,7 +78,8 @@ final class Documents {
             List<PropertySource<?>> documents = load(origin, text);
             if (documents.size() > MAX_DOCUMENTS) {
                 throw new SetupException(
-                        "The file in " + origin + " has more than " + MAX_DOCUMENTS + " documents.", "Merge some of them.");
+                        "The file in " + origin + " has more than " + MAX_DOCUMENTS + " documents.",
+                        "Merge some of them.");
             }
             return documents.stream()
                     .map(document -> properties((EnumerablePropertySource<?>) document, origin.key(), assigned))
@@ -95,7 +97,8 @@ final class Documents {
                     "The document in " + origin + " is invalid" + place + ".",
                     isProperties(origin.key())
                             ? "Check that every backslash in a value is escaped with a second backslash."
-                            : "Check for tabs, unclosed quotes, duplicate keys, and entries not in the form \"name: value\"."
+                            : "Check for tabs, unclosed quotes, duplicate keys, and entries not in the form"
+                                    + " \"name: value\"."
                                     + (isOneWord(text) ? " " + singlePropertyHint(origin) + "." : ""));
         }
     }

@@ -70,7 +70,8 @@ record ImportedKeys(String name, boolean isOptional, List<Part> parts, List<Stri
         if (path.isEmpty() || path.startsWith("//") || path.contains("://") || path.contains(";")) {
             throw new SetupException(
                     "spring.config.import must specify a single key prefix or file after \"etcd:\".",
-                    "Use a location such as etcd:config/shop/, and separate multiple imports with commas. Server addresses belong in pinwheel.etcd.endpoints.");
+                    "Use a location such as etcd:config/shop/, and separate multiple imports with commas."
+                            + " Server addresses belong in pinwheel.etcd.endpoints.");
         }
         if (path.contains("${")) {
             throw new SetupException(

@@ -17,7 +17,8 @@ import org.springframework.core.env.PropertySources;
 /** All of an application's imports, and the client properties used to read them. */
 public final class Imports {
     static final String RIGHTS =
-            "The user needs permission to read each imported prefix and each active profile's prefix (PREFIX,PROFILE/).";
+            "The user needs permission to read each imported prefix and each active profile's prefix"
+                    + " (PREFIX,PROFILE/).";
 
     private final EtcdProperties properties;
     private final List<ImportedKeys> imports;
@@ -64,7 +65,8 @@ public final class Imports {
         List<Part> unread =
                 keys.denied(snapshot).filter(part -> !snapshot.hasRead(part)).toList();
         if (!unread.isEmpty()) {
-            throw new SetupException(etcd + " denied the user permission to read " + list(unread.stream()) + ".", RIGHTS);
+            throw new SetupException(
+                    etcd + " denied the user permission" + " to read " + list(unread.stream()) + ".", RIGHTS);
         }
         if (!keys.hasKeys(snapshot)) {
             throw new SetupException(

@@ -67,7 +67,8 @@ final class Registrar implements SmartLifecycle, ApplicationListener<Availabilit
     public void start() {
         Optional<Instance> instance = local.find();
         if (instance.isEmpty()) {
-            LOG.info("not registering in etcd, because this application has no web server. To register another kind of server, set " + DiscoveryProperties.PREFIX + ".port");
+            LOG.info("not registering in etcd, because this application has no web server."
+                    + " To register another kind of server, set " + DiscoveryProperties.PREFIX + ".port");
         } else if (worker == null) {
             Worker started = new Worker(instance.get());
             worker = started;
@@ -160,7 +161,8 @@ final class Registrar implements SmartLifecycle, ApplicationListener<Availabilit
                                 entry.modRevision() <= registration.position().revision())
                         .ifPresent(entry -> registration.update(entry.valueBytes()));
             } catch (EtcdException e) {
-                LOG.info("other services may still discover " + key + " for a while after it deregisters: " + e.getMessage());
+                LOG.info("other services may still discover " + key + " for a while after it" + " deregisters: "
+                        + e.getMessage());
             }
         }
 
