@@ -95,7 +95,10 @@ final class ExampleExchange implements SerialExchange.Stack, HttpResponse.BodySu
         deliver();
     }
 
-    /** If a read is pending, delivers the next queued chunk or the end of the body. If the queue is empty, requests more data from HttpClient. */
+    /**
+     * If a read is pending, delivers the next queued chunk or the end of the body. If the queue is empty, requests more
+     * data from HttpClient.
+     */
     private void deliver() {
         while (wanted.compareAndSet(true, false)) {
             Object first = arrived.poll();
@@ -134,7 +137,9 @@ final class ExampleExchange implements SerialExchange.Stack, HttpResponse.BodySu
         client.executor().orElseThrow().execute(() -> cancel(reason));
     }
 
-    /** Cancels the request and fails the exchange directly, because HttpClient may signal nothing after a cancellation. */
+    /**
+     * Cancels the request and fails the exchange directly, because HttpClient may signal nothing after a cancellation.
+     */
     private void cancel(TransportException reason) {
         Flow.Subscription subscription = body;
         CompletableFuture<?> future = response;

@@ -26,8 +26,8 @@ final class ExampleTransport implements Transport {
     }
 
     /**
-     * Aborts the open exchanges. Idle connections stay open until the HttpClient is garbage collected, because it has no close method before Java
-     * 21.
+     * Aborts the open exchanges. Idle connections stay open until the HttpClient is garbage collected, because it has
+     * no close method before Java 21.
      */
     @Override
     public void close() {

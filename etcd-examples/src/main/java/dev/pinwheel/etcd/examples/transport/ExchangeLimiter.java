@@ -7,7 +7,8 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the number of concurrent exchanges per origin, because java.net.http has no such limit. Queued exchanges start in FIFO order, outside the lock. Thread-safe.
+ * Limits the number of concurrent exchanges per origin, because java.net.http has no such limit. Queued exchanges start
+ * in FIFO order, outside the lock. Thread-safe.
  */
 final class ExchangeLimiter {
     private final int limit;

@@ -25,7 +25,10 @@ final class NativeRequest {
         return builder.build();
     }
 
-    /** Runs {@code sending} just before the request is sent. This works because HttpClient calls {@code contentLength()} once it has a connection and is about to write the request headers (T5.3). */
+    /**
+     * Runs {@code sending} just before the request is sent. This works because HttpClient calls {@code contentLength()}
+     * once it has a connection and is about to write the request headers (T5.3).
+     */
     private record Marked(BodyPublisher body, Runnable sending) implements BodyPublisher {
         @Override
         public long contentLength() {
