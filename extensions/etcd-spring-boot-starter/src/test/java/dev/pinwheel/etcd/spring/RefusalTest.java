@@ -192,10 +192,10 @@ class RefusalTest extends ApplicationFixture {
 
         String pasted = "tls.key=-----BEGIN KEY-----\n%1$s\n%1$s2==\n%1$s3 and more\n".formatted(SECRET);
         assertThat(logOf(output, () -> etcd.kv().put("app/tls.properties", pasted)))
-                .contains("tls.key and 3 without");
+                .contains("tls.key and 3 not shown");
         assertThat(logOf(output, () -> etcd.kv().put("app/tls.yaml", "password: {" + SECRET + "}")))
                 .contains(": 1 without");
-        assertThat(logOf(output, () -> etcd.kv().delete("app/tls.properties"))).contains("tls.key and 3 without");
+        assertThat(logOf(output, () -> etcd.kv().delete("app/tls.properties"))).contains("tls.key and 3 not shown");
     }
 
     @Test

@@ -64,7 +64,7 @@ final class Documents {
     static List<Map<String, Object>> parse(KeyOrigin origin, String text) {
         if (text.length() > MAX_CHARACTERS) {
             throw new SetupException(
-                    "The document in " + origin + " is longer than " + MAX_CHARACTERS + " characters.",
+                    "The document in " + origin + " has more than " + MAX_CHARACTERS + " characters.",
                     "Split it across several keys.");
         }
         try {
