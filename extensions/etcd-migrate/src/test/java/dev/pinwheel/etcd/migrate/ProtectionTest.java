@@ -64,7 +64,7 @@ class ProtectionTest extends WithCluster {
 
         assertRefused(
                 () -> follow(plan),
-                STATE + ". Also delete all v3 keys under /app/ if only the copy has used that prefix");
+                STATE + ". Also delete all v3 keys under /app/ if only the copy has used" + " that prefix");
         kv.delete(STATE);
         kv.delete(Delete.prefix("/app/"));
         follow(plan.overwrite());

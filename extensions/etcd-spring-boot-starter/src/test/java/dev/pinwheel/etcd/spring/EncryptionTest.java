@@ -66,7 +66,7 @@ class EncryptionTest extends ApplicationFixture {
         etcd.kv().put("app/a", cipher("1"));
         assertStartFails(
                 output,
-                List.of("Failed to decrypt these properties: a", "encrypt.key"),
+                List.of("Failed to decrypt these" + " properties: a", "encrypt.key"),
                 IMPORT,
                 "encrypt.fail-on-error=true");
     }

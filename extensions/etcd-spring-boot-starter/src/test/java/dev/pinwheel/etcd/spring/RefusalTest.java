@@ -192,10 +192,10 @@ class RefusalTest extends ApplicationFixture {
 
         String pasted = "tls.key=-----BEGIN KEY-----\n%1$s\n%1$s2==\n%1$s3 and more\n".formatted(SECRET);
         assertThat(logOf(output, () -> etcd.kv().put("app/tls.properties", pasted)))
-                .contains("tls.key and 3 without");
+                .contains("tls.key and 3 not shown");
         assertThat(logOf(output, () -> etcd.kv().put("app/tls.yaml", "password: {" + SECRET + "}")))
                 .contains(": 1 without");
-        assertThat(logOf(output, () -> etcd.kv().delete("app/tls.properties"))).contains("tls.key and 3 without");
+        assertThat(logOf(output, () -> etcd.kv().delete("app/tls.properties"))).contains("tls.key and 3 not shown");
     }
 
     @Test
@@ -281,7 +281,7 @@ class RefusalTest extends ApplicationFixture {
         assertThat(context.getBean(Shop.class).getColor()).isEqualTo("blue");
         assertThat(LogFactory.getLog("added").isTraceEnabled()).isTrue();
         assertThat(log)
-                .contains("cannot roll back", "the application restarts: logging.level.added")
+                .contains("cannot roll back", "the application restarts:" + " logging.level.added")
                 .doesNotContain("shop.color");
         assertThat(log.contains("shop.limit"))
                 .isEqualTo(context.getBean(Shop.class).getLimit() == 5);
