@@ -133,7 +133,7 @@ class ProtectionTest extends WithCluster {
         "cluster=\\w+, cluster=abc, Check --endpoints",
         "index=\\d+, index=9999, restored from a backup",
         "from=/app, from=/other, contains a copy of /other",
-        "format=1, format=2, later version",
+        "format=1, format=2, newer version",
         "index=, x=, index is missing"
     })
     void stateThatDoesNotFit_stopsEveryStep(String pattern, String replacement, String reason) {

@@ -194,7 +194,7 @@ class RefusalTest extends ApplicationFixture {
         assertThat(logOf(output, () -> etcd.kv().put("app/tls.properties", pasted)))
                 .contains("tls.key and 3 not shown");
         assertThat(logOf(output, () -> etcd.kv().put("app/tls.yaml", "password: {" + SECRET + "}")))
-                .contains(": 1 without");
+                .contains(": 1 not shown");
         assertThat(logOf(output, () -> etcd.kv().delete("app/tls.properties"))).contains("tls.key and 3 not shown");
     }
 
