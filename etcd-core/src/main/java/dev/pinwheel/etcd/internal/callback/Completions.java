@@ -40,8 +40,9 @@ public final class Completions implements Executor {
     }
 
     /**
-     * Returns the running callback that started or awaits this operation, if any. The one that started it counts as a
-     * waiter because it may block in a way that the future cannot detect, such as on a latch.
+     * Returns the running callback that awaits this operation or started it, either directly or through a chain of
+     * dependent stages. Returns null if there is none. The one that started it counts as a waiter because it may block
+     * in a way that the future cannot detect, such as on a latch.
      */
     @Nullable
     Task waiter() {

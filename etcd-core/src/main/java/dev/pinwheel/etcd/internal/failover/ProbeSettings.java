@@ -7,7 +7,8 @@ import java.time.Duration;
  *
  * @param livenessAfter how long to wait for a response before sending a liveness probe; zero disables liveness probes,
  *     including for streams and long polls
- * @param quorumInterval the time between quorum probes of an endpoint; zero disables quorum probes
+ * @param quorumInterval the time between periodic quorum probes of an endpoint; zero disables them, although a waiting
+ *     v3 call still triggers quorum probes
  */
 public record ProbeSettings(Duration livenessAfter, Duration quorumInterval) {
     private static final Duration DEFAULT_INTERVAL = Duration.ofSeconds(2);

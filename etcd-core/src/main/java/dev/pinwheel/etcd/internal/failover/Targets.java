@@ -77,7 +77,10 @@ public final class Targets {
         return addressOf(target).map(address -> ADDRESS_PREFIX + address + ": ").orElse("");
     }
 
-    /** Returns whether a failure description starts with an {@link #addressPrefix}. */
+    /**
+     * Returns whether a failure description starts with an {@link #addressPrefix}. This only checks for "at ", so no
+     * other description may start with that word.
+     */
     public static boolean hasAddressPrefix(String description) {
         return description.startsWith(ADDRESS_PREFIX);
     }

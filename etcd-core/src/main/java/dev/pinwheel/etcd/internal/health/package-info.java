@@ -17,7 +17,7 @@
  * {@link Waiters} to move. The decisions and their timing are in
  * {@link dev.pinwheel.etcd.internal.failover.FailoverPolicy}; this package carries them out.
  *
- * <h2>Cluster identity (C10)</h2>
+ * <h2>Cluster identity (C10, v3 only)</h2>
  *
  * <p>An address can lead to the wrong cluster, for example after a member restarts without its data. With three or more
  * servers, {@link FirstProbes} asks each target for its cluster ID before the first call, and {@link Votes} picks the

@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.internal.runtime;
 
-/** Creates and recognises the exception for using a closed client, a plain {@link IllegalStateException}. */
+/** Creates and recognizes the exception for using a closed client, a plain {@link IllegalStateException}. */
 public final class ClientClosed {
     private static final String MESSAGE = "the client is closed";
 

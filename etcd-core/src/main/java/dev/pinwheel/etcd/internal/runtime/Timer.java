@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * cancelled.
  */
 public final class Timer implements AutoCloseable {
-    /** The longest delay: half the range of a long, which leaves room to add a clock reading. */
+    /** The longest delay: half the range of a long, so that adding a clock reading does not overflow. */
     private static final long MAX_NANOS = Long.MAX_VALUE / 2;
 
     /** After this many new tasks the thread wakes anyway, so that cancelled ones do not pile up. */
@@ -172,7 +172,7 @@ public final class Timer implements AutoCloseable {
         return false;
     }
 
-    /** Converts a duration to nanoseconds, capped at half the range of a long to leave room for a clock reading. */
+    /** Converts a duration to nanoseconds, capped at {@code MAX_NANOS} to avoid overflow. */
     public static long nanos(Duration time) {
         return time.compareTo(Duration.ofNanos(MAX_NANOS)) < 0 ? time.toNanos() : MAX_NANOS;
     }
