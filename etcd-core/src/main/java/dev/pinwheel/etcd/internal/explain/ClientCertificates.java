@@ -63,8 +63,8 @@ public final class ClientCertificates {
     }
 
     /**
-     * Returns whether the client may have presented a certificate. Always true for a custom TLS context, which we
-     * cannot inspect.
+     * Returns whether the client may have presented a certificate. Always true for a custom TLS context or the platform
+     * default, which we cannot inspect.
      */
     public boolean mayBeShown() {
         return requests.isEmpty() || shown.flatMap(certificate -> certificate).isPresent();

@@ -110,7 +110,7 @@ public final class SourceSteps {
         }
     }
 
-    /** Runs a step after a delay, if {@code work} is still current. Cancels any step that was scheduled earlier. */
+    /** Runs a step after a delay, if {@code work} is still current. Cancels the timer of the previous delayed step. */
     public void after(Timer timer, Duration delay, Object work, Runnable step) {
         timeout.cancel();
         timeout = timer.after(delay, () -> addIfCurrent(work, step));

@@ -59,7 +59,7 @@ record UsersOperations(JsonApi api) {
     }
 
     /**
-     * Fails with an etcd-style "already exists" error if the user exists. Otherwise adding the user again would change
+     * Fails with an etcd-style "already exists" error if the user exists, because adding the user again would change
      * the password.
      */
     private ApiCall<Boolean> requireMissing(String name) {

@@ -40,8 +40,8 @@ record Scope(String key, boolean isRecursive) {
     }
 
     /**
-     * Returns whether this change replaced the watched key, and that key was a file last written before {@code index}.
-     * If so, nothing visible happened between {@code index} and this change.
+     * Returns whether this change modified or removed the watched key, and that key was a file last written before
+     * {@code index}. If so, nothing visible happened between {@code index} and this change.
      */
     boolean wasUntouchedSince(long index, Node node, Optional<Node> prevNode) {
         return node.key().equals(key)

@@ -29,9 +29,9 @@
  *       asks at the same {@code w} on another connection or, if HTTP/2 shares connections, at another endpoint. If that
  *       one is silent, too, [w, S] counts as empty for the lower {@code S} of both. The watch can only lose an event if
  *       both connections delay it until their polls have been closed.
- *   <li><i>Error 401</i> says that the member no longer has all changes since {@code w}. If a quorum read finds a file
- *       with a modifiedIndex below {@code w}, nothing visible has happened. Otherwise there is a gap up to the index of
- *       the read.
+ *   <li><i>Error 401</i> says that the member no longer has all changes at or after {@code w}. If a quorum read finds a
+ *       file with a modifiedIndex below {@code w}, nothing visible has happened. Otherwise there is a gap up to the
+ *       index of the read.
  * </ul>
  *
  * <p>Silence from a lagging follower ({@code S < w - 1}) proves nothing. A quorum read distinguishes that follower from

@@ -49,7 +49,7 @@ interface KeyHost {
 
     /**
      * Leaves the lease to expire instead of revoking it. Called when the first write failed but may have overwritten an
-     * existing key, which a revocation would delete.
+     * existing key, which a revocation would delete. Does nothing for a session, whose lease outlives the key.
      */
     default void letExpire(ManagedLease lease) {}
 

@@ -40,7 +40,8 @@ final class ManagedSession {
     private final LeaseServices services;
     private final Calls calls;
     private final Namespace namespace;
-    // No namespace is applied here, because fences (marker keys) live outside it. requestsFor() adds it to other keys.
+    // Fences (marker keys) live outside the session's namespace, so these operations do not apply it.
+    // requestsFor() adds the namespace to all other keys.
     private final KvOperations operations = KvOperations.of("");
     private final Mailbox mailbox = new Mailbox(this::onInternalError);
     private final Set<KeyClaim> claims = new OrderedSet<>();

@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Looks up the entry that {@link RestoreDetector} remembers in etcd's history, to detect a restored cluster. At most
- * one read is in flight, and watches keep delivering events while it runs. Thread-safe.
+ * Detects a restored cluster by checking whether etcd's history still contains the entry that {@link RestoreDetector}
+ * remembers. At most one read is in flight, and watches keep delivering events while it runs. Thread-safe.
  */
 final class HistoryCheck {
     private final RestoreDetector restoreDetector;
@@ -44,7 +44,7 @@ final class HistoryCheck {
     private void compare(Sample sample, Get.Result found) {
         if (found.first().equals(Optional.of(sample.entry()))) {
             restoreDetector.accept(sample);
-        } else if (found.header().revision() >= sample.revision()) { // A lower revision may only mean lag.
+        } else if (found.header().revision() >= sample.revision()) { // Otherwise the member may be lagging.
             restoreDetector.onMissing(sample, found.position());
         }
     }
