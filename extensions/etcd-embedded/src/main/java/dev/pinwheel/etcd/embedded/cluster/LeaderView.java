@@ -37,7 +37,7 @@ final class LeaderView {
         return reportedLeader;
     }
 
-    /** Adopts {@code newTerm} and forgets the old leader if the term is newer. Returns whether it was. */
+    /** If {@code newTerm} is newer than the current term, adopts it, forgets the old leader and returns true. */
     boolean observeTerm(long newTerm) {
         boolean isNew = newTerm > term;
         if (isNew) {

@@ -12,7 +12,7 @@ import java.util.List;
 public final class StoreControl {
     /**
      * A key that is written and deleted to advance the revision before compacting. Compaction keeps the revision that
-     * it compacts to, so the test's last write would otherwise survive.
+     * it compacts to, so the test's last write would otherwise still reach the watches.
      */
     private static final Bytes FILLER = Bytes.utf8("embedded-etcd/lost-history");
 

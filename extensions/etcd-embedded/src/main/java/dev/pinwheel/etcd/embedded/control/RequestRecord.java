@@ -57,7 +57,7 @@ public final class RequestRecord {
         appliedIndex = OptionalLong.of(Math.max(index, appliedIndex.orElse(index)));
     }
 
-    /** Records that the request changed users, roles or members. */
+    /** Records that the request changed users, roles, members or alarms. */
     public synchronized void applied() {
         effect = Effect.APPLIED;
     }

@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.embedded.journal;
 
 /** The effect of a request on the cluster, whatever the response was. */
 public enum Effect {
-    /** The request changed keys, users, roles or members. */
+    /** The request changed keys, users, roles, members or alarms. */
     APPLIED,
     /** etcd rejected the request, for example because a comparison failed. */
     REFUSED,

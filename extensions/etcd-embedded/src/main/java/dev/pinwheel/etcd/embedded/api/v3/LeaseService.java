@@ -75,7 +75,10 @@ final class LeaseService {
         });
     }
 
-    /** Requires an authenticated caller since etcd 3.5. Older versions only check permissions on the lease's keys. */
+    /**
+     * In etcd 3.5 and later, requires an authenticated caller. Older versions only check permissions on the lease's
+     * keys.
+     */
     private void requireIdentity(Call call) {
         if (member.isAtLeast(EtcdVersion.V3_5)) {
             call.access().requireIdentity();

@@ -46,7 +46,7 @@ final class Watchers {
     }
 
     /**
-     * Returns one delivery for each watcher that matches an event, and removes the one-shot watchers among them.
+     * Returns the deliveries for the watchers that match an event, and removes the one-shot watchers among them.
      *
      * <p>Like etcd, notifies the watchers of removed nodes first, then those along the path from the root. As a result,
      * a streaming watch on a removed directory receives the event twice.

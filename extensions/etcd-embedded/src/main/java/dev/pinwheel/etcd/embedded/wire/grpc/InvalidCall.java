@@ -15,7 +15,8 @@ import java.util.regex.Pattern;
 /**
  * etcd's response to a request that is not a valid gRPC call.
  *
- * @param httpStatus the HTTP status, or 0 to reset the stream (over TLS, 0 sends a 400 instead)
+ * @param httpStatus the HTTP status, or 0 to reset the stream. Over TLS, 0 sends a 400 instead. In cleartext, etcd 3.4
+ *     always resets the stream
  */
 record InvalidCall(int httpStatus, GrpcStatus status) {
     private static final Pattern GRPC = Pattern.compile("application/grpc([+;].*)?");

@@ -248,8 +248,8 @@ final class Connection implements ServerConnection, Selectable {
         }
     }
 
-    // Lets kill() reset the connection explicitly. The kernel would send RST for unread bytes on its own, but the JDK
-    // sends FIN first when it closes a socket that is registered with a selector.
+    // kill() checks for unread bytes so that it can send RST explicitly. The kernel would do that on its own, but the
+    // JDK sends FIN first when it closes a socket that is registered with a selector.
     private boolean hasUnreadBytes() {
         try {
             return state != State.CLOSED && channel.read(loop.scratch()) > 0;

@@ -198,7 +198,7 @@ final class Http2Session implements Session {
             throw new Http2Exception(ErrorCode.FLOW_CONTROL_ERROR, "more data than the connection's window allows");
         }
         if (found.isEmpty()) {
-            // The client sent this before it learned that the stream had ended.
+            // The stream ended while this frame was in flight. Discard it, but replenish the connection's window.
             release(window, Frame.CONNECTION, size);
             return;
         }

@@ -59,8 +59,8 @@ public final class ServerExchange {
      * Runs a task on the server's thread if the client disconnects before the response is complete, immediately if it
      * already has. The task must not block.
      *
-     * <p>A half-close by the client is also treated as a disconnect. It ends a streaming response, but a non-streaming
-     * response can still reach the client.
+     * <p>In HTTP/1, a half-close by the client is also treated as a disconnect. It ends a streaming response, but a
+     * non-streaming response can still reach the client.
      */
     public void onClientGone(Runnable task) {
         connection.loop().run(() -> {
