@@ -70,7 +70,7 @@ public final class UnclosedResources {
      * Begins to track a resource, which the calling thread has opened.
      *
      * @param handle what the application refers to
-     * @param what names the resource in messages, such as "the watch of config/"
+     * @param what names the resource in messages, such as {@code the watch on prefix "config/"}
      * @param close closes the resource, on the executor for callbacks. Must not refer to the handle
      */
     public Tracking track(Object handle, String what, Runnable close) {
