@@ -281,7 +281,7 @@ class RefusalTest extends ApplicationFixture {
         assertThat(context.getBean(Shop.class).getColor()).isEqualTo("blue");
         assertThat(LogFactory.getLog("added").isTraceEnabled()).isTrue();
         assertThat(log)
-                .contains("cannot roll back", "the application restarts:" + " logging.level.added")
+                .containsPattern("cannot roll back .* restarts: logging\\.level\\.added")
                 .doesNotContain("shop.color");
         assertThat(log.contains("shop.limit"))
                 .isEqualTo(context.getBean(Shop.class).getLimit() == 5);

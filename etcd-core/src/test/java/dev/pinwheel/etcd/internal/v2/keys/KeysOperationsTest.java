@@ -65,7 +65,7 @@ class KeysOperationsTest {
         assertThatThrownBy(() -> KeySpace.ALL.pathOf(key))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("\"" + key + "\"")
-                .hasMessageContaining("must not contain the segment");
+                .hasMessageContaining("must not contain the segment \"" + (key.contains("..") ? ".." : ".") + "\"");
     }
 
     @Test // E6
