@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.once;
 
+import dev.pinwheel.etcd.GapReason;
 import dev.pinwheel.etcd.RefusedException.Reason;
 import dev.pinwheel.etcd.WatchGapException;
 import dev.pinwheel.etcd.internal.engine.Calls;
@@ -57,7 +58,7 @@ final class GuardHistory implements Source.Listener<WatchEvent> {
     private void ifInHistory(Consumer<KeyValue> then) {
         get(
                 Get.key(guard).atRevision(revision),
-                found -> known(found).ifPresentOrElse(then, () -> end(Plain.RESTORED)));
+                found -> known(found).ifPresentOrElse(then, this::endAsRestoredOrCopied));
     }
 
     private void checkLater() {
@@ -71,7 +72,7 @@ final class GuardHistory implements Source.Listener<WatchEvent> {
             long now = found.header().revision();
             Optional<KeyValue> back = known(found);
             if (now < revision) {
-                end(Plain.RESTORED);
+                endAsRestoredOrCopied();
             } else if (back.isPresent()) {
                 end(new Found(now, revision, GuardMark.of(back.get().valueBytes())));
             } else {
@@ -113,6 +114,16 @@ final class GuardHistory implements Source.Listener<WatchEvent> {
         checkLater();
     }
 
+    /**
+     * Ends the search in a cluster that lacks the guard's history. The write is treated as not applied there, unless a
+     * tool copied the guard, and so may also have copied the write (K7.4).
+     */
+    private void endAsRestoredOrCopied() {
+        Consumer<Get.Result> decide =
+                found -> end(found.first().filter(OnceRequests::isCopy).isPresent() ? Plain.COPIED : Plain.RESTORED);
+        Futures.guard(() -> get(Get.key(guard), decide), answer::completeExceptionally);
+    }
+
     private void end(GuardObservation found) {
         answer.complete(RequestResult.of(found));
     }
@@ -127,29 +138,31 @@ final class GuardHistory implements Source.Listener<WatchEvent> {
         } else {
             // The unexpected version comes from a delayed copy of an earlier write, which can be applied only after a
             // restore.
-            end(Plain.RESTORED);
+            endAsRestoredOrCopied();
         }
     }
 
     @Override
     public void ended(Supplier<RuntimeException> reason) {
         if (reason.get() instanceof WatchGapException gap) {
-            end(afterGap(gap));
+            onGap(gap);
         } else {
             end(Plain.UNANSWERED);
         }
     }
 
     /**
-     * Returns what a gap in the guard's watch says about the write. A restore causes a gap even if the backup contains
-     * the write. So if the restored cluster has reached the guard's revision, the result is {@code UNANSWERED}, which
-     * makes the write search the history again.
+     * Handles a gap in the guard's watch. A restore causes a gap, and may change the cluster ID, even if the backup
+     * contains the write. If the cluster has reached the guard's revision, the result is therefore {@code UNANSWERED},
+     * which makes the write search the history again.
      */
-    private Plain afterGap(WatchGapException gap) {
-        return switch (gap.reason()) {
-            case HISTORY_CLEARED -> Plain.COMPACTED;
-            case OTHER_CLUSTER -> Plain.RESTORED;
-            case WENT_BACK -> gap.position().revision() < revision ? Plain.RESTORED : Plain.UNANSWERED;
-        };
+    private void onGap(WatchGapException gap) {
+        if (gap.reason() == GapReason.HISTORY_CLEARED) {
+            end(Plain.COMPACTED);
+        } else if (gap.position().revision() < revision) {
+            endAsRestoredOrCopied();
+        } else {
+            end(Plain.UNANSWERED);
+        }
     }
 }
