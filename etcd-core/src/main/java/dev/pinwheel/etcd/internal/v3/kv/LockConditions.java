@@ -50,7 +50,7 @@ public final class LockConditions {
         return locks.isEmpty();
     }
 
-    /** Returns the conditions. They use full keys, so no namespace must be added. */
+    /** Returns the conditions. Their keys already include the namespace, so do not add it again. */
     public Condition[] conditions() {
         return locks.stream().flatMap(Held::conditions).toArray(Condition[]::new);
     }

@@ -26,7 +26,7 @@ sealed interface GuardObservation {
         OUT_OF_SPACE,
         /** No member has responded, so the request may have been applied, or may still be. */
         UNANSWERED,
-        /** The guard is not in the history: the cluster was restored from a backup. */
+        /** The guard is not in the history: the cluster was restored from a backup, or replaced. */
         RESTORED,
         /**
          * A tool has copied the guard from another cluster, so its revision does not show whether the write was
