@@ -33,6 +33,13 @@ record KeyRequests(KvOperations operations, Bytes key) {
         }
     }
 
+    /** Returns a copy whose requests appear in messages as, for example, {@code registration of "k"}. */
+    KeyRequests namedAfter(KeyRules rules, Bytes name) {
+        // A session's operations have no namespace to report, because their keys already include it.
+        return new KeyRequests(
+                operations.named(() -> rules + (key.equals(name) ? "" : " (full key " + key + ")")), key);
+    }
+
     WatchedRange watched(Calls calls) {
         return operations.watched(KeyRange.key(key), calls);
     }

@@ -26,11 +26,11 @@ final class RegistrationHandle implements Registration {
 
     /** Returns the operation that registers a key for the application. */
     static Steps<Registration> register(LeaseServices services, Calls calls, String namespace, Put put, Duration ttl) {
-        KeyRequests requests = new KeyRequests(
-                KvOperations.of(namespace), require(put, "register").keyBytes());
+        Bytes name = require(put, "register").keyBytes();
+        KeyRules rules = new RegistrationRules(name, calls.events(), () -> true);
+        KeyRequests requests = new KeyRequests(KvOperations.of(namespace), name).namedAfter(rules, name);
         KeyHost host = new StandaloneKeyHost(services.leases(), calls, requests, Ttl.require(ttl));
-        ManagedKey key = new ManagedKey(
-                services, calls, host, put, new RegistrationRules(put.keyBytes(), calls.events(), () -> true));
+        ManagedKey key = new ManagedKey(services, calls, host, put, rules);
         Throwable here = new Throwable("registered here");
         return new BackgroundWork<>(
                 key.toString(),

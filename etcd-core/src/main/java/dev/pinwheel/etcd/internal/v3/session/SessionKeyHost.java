@@ -40,7 +40,7 @@ final class SessionKeyHost implements KeyHost {
     SessionKeyHost(ManagedSession session, Put put, KeyRules rules) {
         this.session = session;
         this.name = put.keyBytes();
-        this.requests = session.requestsFor(name);
+        this.requests = session.requestsFor(name).namedAfter(rules, name);
         this.fence = session.newFence();
         this.rules = rules;
         this.size = put.valueBytes().length();

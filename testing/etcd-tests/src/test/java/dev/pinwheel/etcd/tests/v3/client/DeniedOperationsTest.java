@@ -11,6 +11,7 @@ import dev.pinwheel.etcd.v3.kv.Condition;
 import dev.pinwheel.etcd.v3.kv.Delete;
 import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
+import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.kv.Txn;
 import dev.pinwheel.etcd.v3.watch.WatchOptions;
 import java.time.Duration;
@@ -106,6 +107,19 @@ class DeniedOperationsTest {
     void deniedExactlyOnceWrite_namesTheNamespace() {
         assertDenied("put \"k\"", () -> team.kv().exactlyOnce().put("k", "v"));
         assertDenied("put \"k\"", () -> team.kv().exactlyOnce().joined().put("k", "v"));
+    }
+
+    @Test
+    void deniedRegistrationOrClaim_isNotReportedAsItsRequest() {
+        Put put = Put.of("k", "v");
+        Duration ttl = Duration.ofSeconds(30);
+        assertDenied(
+                "registration of \"k\"", () -> team.leases().register(put, ttl).close());
+        try (var session = team.leases().openSession(ttl)) {
+            String denied = " \"k\" (full key \"team/k\"): etcdserver: permission denied";
+            assertThatThrownBy(() -> session.register(put).close()).hasMessageContaining("registration of" + denied);
+            assertThatThrownBy(() -> session.claim(put).close()).hasMessageContaining("exclusive key" + denied);
+        }
     }
 
     @Test
