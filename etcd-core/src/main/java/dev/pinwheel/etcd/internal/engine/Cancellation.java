@@ -1,8 +1,8 @@
 package dev.pinwheel.etcd.internal.engine;
 
 import dev.pinwheel.etcd.internal.failover.FailoverCall.Reason;
+import dev.pinwheel.etcd.internal.protocol.FailureText;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
-import dev.pinwheel.etcd.internal.runtime.Durations;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +36,7 @@ final class Cancellation {
     }
 
     void expire(Deadline passed) {
-        request(new Cause(Reason.DEADLINE, "exceeded its " + Durations.text(passed.allowed()) + " deadline"));
+        request(new Cause(Reason.DEADLINE, FailureText.exceeded(passed)));
     }
 
     private void request(Cause why) {

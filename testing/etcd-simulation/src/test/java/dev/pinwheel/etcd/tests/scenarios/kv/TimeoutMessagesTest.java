@@ -63,6 +63,24 @@ class TimeoutMessagesTest {
     }
 
     @Test
+    void queuedExactlyOnceWrite_afterUnrelatedFailure_reportsItsOwnCause() {
+        World.run(ONE_MEMBER, world -> {
+            EtcdClient client =
+                    world.client("a", builder -> builder.maxConcurrentCalls(1).bodyLimit(2_000));
+            client.kv().exactlyOnce().put("big", "x".repeat(5_000));
+            assertThatThrownBy(() -> client.kv().get("big")).hasMessageContaining("body limit");
+            world.cluster().freeze(0);
+            var blocker = client.async().kv().get("k");
+
+            assertThat(timeoutOf(() ->
+                            client.withDeadline(ofSeconds(1)).kv().exactlyOnce().put("k", "v")))
+                    .contains("its 1 s deadline", "maxConcurrentCalls")
+                    .doesNotContainPattern("\\d ms");
+            assertThat(blocker).isNotDone();
+        });
+    }
+
+    @Test
     void joinedExactlyOncePut_withoutLeader_reportsFullDeadline() {
         World.run(THREE_MEMBERS, world -> {
             EtcdClient client = client(world);
@@ -91,7 +109,8 @@ class TimeoutMessagesTest {
             assertThat(puts.get(puts.size() - 1))
                     .failsWithin(ofSeconds(0))
                     .withThrowableThat()
-                    .withMessageContainingAll("the rest of its 1 s deadline", "overloaded");
+                    .withMessageContainingAll("the rest of its 1 s deadline", "overloaded")
+                    .withMessageNotContaining(" ms");
         });
     }
 
