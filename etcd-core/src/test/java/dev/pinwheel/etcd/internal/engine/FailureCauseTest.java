@@ -17,6 +17,7 @@ import dev.pinwheel.etcd.internal.client.FakeNetwork;
 import dev.pinwheel.etcd.internal.client.ScriptedTransport;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v3.EtcdClient;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -37,6 +38,22 @@ class FailureCauseTest {
                     .hasMessageContaining("(2 of 2 endpoints tried). Last attempt: http://b:1: cannot connect")
                     .hasMessageNotContaining("waiting");
             assertThat(late.getSuppressed()[0]).hasMessageContaining("no leader");
+        }
+    }
+
+    @Test
+    void deadlineAtTheStartOfARound_keepsThePreviousRoundsFailures() {
+        AtomicInteger reads = new AtomicInteger();
+        FakeNetwork network = new FakeNetwork(at -> request ->
+                reads.getAndIncrement() == 0 ? grpcError(14, "etcdserver: no leader") : silenceWhileConnecting());
+        try (EtcdClient client = network.client("http://a:1").build()) {
+            DeadlineExceededException late = catchThrowableOfType(
+                    DeadlineExceededException.class,
+                    () -> client.withDeadline(ofMillis(150)).kv().get("k"));
+
+            assertThat(late.getSuppressed()).hasSize(1);
+            assertThat(late.getSuppressed()[0]).hasMessageContaining("no leader");
+            assertThat(late).hasMessageEndingWith("the call ended before the request was sent");
         }
     }
 
