@@ -88,7 +88,7 @@ class MixedVersionsTest {
                         V3Clients.builder().endpoints(cluster.endpoints()).build()) {
             assertThatIllegalStateException()
                     .isThrownBy(() -> RecipeSupport.of(etcd))
-                    .withMessageContaining("Import the BOM dev.pinwheel.etcd:etcd-bom");
+                    .withMessageContaining("import the BOM dev.pinwheel.etcd:etcd-bom");
         }
     }
 
