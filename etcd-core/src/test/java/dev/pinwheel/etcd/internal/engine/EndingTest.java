@@ -160,7 +160,8 @@ class EndingTest {
 
         assertThat(waiter.thrown())
                 .isInstanceOf(CallCancelledException.class)
-                .hasMessageContaining("because the client was closed");
+                .hasMessageContaining("because the client was closed")
+                .hasMessageEndingWith("Last attempt: http://a:2379");
         assertThat(transport.hosts()).as("no other endpoint is asked").containsExactly("a");
     }
 
