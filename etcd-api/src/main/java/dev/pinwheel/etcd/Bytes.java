@@ -136,7 +136,7 @@ public final class Bytes implements Comparable<Bytes> {
     public String toString() {
         String text = new String(bytes, UTF_8);
         return text.chars().noneMatch(Bytes::isBinary)
-                ? '"' + ServerText.printableValue(text) + '"'
+                ? '"' + ServerText.printable(text) + '"'
                 : bytes.length + " bytes 0x"
                         + HexFormat.of().formatHex(bytes, 0, Math.min(SHOWN_BYTES, bytes.length))
                         + (bytes.length > SHOWN_BYTES ? "…" : "");

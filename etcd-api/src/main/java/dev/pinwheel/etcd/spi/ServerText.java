@@ -32,25 +32,9 @@ public final class ServerText {
      * Returns the text as a single line of at most 200 characters, with recognizable credentials masked.
      *
      * @param text text from a server or an HTTP stack
-     * @return the text with each unprintable character replaced by a dot, ending in "..." if the masked text was too
-     *     long
+     * @return the text with each unprintable character replaced by a dot, ending in "…" if the masked text was too long
      */
     public static String printable(String text) {
-        return sanitize(text, "...");
-    }
-
-    /**
-     * Like {@link #printable}, but marks truncation with "…", as the {@code toString()} of the API's value types does.
-     * Use {@code printable} in messages, because Java 17 without a locale prints this character as "?".
-     *
-     * @param text text from a server
-     * @return a single line of at most 200 characters
-     */
-    public static String printableValue(String text) {
-        return sanitize(text, "…");
-    }
-
-    private static String sanitize(String text, String ellipsis) {
         String start = text.length() <= MAX_READ ? text : text.substring(0, MAX_READ);
         boolean mayHaveSecret = start.indexOf(':') >= 0 || start.indexOf('=') >= 0; // The pattern is slow.
         String masked = mayHaveSecret ? SECRET.matcher(start).replaceAll("$1$2$3***") : start;
@@ -60,10 +44,7 @@ public final class ServerText {
             i += Character.charCount(character);
             int room = i < masked.length() || start.length() < text.length() ? MAX_LENGTH - 1 : MAX_LENGTH;
             if (line.length() + Character.charCount(character) > room) {
-                while (line.length() + ellipsis.length() > MAX_LENGTH) {
-                    line.setLength(line.offsetByCodePoints(line.length(), -1));
-                }
-                return line.append(ellipsis).toString();
+                return line.append('…').toString();
             }
             line.appendCodePoint(isPrintable(character) ? character : '.');
         }

@@ -25,15 +25,13 @@ class ServerTextTest {
     @Test
     void longText_isCutAt200Characters() {
         assertThat(ServerText.printable("x".repeat(200))).isEqualTo("x".repeat(200));
-        assertThat(ServerText.printable("x".repeat(201))).isEqualTo("x".repeat(197) + "...");
-        assertThat(ServerText.printable("x".repeat(10_000_000))).isEqualTo("x".repeat(197) + "...");
-        assertThat(ServerText.printableValue("x".repeat(201))).isEqualTo("x".repeat(199) + "…");
+        assertThat(ServerText.printable("x".repeat(201))).isEqualTo("x".repeat(199) + "…");
+        assertThat(ServerText.printable("x".repeat(10_000_000))).isEqualTo("x".repeat(199) + "…");
     }
 
     @Test
     void longText_isNotCutWithinACharacter() {
-        assertThat(ServerText.printable("x" + "😀".repeat(100))).isEqualTo("x" + "😀".repeat(98) + "...");
-        assertThat(ServerText.printable("😀".repeat(101))).isEqualTo("😀".repeat(98) + "...");
+        assertThat(ServerText.printable("x" + "😀".repeat(100))).isEqualTo("x" + "😀".repeat(99) + "…");
     }
 
     @ParameterizedTest

@@ -89,8 +89,8 @@ public record Node(
     @Override
     public String toString() {
         String shown = value.length() > SHOWN ? value.substring(0, SHOWN) + "…" : value;
-        return "Node[" + ServerText.printableValue(key) + ": "
-                + (dir ? "directory of " + nodes.size() : "\"" + ServerText.printableValue(shown) + "\"")
+        return "Node[" + ServerText.printable(key) + ": "
+                + (dir ? "directory of " + nodes.size() : "\"" + ServerText.printable(shown) + "\"")
                 + ", created " + createdIndex + ", modified " + modifiedIndex
                 + expiration.map(at -> ", expires " + at).orElse("") + "]";
     }

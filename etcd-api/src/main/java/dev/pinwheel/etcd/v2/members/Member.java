@@ -33,6 +33,6 @@ public record Member(String id, String name, List<URI> peerUrls, List<URI> clien
     /** Returns a one-line summary: the name, the id and the client URLs. */
     @Override
     public String toString() {
-        return ServerText.printableValue("Member[" + name + ", id " + id + ", clients " + clientUrls + "]");
+        return ServerText.printable("Member[" + name + ", id " + id + ", clients " + clientUrls + "]");
     }
 }
