@@ -167,6 +167,8 @@ record OptionTrial(World world, ClientOption option, List<Step> steps) {
         }
         return result instanceof String text
                 ? text
-                : result.toString().replace("ns/", "").replaceAll("@\\w+|[a-f]*\\d[\\da-f.]*", "#");
+                : result.toString()
+                        .replace("ns/", "")
+                        .replaceAll("@\\w+|(?<=remaining=)PT[\\w.]+|[a-f]*\\d[\\da-f.]*", "#");
     }
 }
