@@ -24,7 +24,8 @@ public final class Durations {
 
     /** Returns "2 s" or "250 ms", for messages. */
     public static String text(Duration time) {
-        boolean isInSeconds = time.getNano() == 0 || time.getSeconds() > 1_000;
+        boolean isInSeconds =
+                time.getNano() == 0 || (time.getSeconds() > 0 && time.toMillisPart() == 0) || time.getSeconds() > 1_000;
         return isInSeconds ? time.getSeconds() + " s" : time.toMillis() + " ms";
     }
 }

@@ -118,7 +118,8 @@ class MembersTest {
 
         assertThat(refused)
                 .hasMessageStartingWith("DELETE /v2/members/abc was rejected: " + message)
-                .hasMessageEndingWith("(status " + status + ", from http://a:2379)");
+                .hasMessageEndingWith("(status " + status + ", from http://a:2379)"
+                        + (unauthorized ? ". Use the credentials of a user with the root role" : ""));
         assertThat(refused.status()).isEqualTo(status);
         assertThat(refused.serverMessage()).isEqualTo(message);
         assertThat(refused.endpoint()).isEqualTo(URI.create("http://a:2379"));
