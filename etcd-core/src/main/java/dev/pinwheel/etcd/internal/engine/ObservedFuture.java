@@ -4,6 +4,7 @@ import dev.pinwheel.etcd.internal.callback.Work;
 import dev.pinwheel.etcd.internal.observe.ObservedCall;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,12 +18,17 @@ import org.jspecify.annotations.Nullable;
 final class ObservedFuture<T> extends CallFuture<T> {
     private final CompletableFuture<T> work;
     private final ObservedCall call;
+    private volatile boolean isEndedByCaller;
 
     ObservedFuture(CompletableFuture<T> work, ObservedCall call) {
         super(work instanceof CallFuture<T> own ? own.work() : new Work(() -> {}, () -> work.cancel(true)));
         this.work = work;
         this.call = call;
-        Futures.whenDone(work, this::end);
+        Futures.whenDone(work, (value, failure) -> {
+            if (!isEndedByCaller) {
+                end(value, failure);
+            }
+        });
     }
 
     private void end(T value, @Nullable Throwable failure) {
@@ -31,29 +37,33 @@ final class ObservedFuture<T> extends CallFuture<T> {
     }
 
     /**
-     * Copies the result of {@code work} to this future, and returns {@code wasFirst}.
+     * Cancels or completes {@code work}, and then copies its result to this future on the same thread.
      *
-     * <p>This future has to be done when {@code cancel} or {@code complete} returns. The constructor's callback does
-     * not ensure that: another thread may have completed {@code work} first, and may still be running an observer.
+     * <p>When this method returns, this future must be done, and the observers must know if the caller ended the call.
+     * The constructor's callback ensures neither, because it can run on any thread that tries to complete {@code work}.
      */
-    private boolean ended(boolean wasFirst) {
-        Futures.whenDone(work, this::end);
-        return wasFirst;
+    private boolean endByCaller(BooleanSupplier endWork) {
+        isEndedByCaller = true;
+        try {
+            return endWork.getAsBoolean();
+        } finally {
+            Futures.whenDone(work, this::end);
+        }
     }
 
     @Override
     public boolean cancel(boolean mayInterruptIfRunning) {
-        return ended(work.cancel(mayInterruptIfRunning));
+        return endByCaller(() -> work.cancel(mayInterruptIfRunning));
     }
 
     @Override
     public boolean complete(T value) {
-        return ended(work.complete(value));
+        return endByCaller(() -> work.complete(value));
     }
 
     @Override
     public boolean completeExceptionally(Throwable failure) {
-        return ended(work.completeExceptionally(failure));
+        return endByCaller(() -> work.completeExceptionally(failure));
     }
 
     @Override
