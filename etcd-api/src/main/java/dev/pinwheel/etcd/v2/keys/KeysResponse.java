@@ -35,6 +35,6 @@ public record KeysResponse(
      */
     public Node node() {
         return nodeIfSent.orElseThrow(() -> new IllegalStateException(
-                "the response has no node because noValueOnSuccess was set." + " Use index(), or remove that option"));
+                "the response has no node because noValueOnSuccess was set. Use index(), or remove that option"));
     }
 }

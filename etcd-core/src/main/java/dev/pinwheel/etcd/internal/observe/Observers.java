@@ -44,7 +44,7 @@ public final class Observers {
             Level level = hasWarned.getAndSet(true) ? Level.DEBUG : Level.WARNING;
             LOG.log(
                     level,
-                    "a CallObserver failed. Calls are not affected," + " and further failures will be logged at DEBUG",
+                    "a CallObserver failed. Calls are not affected, and further failures will be logged at DEBUG",
                     thrown);
         }
     }

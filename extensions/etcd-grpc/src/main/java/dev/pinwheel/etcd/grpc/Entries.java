@@ -22,7 +22,7 @@ final class Entries {
 
     static String prefix(String service) {
         if (service.isEmpty() || service.endsWith("/")) {
-            throw new IllegalArgumentException("service must not be empty or end with a" + " slash: \"" + service
+            throw new IllegalArgumentException("service must not be empty or end with a slash: \"" + service
                     + "\". For the target etcd:///services/shop, use services/shop");
         }
         return service + "/";
@@ -31,7 +31,7 @@ final class Entries {
     static Put write(String service, String address) {
         if (parse(address).isEmpty()) {
             throw new IllegalArgumentException(
-                    "address must be host:port (such as" + " 10.0.0.7:9090): \"" + address + "\"");
+                    "address must be host:port (such as 10.0.0.7:9090): \"" + address + "\"");
         }
         // A valid address contains nothing that JSON would have to escape.
         return Put.of(prefix(service) + address, "{\"Op\":0,\"Addr\":\"" + address + "\",\"Metadata\":null}");

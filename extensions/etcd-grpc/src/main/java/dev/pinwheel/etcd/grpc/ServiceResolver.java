@@ -139,7 +139,7 @@ final class ServiceResolver extends NameResolver implements ServiceWatch.Listene
             // onError would make pick_first close its working connection.
             LOG.log(
                     WARNING,
-                    "the gRPC resolver " + description + "; the channel will keep using its last" + " known addresses",
+                    "the gRPC resolver " + description + "; the channel will keep using its last known addresses",
                     cause);
         }
     }

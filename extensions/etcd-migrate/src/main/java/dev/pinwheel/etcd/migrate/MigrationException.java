@@ -44,7 +44,7 @@ public final class MigrationException extends RuntimeException {
         Throwable cause = requireNonNull(failed.getCause());
         if (isOutOfMemory(cause)) {
             return new MigrationException(
-                    "the JVM ran out of memory." + " The heap must be large enough for the entire v2 tree", cause);
+                    "the JVM ran out of memory. The heap must be large enough for the entire v2 tree", cause);
         }
         return cause instanceof MigrationException || cause instanceof EtcdException
                 ? new MigrationException("", String.valueOf(cause.getMessage()), cause)

@@ -18,8 +18,8 @@ record Scope(String from, String prefix, List<String> hidden, boolean copiesTtl)
 
     Scope {
         if (!prefix.endsWith("/") || overlap(prefix, StateStore.PREFIX)) {
-            throw mistake("prefix must end with a slash and must not" + " overlap " + StateStore.PREFIX + ": \""
-                    + prefix + "\"");
+            throw mistake(
+                    "prefix must end with a slash and must not overlap " + StateStore.PREFIX + ": \"" + prefix + "\"");
         }
         for (String path : hidden) {
             if (!path.startsWith(below(from)) || !path.startsWith("/_", path.lastIndexOf('/'))) {
@@ -53,7 +53,7 @@ record Scope(String from, String prefix, List<String> hidden, boolean copiesTtl)
         List<String> names =
                 Stream.of(path.split("/", -1)).filter(name -> !name.isEmpty()).toList();
         if (path.isBlank() || names.contains(".") || names.contains("..")) {
-            throw mistake("path must not be blank or contain . or .." + " segments: \"" + path
+            throw mistake("path must not be blank or contain . or .. segments: \"" + path
                     + "\". Use a path such as /app, or / for all keys");
         }
         return "/" + String.join("/", names);

@@ -74,7 +74,7 @@ record Source(EtcdV2Client client, Scope scope, Retry retry) {
     void requireDirectory() {
         if (read(scope.from(), GetOptions.quorum()).node().filter(Node::dir).isEmpty()) {
             throw new MigrationException(
-                    "directory " + scope.from() + " not found in v2." + " Check --from and --endpoints");
+                    "directory " + scope.from() + " not found in v2. Check --from and --endpoints");
         }
     }
 

@@ -135,7 +135,7 @@ final class Clients {
         String seconds = arguments.has("--timeout") ? arguments.get("--timeout") : "30";
         Arguments.require(
                 seconds.matches("[1-9][0-9]{0,3}"),
-                "--timeout must be a number of seconds from 1 to" + " 9999: \"" + seconds + "\"");
+                "--timeout must be a number of seconds from 1 to 9999: \"" + seconds + "\"");
         return Duration.ofSeconds(Long.parseLong(seconds));
     }
 }

@@ -68,7 +68,7 @@ public final class ClientRecipes implements Recipes {
     public Sequence sequence(String name, int blockSize) {
         if (blockSize < 1) {
             throw new IllegalArgumentException("blockSize must be positive: " + blockSize
-                    + ". Set it to the number of values to reserve" + " per write, such as 1000");
+                    + ". Set it to the number of values to reserve per write, such as 1000");
         }
         return new BlockSequence(context, requireName("sequence", name), blockSize);
     }

@@ -29,7 +29,7 @@ public record PropertiesConnectionDetails(EtcdProperties properties, Supplier<Ss
         Optional<String> user = Optional.ofNullable(properties.username()).filter(StringUtils::hasText);
         if (user.isEmpty() && !password.isEmpty()) {
             throw new SetupException(
-                    "pinwheel.etcd.password is set without a" + " username.", "Set pinwheel.etcd.username.");
+                    "pinwheel.etcd.password is set without a username.", "Set pinwheel.etcd.username.");
         }
         return user.map(name -> new Credentials(name.strip(), password));
     }

@@ -66,7 +66,7 @@ public final class Imports {
                 keys.denied(snapshot).filter(part -> !snapshot.hasRead(part)).toList();
         if (!unread.isEmpty()) {
             throw new SetupException(
-                    etcd + " denied the user permission" + " to read " + list(unread.stream()) + ".", RIGHTS);
+                    etcd + " denied the user permission to read " + list(unread.stream()) + ".", RIGHTS);
         }
         if (!keys.hasKeys(snapshot)) {
             throw new SetupException(

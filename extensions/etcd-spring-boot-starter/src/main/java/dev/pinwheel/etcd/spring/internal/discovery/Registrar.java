@@ -161,7 +161,7 @@ final class Registrar implements SmartLifecycle, ApplicationListener<Availabilit
                                 entry.modRevision() <= registration.position().revision())
                         .ifPresent(entry -> registration.update(entry.valueBytes()));
             } catch (EtcdException e) {
-                LOG.info("other services may still discover " + key + " for a while after it" + " deregisters: "
+                LOG.info("other services may still discover " + key + " for a while after it deregisters: "
                         + e.getMessage());
             }
         }

@@ -149,7 +149,7 @@ final class ServiceDirectory implements AutoCloseable {
     private void failed(Throwable failure) {
         refusal = !hasRead && failure instanceof RefusedException refused ? refused : null;
         if (failures.add(failure) && !isClosed) {
-            LOG.warn("service discovery cannot read " + prefix + " and will" + " use its " + services.size()
+            LOG.warn("service discovery cannot read " + prefix + " and will use its " + services.size()
                     + " cached services while it retries: " + failures.reason(failure));
         }
         firstRead.complete(null);
