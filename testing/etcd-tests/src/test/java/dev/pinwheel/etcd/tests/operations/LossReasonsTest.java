@@ -97,7 +97,7 @@ class LossReasonsTest {
 
         @Override
         public void publish(LogRecord line) {
-            if (line.getMessage().startsWith(lease)) {
+            if (line.getMessage().startsWith("lost " + lease)) {
                 isBlocking = true;
                 closed.join();
             }

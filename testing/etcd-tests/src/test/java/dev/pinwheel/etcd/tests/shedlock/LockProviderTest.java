@@ -202,7 +202,7 @@ class LockProviderTest {
         cluster.faults().always().matching(WRITES).inject(Fault.status(7, "etcdserver: permission denied"));
         assertThatThrownBy(lock::unlock)
                 .isInstanceOf(LockException.class)
-                .hasMessageContaining("cannot release the lock jobs/report");
+                .hasMessageContaining("cannot release lock jobs/report");
         cluster.faults().clear();
 
         assertThat(lock(first, ZERO)).isEmpty();

@@ -86,7 +86,7 @@ class LossNoticeTest extends HoldScenarios {
 
             withLog(
                     line -> {
-                        if (line.contains("was lost")) {
+                        if (line.contains("lost")) {
                             world.sleep(ofSeconds(1));
                         }
                     },
