@@ -11,13 +11,13 @@ import dev.pinwheel.etcd.embedded.tls.CertificateAuthority;
 import dev.pinwheel.etcd.tck.server.RawServer;
 import dev.pinwheel.etcd.tck.server.ServerConnection;
 import dev.pinwheel.etcd.testing.Relay;
+import dev.pinwheel.etcd.tests.support.EachTransport;
 import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.FieldSource;
 
 /**
  * A load balancer with no members closes connections during the TLS handshake. Each transport reports this differently,
@@ -28,7 +28,7 @@ class ClosedHandshakeTest {
     private static final CertificateAuthority AUTHORITY = CertificateAuthority.create();
 
     @ParameterizedTest
-    @FieldSource("dev.pinwheel.etcd.tests.support.V3Clients#TRANSPORTS")
+    @EachTransport
     void waitForReady_afterClosedHandshakes_succeedsOnceAMemberIsUp(String transport) throws Exception {
         CountDownLatch failedAttempts = new CountDownLatch(3);
         ClientListener counter = new ClientListener() {
