@@ -41,6 +41,8 @@ final class ObservedFuture<T> extends CallFuture<T> {
      *
      * <p>When this method returns, this future must be done, and the observers must know if the caller ended the call.
      * The constructor's callback ensures neither, because it can run on any thread that tries to complete {@code work}.
+     *
+     * <p>If another thread is already notifying the observers, this method does not wait for it (O1.1).
      */
     private boolean endByCaller(BooleanSupplier endWork) {
         isEndedByCaller = true;
