@@ -4,7 +4,6 @@ import dev.pinwheel.etcd.internal.callback.Work;
 import dev.pinwheel.etcd.internal.observe.ObservedCall;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,17 +17,12 @@ import org.jspecify.annotations.Nullable;
 final class ObservedFuture<T> extends CallFuture<T> {
     private final CompletableFuture<T> work;
     private final ObservedCall call;
-    private volatile boolean isEndedByCaller;
 
     ObservedFuture(CompletableFuture<T> work, ObservedCall call) {
         super(work instanceof CallFuture<T> own ? own.work() : new Work(() -> {}, () -> work.cancel(true)));
         this.work = work;
         this.call = call;
-        Futures.whenDone(work, (value, failure) -> {
-            if (!isEndedByCaller) {
-                end(value, failure);
-            }
-        });
+        Futures.whenDone(work, this::end);
     }
 
     private void end(T value, @Nullable Throwable failure) {
@@ -37,35 +31,29 @@ final class ObservedFuture<T> extends CallFuture<T> {
     }
 
     /**
-     * Cancels or completes {@code work}, and then copies its result to this future on the same thread.
+     * Copies the result of {@code work} to this future, and returns {@code wasFirst}.
      *
-     * <p>When this method returns, this future must be done, and the observers must know if the caller ended the call.
-     * The constructor's callback ensures neither, because it can run on any thread that tries to complete {@code work}.
-     *
-     * <p>If another thread is already notifying the observers, this method does not wait for it (O1.1).
+     * <p>This future has to be done when {@code cancel} or {@code complete} returns. The constructor's callback does
+     * not ensure that: another thread may have completed {@code work} first, and may still be running an observer.
      */
-    private boolean endByCaller(BooleanSupplier endWork) {
-        isEndedByCaller = true;
-        try {
-            return endWork.getAsBoolean();
-        } finally {
-            Futures.whenDone(work, this::end);
-        }
+    private boolean ended(boolean wasFirst) {
+        Futures.whenDone(work, this::end);
+        return wasFirst;
     }
 
     @Override
     public boolean cancel(boolean mayInterruptIfRunning) {
-        return endByCaller(() -> work.cancel(mayInterruptIfRunning));
+        return ended(work.cancel(mayInterruptIfRunning));
     }
 
     @Override
     public boolean complete(T value) {
-        return endByCaller(() -> work.complete(value));
+        return ended(work.complete(value));
     }
 
     @Override
     public boolean completeExceptionally(Throwable failure) {
-        return endByCaller(() -> work.completeExceptionally(failure));
+        return ended(work.completeExceptionally(failure));
     }
 
     @Override

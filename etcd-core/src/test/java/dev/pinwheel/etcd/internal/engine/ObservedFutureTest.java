@@ -31,20 +31,4 @@ class ObservedFutureTest {
             mayLeave.complete(null);
         }
     }
-
-    @Test // O1.1
-    void cancel_whileTheAbortedWorkFails_notifiesObserversItself() {
-        CompletableFuture<Thread> notifier = new CompletableFuture<>();
-        Observers observers = new Observers(List.of(call -> result -> notifier.complete(Thread.currentThread())));
-        CompletableFuture<String> aborted = new CompletableFuture<>();
-        var future = new ObservedFuture<>(aborted, new ObservedCall(observers, "KV/Range", "get"));
-        // A thread that tries to complete a finished future also runs its pending stages.
-        var unused = aborted.whenComplete((value, failure) -> CompletableFuture.runAsync(
-                        () -> aborted.completeExceptionally(failure), task -> new Thread(task, "late-failure").start())
-                .join());
-
-        assertThat(future.cancel(true)).isTrue();
-
-        assertThat(notifier).isCompletedWithValue(Thread.currentThread());
-    }
 }
