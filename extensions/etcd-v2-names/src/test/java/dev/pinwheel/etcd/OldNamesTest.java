@@ -73,6 +73,16 @@ class OldNamesTest {
         }
     }
 
+    @Test
+    void programCompiledAgainst011_setsStartupTimeout() throws IOException, InterruptedException {
+        try (EmbeddedEtcd cluster = EmbeddedEtcd.start(1)) {
+            String endpoint = cluster.endpoints().get(0).toString();
+
+            assertThat(run("src/test/resources/released/programs-0.11.0.jar", "StartupTimeout", endpoint))
+                    .contains("stored: 1");
+        }
+    }
+
     private String run(String programs, String name, String... arguments) throws IOException, InterruptedException {
         Path output = dir.resolve("output");
         List<String> java = List.of(

@@ -43,7 +43,8 @@ class ReleasedProgramsTest {
                 "programs-0.4.0.jar",
                 "programs-0.5.0.jar",
                 "programs-0.6.0.jar",
-                "programs-0.10.0.jar"
+                "programs-0.10.0.jar",
+                "programs-0.11.0.jar"
             })
     void sources_compile(String jar) throws IOException {
         assertCompiles(jar);
@@ -78,6 +79,11 @@ class ReleasedProgramsTest {
     @Test
     void classFilesOfAd3f58e7_getTheResultsOfTheirVersion() throws Exception {
         run("programs-0.10.0.jar", "Gateways");
+    }
+
+    @Test
+    void programsCompiledAgainst011_behaveTheSame() throws Exception {
+        run("programs-0.11.0.jar", "Withdrawals");
     }
 
     /** The class file is the same for 0.1.0-SNAPSHOT and 0.2.0-SNAPSHOT. Neither has {@code ContextException}. */
