@@ -114,6 +114,16 @@ class SpiValuesTest {
                 .hasMessageContaining("connectTimeout must not be negative: PT-1S");
     }
 
+    @Test
+    void flowControlWindow_outsideItsRange_isRejected() {
+        for (int bytes : new int[] {-1, 0, 16, (1 << 20) - 1, (16 << 20) + 1}) {
+            assertThatThrownBy(() -> TransportConfig.builder().flowControlWindow(bytes))
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageContaining("flowControlWindow must be between 1 and 16 MiB")
+                    .hasMessageEndingWith(": " + bytes);
+        }
+    }
+
     @Test // E9
     void tlsConfig_hidesKeysInToString() throws NoSuchAlgorithmException {
         X509TrustManager trustsNobody = new X509TrustManager() {

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.transport.apache;
 
+import dev.pinwheel.etcd.spi.TransportConfig;
 import java.net.SocketAddress;
 import java.nio.file.Path;
 import java.util.Map;
@@ -21,11 +22,13 @@ import org.jspecify.annotations.Nullable;
 final class Http2Connector implements AsyncClientConnectionOperator {
     private final AsyncConnector connector;
     private final int maxConnections;
+    private final int window;
     private final Map<HttpHost, Http2Connections> origins = new ConcurrentHashMap<>();
 
-    Http2Connector(AsyncConnector connector, int maxConnections) {
+    Http2Connector(AsyncConnector connector, TransportConfig config) {
         this.connector = connector;
-        this.maxConnections = maxConnections;
+        this.maxConnections = config.maxConnectionsPerEndpoint();
+        this.window = config.flowControlWindow();
     }
 
     @Override
@@ -83,7 +86,7 @@ final class Http2Connector implements AsyncClientConnectionOperator {
             @Nullable Object attachment) {
         connector
                 .speaking(
-                        session -> new Http2Connection(session, opening),
+                        session -> new Http2Connection(session, opening, window),
                         (noExchange, step) -> opening.steps.setDependency(step))
                 .connect(initiator, origin, localAddress, null, attachment, opening);
     }

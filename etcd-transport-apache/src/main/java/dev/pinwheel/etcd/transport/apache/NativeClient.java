@@ -118,7 +118,7 @@ final class NativeClient {
                 if (config.http2() == Http2.OFF) {
                     return connector;
                 }
-                Http2Connector sharing = new Http2Connector(connector, config.maxConnectionsPerEndpoint());
+                Http2Connector sharing = new Http2Connector(connector, config);
                 created.accept(sharing);
                 return sharing;
             }

@@ -53,7 +53,7 @@ final class Connection {
         this.route = route;
         this.config = config;
         this.pool = pool;
-        output = new Output(Connector.isTls(server), config.bodyLimit(), streams);
+        output = new Output(Connector.isTls(server), config.bodyLimit(), config.flowControlWindow(), streams);
         writer = new SocketWriter(output, socket);
         dispatcher = new FrameDispatcher(streams, this, output, wakeups);
         frames = new FrameReader(dispatcher);

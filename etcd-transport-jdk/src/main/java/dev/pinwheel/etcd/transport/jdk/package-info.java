@@ -4,9 +4,10 @@
  * <p>It applies these limits:
  *
  * <ul>
- *   <li>The flow-control window for a call's response is the body limit plus 1 MiB, up to 1 GiB, so that large ranges
- *       and puts do not block each other in a proxy.
- *   <li>The window for a streaming response, such as a watch, is 1 MiB.
+ *   <li>The flow-control window for a streaming response, such as a watch, is {@code flowControlWindow}, which is 1 MiB
+ *       by default.
+ *   <li>The window for a call's response is larger by the body limit, up to 1 GiB, so that large ranges and puts do not
+ *       block each other in a proxy.
  *   <li>Each connection buffers at most 256 KiB of request bodies.
  *   <li>Response headers are limited to 256 KiB.
  *   <li>If a server stops reading and more than 8 MiB of request headers are queued, the next cancellation closes the

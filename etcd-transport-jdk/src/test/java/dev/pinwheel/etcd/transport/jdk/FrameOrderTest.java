@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /** The steps of races between the threads of a connection, one by one. Nothing connects. */
 class FrameOrderTest {
     private final Map<Integer, Stream> streams = new ConcurrentHashMap<>();
-    private final Output output = new Output(false, 1, streams);
+    private final Output output = new Output(false, 1, 1 << 20, streams);
 
     @Test
     void setting_countsOnlyWithItsAcknowledgement() throws Http2Exception {

@@ -11,7 +11,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 
 class SocketWriterTest implements SocketWriter.Reader {
-    private final SocketWriter writer = new SocketWriter(new Output(false, 1, new ConcurrentHashMap<>()), this);
+    private final SocketWriter writer =
+            new SocketWriter(new Output(false, 1, 1 << 20, new ConcurrentHashMap<>()), this);
     private int waits;
 
     private record Failing(SocketChannel channel, Throwable failure) implements Wire {

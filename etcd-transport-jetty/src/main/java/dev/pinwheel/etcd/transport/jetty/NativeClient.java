@@ -42,7 +42,8 @@ final class NativeClient {
         ScheduledThreadPoolExecutor timer = Timeouts.timer(threads);
         boolean reservesThreads = config.http2() != Http2.PRIOR_KNOWLEDGE || !customizers.isEmpty();
         ClientConnector connector = connector(config, pool(threads, reservesThreads), timer);
-        NegotiatingTransport transport = new NegotiatingTransport(connector, config.http2(), config.bodyLimit());
+        NegotiatingTransport transport =
+                new NegotiatingTransport(connector, config.http2(), config.bodyLimit(), config.flowControlWindow());
         // Listeners do not block (TC1), so the thread that reads a response can call them.
         transport.setInvocationType(Invocable.InvocationType.NON_BLOCKING);
         HttpClient client = new HttpClient(transport);

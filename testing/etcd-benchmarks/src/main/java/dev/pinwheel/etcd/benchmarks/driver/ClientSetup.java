@@ -19,7 +19,9 @@ record ClientSetup(List<String> endpoints, Optional<Path> caCertificate, Setting
         /** Differs from the default only under faults; see {@link FaultWorkload.Settings}. */
         EXPERT,
         /** Gets and puts that wait at the same time share a transaction. */
-        JOINED
+        JOINED,
+        /** Uses the largest flow-control window, 16 MiB. */
+        WIDE
     }
 
     ClientSetup(List<String> endpoints) {
@@ -37,6 +39,9 @@ record ClientSetup(List<String> endpoints, Optional<Path> caCertificate, Setting
         EtcdClient.Builder builder =
                 EtcdClient.builder().endpoints(endpoints.toArray(String[]::new)).transport(transport);
         caCertificate.map(Tls::trusting).ifPresent(builder::tls);
+        if (settings == Settings.WIDE) {
+            builder.transportOptions(options -> options.flowControlWindow(16 << 20));
+        }
         return builder.build();
     }
 
