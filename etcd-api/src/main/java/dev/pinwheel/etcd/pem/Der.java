@@ -4,6 +4,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /** Writes and reads the few parts of DER that certificates and private keys need. */
@@ -76,6 +77,17 @@ final class Der {
             elements.add(read(rest));
         }
         return elements;
+    }
+
+    /**
+     * Returns the bytes that follow the first element of {@code data}.
+     *
+     * @throws IllegalArgumentException if the data is truncated
+     */
+    static byte[] afterFirstElement(byte[] data) {
+        ByteBuffer rest = ByteBuffer.wrap(data);
+        read(rest);
+        return Arrays.copyOfRange(data, rest.position(), data.length);
     }
 
     private static Element read(ByteBuffer from) {

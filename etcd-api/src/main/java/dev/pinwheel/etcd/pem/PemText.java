@@ -12,7 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Extracts PEM certificates and keys, ignoring any surrounding text. */
+/** Extracts PEM certificates and keys. Ignores any surrounding text, unless it is {@link EncodedPem}. */
 final class PemText {
     /**
      * Matches a block's BEGIN or END marker. Accepts any Unicode dash, because some editors replace hyphens. Every
@@ -54,7 +54,9 @@ final class PemText {
         } else if (file.length > 1 && (file[0] == 0 || file[0] == (byte) 0xfe)) {
             charset = UTF_16BE;
         }
-        String text = new String(file, charset);
+        String utf8 = new String(file, UTF_8);
+        // Decoding as UTF-16 would hide a block that was appended in UTF-8. UTF-16's byte order mark becomes U+FFFD.
+        String text = utf8.contains("-----BEGIN") ? utf8.replaceFirst("^\ufffd+", "") : new String(file, charset);
         return text.startsWith("\ufeff") ? text.substring(1) : text;
     }
 
@@ -81,6 +83,7 @@ final class PemText {
             isLineCommented = isCommented || (isLineCommented && continuesLine);
             if (isBegin) {
                 requireClosed(open, line);
+                blocks.addAll(new EncodedPem(name, before, false).blocks(!blocks.isEmpty()));
                 open = isCommented ? null : type;
                 line += lineEnds(start, mark.start());
                 start = mark.end();
@@ -98,6 +101,7 @@ final class PemText {
             followsCommentedBegin = isBegin && isCommented;
         }
         requireClosed(open, line);
+        blocks.addAll(new EncodedPem(name, text.substring(previousMarkEnd), true).blocks(!blocks.isEmpty()));
         return blocks;
     }
 

@@ -1,8 +1,11 @@
 package dev.pinwheel.etcd.pem;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.charset.Charset;
 import java.util.Base64;
@@ -14,6 +17,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** PEM files that were copied from a Kubernetes Secret, JSON or an environment variable. */
 class PemEncodingsTest {
     private static final String PEM = "-----BEGIN CERTIFICATE-----\nAQID\n-----END CERTIFICATE-----\n";
+    private static final String SECOND = PEM.replace("AQID", "BAUG");
+
+    /** Their lengths produce each amount of Base64 padding. */
+    private static final List<String> PREAMBLES = List.of("", "# a\n", "# ab\n", "# abc\n");
 
     @ParameterizedTest
     @ValueSource(strings = {"# a\n", "# ab\n", "# abc\n", "Bag Attributes\n    friendlyName: ca\nsubject=CN = etcd\n"})
@@ -23,6 +30,63 @@ class PemEncodingsTest {
             assertLoads(Base64.getEncoder().encodeToString(file));
             assertLoads(Base64.getMimeEncoder().encodeToString(file).indent(4));
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "\n", "\r\n", "\n# Second CA\n", "\nSecond CA\n", "\nOur CA\n", "\nsubject=CN = ca\n"})
+    void plainAppendedToBase64_loadsBoth(String between) {
+        PREAMBLES.forEach(preamble -> assertLoadsBoth(base64(preamble + PEM) + between + SECOND));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "\n", "\n# Second CA\n"})
+    void appendedBase64_loadsBoth(String between) {
+        for (String preamble : PREAMBLES) {
+            assertLoadsBoth(PEM + between + base64(preamble + SECOND));
+            assertLoadsBoth(base64(preamble + PEM) + between + base64(SECOND));
+        }
+    }
+
+    @Test
+    void plainAppendedToUtf16OrDer_loadsBoth() {
+        byte[] der = Der.sequence(Der.sequence(Der.octets(new byte[200])));
+        for (byte[] first : List.of(PEM.getBytes(UTF_16), der)) {
+            byte[] file = (new String(first, ISO_8859_1) + SECOND).getBytes(ISO_8859_1);
+
+            assertThat(PemFile.parse("ca.crt", file).blocks())
+                    .extracting(PemBlock::content)
+                    .hasSize(2)
+                    .endsWith(new byte[] {4, 5, 6});
+        }
+    }
+
+    @Test
+    void appendedUtf16_loadsBoth() {
+        assertLoadsBoth(PEM + new String(SECOND.getBytes(UTF_16LE), UTF_8));
+    }
+
+    @Test
+    void appendedBase64_afterUncommentedTitle_isReported() {
+        for (String preamble : PREAMBLES) {
+            assertThatThrownBy(() -> blocks(base64(preamble + PEM) + "\nOur CA\n" + base64(SECOND)))
+                    .hasMessageContaining("ca.crt mixes Base64-encoded PEM with other text");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {48, 49, 50, 51})
+    void truncatedBase64_isReported(int length) {
+        String truncated = base64(PEM).substring(0, length);
+        for (String text : List.of(truncated, truncated + "\n" + SECOND, SECOND + truncated)) {
+            assertThatThrownBy(() -> blocks(text)).hasMessageContaining("Copy the whole file again");
+        }
+    }
+
+    @Test
+    void pemInsideACertificate_isNotLoaded() {
+        assertThat(blocks(PEM.replace("AQID", base64(SECOND))))
+                .extracting(PemBlock::content)
+                .containsExactly(SECOND.getBytes(UTF_8));
     }
 
     @Test
@@ -39,6 +103,15 @@ class PemEncodingsTest {
     @Test
     void escapedWindowsLineEndings_load() {
         assertLoads(("# Root CA\n" + PEM).replace("\n", "\\r\\n"));
+    }
+
+    private static String base64(String text) {
+        return Base64.getMimeEncoder().encodeToString(text.getBytes(UTF_8));
+    }
+
+    private static void assertLoadsBoth(String text) {
+        assertThat(blocks(text)).extracting(PemBlock::content).containsExactly(new byte[] {1, 2, 3}, new byte[] {4, 5, 6
+        });
     }
 
     private static void assertLoads(String text) {
