@@ -3,10 +3,12 @@ package dev.pinwheel.etcd.internal.v3.once;
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Readiness;
+import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.v3.lease.LeaseManager;
 import dev.pinwheel.etcd.internal.v3.lease.ManagedLease;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -24,6 +26,7 @@ final class GuardLease {
     private final AtomicLong id = new AtomicLong(); // Chosen on first use, because SecureRandom starts slowly.
     private final AtomicLong names = new AtomicLong();
     private final AtomicReference<@Nullable CompletableFuture<ManagedLease>> current = new AtomicReference<>();
+    private volatile boolean didLastGrantTimeOut;
 
     GuardLease(LeaseManager leases, Bytes prefix) {
         this.leases = leases;
@@ -56,9 +59,12 @@ final class GuardLease {
      * {@code result}. Otherwise the writes that need the lease would retry in a tight loop.
      */
     private void grant(Calls calls, CompletableFuture<ManagedLease> result) {
+        Optional<Deadline> deadline = calls.newDeadline();
         Futures.whenDone(
                 leases.grant(calls, TTL),
                 (granted, failure) -> {
+                    didLastGrantTimeOut = failure != null
+                            && deadline.filter(Deadline::hasPassed).isPresent();
                     if (failure == null) {
                         result.complete(granted);
                     } else if (calls.waitsForReadyAfter(failure)) {
@@ -68,6 +74,11 @@ final class GuardLease {
                     }
                 },
                 result::completeExceptionally);
+    }
+
+    /** Returns whether the last grant that has ended ran out of time, even if its exception reports an outage. */
+    boolean didLastGrantTimeOut() {
+        return didLastGrantTimeOut;
     }
 
     private static boolean isUsable(CompletableFuture<ManagedLease> lease) {

@@ -38,13 +38,14 @@ record OnceOperation(
         }
         CompletableFuture<?> granted = grants.start(options.withThreads(Runnable::run, Optional.empty())
                 .withDeadline(options.deadline().map(until -> forGrants(until, options))));
-        PendingWrite write = newWrite.apply(options);
+        CallOptions ofWrite = TimeLimits.withStartupTime(options);
+        PendingWrite write = newWrite.apply(ofWrite);
         // Cancelling the future runs its dependent stages, which may start new writes. So tell WriteOrder first, which
         // makes those writes wait for this one.
         CallFuture<Txn.Result> future = new CallFuture<>(
                 () -> client.order().onGivenUp(write), () -> write.giveUp(StopReason.FUTURE_CANCELLED));
         options.onInterrupt(why -> write.giveUp(new StopReason.Cancelled(why)));
-        Timer.Task late = options.deadline()
+        Timer.Task late = ofWrite.deadline()
                 .map(until ->
                         client.calls().timer().after(until.left(), () -> write.giveUp(StopReason.DEADLINE_PASSED)))
                 .orElse(Timer.Task.NEVER);

@@ -200,12 +200,13 @@ final class OnceWrite implements PendingWrite {
     }
 
     private void findLease() {
-        CompletableFuture<ManagedLease> found = client.lease().get(calls.within(limits.timeToGrant()));
+        Deadline ofGrant = Deadline.in(calls.runtime(), limits.timeToGrant(calls.options()));
+        CompletableFuture<ManagedLease> found = client.lease().get(calls.within(ofGrant.allowed()));
         work.follow(found, () -> {}, (granted, failure) -> {
             if (failure == null) {
                 guard.assignName(granted);
                 next();
-            } else if (failure instanceof EtcdException known && mayGrantAgain(known)) {
+            } else if (failure instanceof EtcdException known && mayGrantAgain(known, ofGrant)) {
                 failures.add(Request.MAKE_GUARD, known);
                 next();
             } else {
@@ -217,9 +218,13 @@ final class OnceWrite implements PendingWrite {
     /**
      * Returns whether to retry a failed lease grant. Several writes share one grant, so the grant can time out while
      * this write still has time left.
+     *
+     * @param ofGrant the deadline that this write would have given the grant
      */
-    private boolean mayGrantAgain(EtcdException failure) {
+    private boolean mayGrantAgain(EtcdException failure, Deadline ofGrant) {
+        boolean wasTooShort = client.lease().didLastGrantTimeOut() && !ofGrant.hasPassed();
         boolean isWorthWaiting = failure instanceof DeadlineExceededException
+                || (wasTooShort && TimeLimits.isLongColdStart(calls.options()))
                 || calls.waitsForReadyAfter(failure)
                 || (limits.isChosen() && calls.showsElection(failure));
         return isWorthWaiting && !limits.isSendTimeOver();

@@ -1,6 +1,8 @@
 package dev.pinwheel.etcd.internal.v3.once;
 
+import dev.pinwheel.etcd.internal.engine.CallOptions;
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.ColdStart;
 import dev.pinwheel.etcd.internal.failover.BackOff;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.internal.runtime.Timer;
@@ -27,6 +29,31 @@ record TimeLimits(Optional<Deadline> deadline) {
     static TimeLimits of(Optional<Deadline> deadline) {
         return new TimeLimits(
                 deadline.map(until -> new Deadline(until.runtime(), until.left(), until.endsAt(), until.isChosen())));
+    }
+
+    /**
+     * Extends the default deadline of a write during a {@linkplain #isLongColdStart long cold start}. The time for
+     * sending is then the whole startup timeout, as for any other call, and the time for the fence comes on top
+     * (F11.1).
+     */
+    static CallOptions withStartupTime(CallOptions options) {
+        if (!isLongColdStart(options)) {
+            return options;
+        }
+        return options.withDeadline(options.deadline().map(until -> {
+            boolean isDefault = !until.isChosen() && until.allowed().equals(startupTimeout(options));
+            Duration left = until.left();
+            return isDefault ? Deadline.in(until.runtime(), left.plus(left.dividedBy(FENCE_TIME_DIVISOR - 1))) : until;
+        }));
+    }
+
+    /** Returns whether the client has had no response yet, and the user has raised the startup timeout. */
+    static boolean isLongColdStart(CallOptions options) {
+        return options.isColdStart() && startupTimeout(options).compareTo(ColdStart.DEFAULT_TIMEOUT) > 0;
+    }
+
+    private static Duration startupTimeout(CallOptions options) {
+        return options.settings().timeouts().startup();
     }
 
     boolean isChosen() {
@@ -56,13 +83,14 @@ record TimeLimits(Optional<Deadline> deadline) {
 
     /**
      * Returns the timeout for granting the guards' lease. It is clamped, because writes with different deadlines share
-     * the grant.
+     * the grant. During the cold start, a startup timeout above the default becomes the upper limit (F11.1).
      */
-    Duration timeToGrant() {
+    Duration timeToGrant(CallOptions options) {
+        Duration max = isLongColdStart(options) ? startupTimeout(options) : MAX_GRANT;
         return deadline.map(TimeLimits::timeToWrite)
-                .filter(time -> time.compareTo(MAX_GRANT) < 0)
+                .filter(time -> time.compareTo(max) < 0)
                 .map(time -> time.compareTo(MIN_GRANT) < 0 ? MIN_GRANT : time)
-                .orElse(MAX_GRANT);
+                .orElse(max);
     }
 
     /**
