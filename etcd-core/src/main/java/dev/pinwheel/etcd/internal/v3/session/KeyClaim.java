@@ -102,6 +102,8 @@ final class KeyClaim {
         if (limit.isSet()) {
             retries.logNothing();
             limit.start(mailbox, this::tryNow).cancelWhenDone(result);
+        } else {
+            retries.limitWarnings(session.log()::tryAcquire);
         }
         tryNow();
     }
@@ -154,7 +156,9 @@ final class KeyClaim {
             onTryFailed(failure);
         } else if (tried instanceof Blocked blocked) {
             onBlocked(blocked);
-        } else if (!result.complete(Optional.of(attempt))) {
+        } else if (result.complete(Optional.of(attempt))) {
+            retries.succeeded();
+        } else {
             attempt.managedKey().discard();
         }
     }
@@ -178,8 +182,9 @@ final class KeyClaim {
 
     private void onTryFailed(Throwable failure) {
         isInDoubt |= WorkFailures.mayBeApplied(failure);
-        boolean isRetryable =
-                session.calls().isOutage(failure) || (!limit.isSet() && Refusals.isLateToken(failure, session.calls()));
+        boolean isTemporary =
+                Refusals.is(failure, Reason.OUT_OF_SPACE) || Refusals.isLateToken(failure, session.calls());
+        boolean isRetryable = session.calls().isOutage(failure) || (!limit.isSet() && isTemporary);
         if (limit.isExpired() || !isRetryable) {
             fail(failure);
         } else {
