@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.v2.keys;
 
+import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.ViewText;
 import dev.pinwheel.etcd.internal.v2.V2Names;
@@ -18,7 +19,8 @@ public record BlockingKeys(Calls calls, KeysOperations operations, OpenWatches w
 
     @Override
     public KeysResponse get(String key, GetOptions options) {
-        return calls.observe(V2Names.KEYS_GET, operations.get(key, options));
+        ApiCall<KeysResponse> get = operations.get(key, options);
+        return calls.observe(V2Names.KEYS_GET, get.request(), on -> on.await(operations.withGuestFallback(get, key)));
     }
 
     @Override

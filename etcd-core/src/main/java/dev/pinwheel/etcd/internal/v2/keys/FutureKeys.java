@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.v2.keys;
 
+import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.ViewText;
 import dev.pinwheel.etcd.internal.v2.V2Names;
@@ -20,7 +21,9 @@ public record FutureKeys(Calls calls, KeysOperations operations, OpenWatches wat
 
     @Override
     public CompletableFuture<KeysResponse> get(String key, GetOptions options) {
-        return calls.observeFuture(V2Names.KEYS_GET, operations.get(key, options));
+        ApiCall<KeysResponse> get = operations.get(key, options);
+        return calls.observeFuture(
+                V2Names.KEYS_GET, get.request(), on -> on.start(operations.withGuestFallback(get, key)));
     }
 
     @Override

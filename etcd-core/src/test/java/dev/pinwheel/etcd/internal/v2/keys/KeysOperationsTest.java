@@ -13,6 +13,7 @@ import dev.pinwheel.etcd.v2.keys.GetOptions;
 import dev.pinwheel.etcd.v2.keys.PrevExist;
 import dev.pinwheel.etcd.v2.keys.SetOptions;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -66,6 +67,39 @@ class KeysOperationsTest {
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("\"" + key + "\"")
                 .hasMessageContaining("must not contain the segment \"" + (key.contains("..") ? ".." : ".") + "\"");
+    }
+
+    @ParameterizedTest // E6.1
+    @CsvSource({
+        "/, /0/members/42/attributes",
+        "/, a/0//members/0123456789abcDEF/attributes-old/b",
+        "/groups/0, /members/42/attributes",
+        "/0/members/42/attributes, /"
+    })
+    void set_ofMemberLikeKey_needsACondition(String namespace, String key) {
+        KeysOperations operations = OPERATIONS.below(namespace);
+
+        for (SetOptions options : List.of(SetOptions.none(), SetOptions.dir())) {
+            assertThatThrownBy(() -> operations.set(key, "", options))
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageContaining("would crash etcd");
+        }
+        for (SetOptions options :
+                List.of(SetOptions.prevExist(PrevExist.NO), SetOptions.prevIndex(1), SetOptions.prevValue("a"))) {
+            assertThat(operations.set(key, "", options).request().method()).isEqualTo("PUT");
+        }
+    }
+
+    @ParameterizedTest // E6.1
+    @ValueSource(
+            strings = {
+                "/0/members/alice/attributes",
+                "/10/members/42/attributes",
+                "/0/members/42/name",
+                "/0/members/0123456789abcdef0/attributes"
+            })
+    void set_ofKeyThatEtcdDoesNotMistake_isAllowed(String key) {
+        assertThat(OPERATIONS.set(key, "", SetOptions.none()).request().path()).endsWith(key);
     }
 
     @Test // E6

@@ -79,6 +79,32 @@ class WatcherTest {
         assertThat(targets().get(1)).isEqualTo("/v2/keys/foo?wait=true&waitIndex=8&recursive=true");
     }
 
+    @Test
+    void guestAtNamespaceRoot_switchesPathWhenDenied_untilBothAreDenied() {
+        Reaction denied = refused(401, 110, 0);
+        transport.on("a", read(7, 3), denied, change(8), change(9), denied, denied);
+
+        try (Watcher watcher = client.keys().namespace("/foo").watcher("/", WatchOptions.recursive())) {
+            assertThat(watcher.next().index()).isEqualTo(8);
+            assertThat(watcher.next().index()).isEqualTo(9);
+            assertThatThrownBy(watcher::next).isInstanceOf(KeysException.class);
+        }
+        assertThat(targets())
+                .extracting(target -> target.contains("/foo/"))
+                .containsExactly(true, true, false, false, false, true);
+    }
+
+    @Test
+    void guestAtNamespaceRoot_deniedReadAfterAGap_switchesPath() {
+        transport.on("a", read(7, 3), refused(400, 401, 2000), refused(401, 110, 0), read(2000, 1500), open(2000));
+        WatchOptions options = WatchOptions.recursive().withOnGap(OnGap.RESYNC);
+
+        try (Watcher watcher = client.keys().namespace("/foo").watcher("/", options)) {
+            assertThat(watcher.next()).isInstanceOf(WatchEvent.Gap.class);
+        }
+        assertThat(targets().get(3)).isEqualTo("/v2/keys/foo?recursive=true&quorum=true");
+    }
+
     @Test // W3
     void liveEvent_isPolledFromTheHistory() {
         transport.on("a", woken(7, 12), change(9), change(12), open(12));

@@ -297,6 +297,29 @@ class AuthMatrixTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"/open", "/open/*"})
+    void namespaceRoot_asGuest_canBeListedAndWatched(String pattern) {
+        etcd.keys().set("/open/a", "1");
+        roles.add("guest", Permissions.of(PermissionType.READ, pattern));
+        enable();
+
+        try (EtcdV2Client guest = running.client().build()) {
+            KeysApi keys = running.face().keys(guest);
+            assertThat(keys.namespace("/open")
+                            .get("/", GetOptions.recursive())
+                            .node()
+                            .nodes())
+                    .extracting(Node::key)
+                    .containsExactly("/a");
+            try (Watcher watcher = guest.keys().namespace("/open").watcher("/", WatchOptions.recursive())) {
+                etcd.keys().set("/open/a", "2");
+                assertThat(((WatchEvent.Change) watcher.next()).node().value()).isEqualTo("2");
+            }
+            assertUnauthorized(() -> keys.namespace("/closed").get("/", GetOptions.recursive()));
+        }
+    }
+
     @Test
     void namespaceRoot_withExactRole_allowsNonRecursiveCalls() {
         roles.add("queue", Permissions.of(PermissionType.READ_WRITE, "/queue"));
