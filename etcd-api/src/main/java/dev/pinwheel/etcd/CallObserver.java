@@ -61,6 +61,9 @@ public interface CallObserver {
         /**
          * Called exactly once on any thread, before the application gets the result. Also called if the call is
          * cancelled, its deadline passes, or the client is closed.
+         *
+         * <p>Cancelling or completing a future does not wait for this method if another thread ends the call at the
+         * same time, or if the future is only derived from the call's future.
          */
         void ended(Result result);
     }

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * to another. These chains can be very long, so they are traversed iteratively.
  */
 public final class Work {
-    private final Runnable beforeCancel;
-    private final Runnable abort;
+    private volatile Runnable beforeCancel;
+    private volatile Runnable abort;
     private volatile Runnable onWait = () -> {};
     private volatile @Nullable Work next;
     private volatile boolean isCancelled;
@@ -55,6 +55,12 @@ public final class Work {
 
     public void abort() {
         last(work -> work.isCancelled = true).abort.run();
+    }
+
+    /** Forgets a finished operation, so that its futures do not keep its request and response in memory. */
+    public void release() {
+        beforeCancel = () -> {};
+        abort = () -> {};
     }
 
     /** Sets the action that runs when a thread begins to wait for the work. */

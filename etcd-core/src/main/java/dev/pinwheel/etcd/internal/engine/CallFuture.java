@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * future count as a cancellation by the application. That includes {@code orTimeout} and {@code completeOnTimeout}.
  */
 public sealed class CallFuture<T> extends CompletableFuture<T> permits ObservedFuture {
+    /** False if this future only shares the work of another one, as a derived future does. */
+    private final boolean ownsWork;
+
     private volatile Work work;
 
     /**
@@ -42,11 +45,13 @@ public sealed class CallFuture<T> extends CompletableFuture<T> permits ObservedF
      *     react by starting other calls
      */
     public CallFuture(Runnable beforeCancel, Runnable abort) {
-        this(new Work(beforeCancel, abort));
+        this.work = new Work(beforeCancel, abort);
+        this.ownsWork = true;
     }
 
     CallFuture(Work work) {
         this.work = work;
+        this.ownsWork = false;
     }
 
     Work work() {
@@ -55,12 +60,23 @@ public sealed class CallFuture<T> extends CompletableFuture<T> permits ObservedF
 
     /** Delivers the result of the work. Returns false if the future was already complete. */
     public boolean succeed(T value) {
-        return super.complete(value);
+        return deliver(() -> super.complete(value));
     }
 
     /** Delivers the failure of the work. Returns false if the future was already complete. */
     public boolean fail(Throwable failure) {
-        return super.completeExceptionally(failure);
+        return deliver(() -> super.completeExceptionally(failure));
+    }
+
+    /** Completes this future unless it is done, and releases the work, which has ended either way. */
+    private boolean deliver(BooleanSupplier completion) {
+        // Completing a future that is already done still runs its pending stages. The failure of aborted work would
+        // take them from the cancelling thread, and cancel would return while they are running (O1.1).
+        boolean wasFirst = !isDone() && completion.getAsBoolean();
+        if (ownsWork) {
+            work.release();
+        }
+        return wasFirst;
     }
 
     /** Delivers {@code failure}, or {@code value} if the failure is null. Returns false if already complete. */

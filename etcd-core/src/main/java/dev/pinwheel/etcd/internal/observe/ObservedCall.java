@@ -24,7 +24,7 @@ public final class ObservedCall {
     /** Caps the recorded failures, because a lock acquisition can keep retrying through hours of outage. */
     private static final int MAX_ATTEMPTS = 16;
 
-    private final Named call;
+    private final boolean waitsForLock;
     private final AtomicReference<List<EndpointFailure>> failures = new AtomicReference<>(List.of());
     private volatile @Nullable URI answered;
 
@@ -49,7 +49,8 @@ public final class ObservedCall {
 
     /** Tells the observers that a call starts. */
     public ObservedCall(Observers observers, String operation, Object subject) {
-        this.call = new Named(operation, subject);
+        Named call = new Named(operation, subject); // Not kept, because the subject may be a large request.
+        this.waitsForLock = call.waitsForLock();
         this.observation = new AtomicReference<>(observers.started(call));
     }
 
@@ -76,7 +77,7 @@ public final class ObservedCall {
     public void end(@Nullable Object result, @Nullable Throwable failure) {
         Observation open = observation.getAndSet(null);
         if (open != null) {
-            boolean gaveUp = call.waitsForLock() && result instanceof Optional<?> lock && lock.isEmpty();
+            boolean gaveUp = waitsForLock && result instanceof Optional<?> lock && lock.isEmpty();
             open.ended(new Ended(
                     Optional.ofNullable(answered),
                     requireNonNull(failures.get()),

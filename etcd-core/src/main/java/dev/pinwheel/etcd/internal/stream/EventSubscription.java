@@ -1,5 +1,7 @@
 package dev.pinwheel.etcd.internal.stream;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Mailbox;
@@ -13,10 +15,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Connects one subscriber to its {@link Source}. Signals are delivered serially on the callback executor. */
 final class EventSubscription<E> implements Flow.Subscription, Source.Listener<E> {
-    private final Source source;
     private final Demand demand = new Demand();
     private final Mailbox signals;
     private final AtomicReference<Flow.@Nullable Subscriber<? super E>> subscriber;
+
+    /** Cleared at the end, because a subscriber may keep its subscription, and a source may hold a page of values. */
+    private volatile @Nullable Source source;
 
     EventSubscription(
             Executor callbacks,
@@ -29,8 +33,9 @@ final class EventSubscription<E> implements Flow.Subscription, Source.Listener<E
     }
 
     void start() {
+        Source opened = requireNonNull(source); // Read it first, because onSubscribe may cancel.
         signals.execute(() -> signalSubscriber(to -> to.onSubscribe(this)));
-        Futures.guard(source::start, this::endWith);
+        Futures.guard(opened::start, this::endWith);
     }
 
     @Override
@@ -46,7 +51,15 @@ final class EventSubscription<E> implements Flow.Subscription, Source.Listener<E
     @Override
     public void cancel() {
         subscriber.set(null);
-        source.cancel();
+        cancelSource();
+    }
+
+    private void cancelSource() {
+        Source open = source;
+        source = null;
+        if (open != null) {
+            open.cancel();
+        }
     }
 
     @Override
@@ -59,8 +72,9 @@ final class EventSubscription<E> implements Flow.Subscription, Source.Listener<E
     }
 
     private void fetch(int events) {
-        if (events > 0) {
-            source.request(events);
+        Source open = source;
+        if (events > 0 && open != null) {
+            open.request(events);
         }
     }
 
@@ -89,7 +103,7 @@ final class EventSubscription<E> implements Flow.Subscription, Source.Listener<E
 
     private void end(Consumer<Flow.Subscriber<? super E>> signal) {
         Flow.Subscriber<? super E> last = subscriber.getAndSet(null);
-        Futures.guard(source::cancel, Futures::log);
+        Futures.guard(this::cancelSource, Futures::log);
         if (last != null) {
             Futures.guard(() -> signal.accept(last), this::subscriberThrew);
         }
