@@ -17,6 +17,8 @@ import java.util.Set;
  * RawResponse vars = etcd.call(RawRequest.get("/debug/vars"));
  * etcd.call(RawRequest.of("PUT", "/config/local/log").withBody("application/json", "{\"Level\":\"DEBUG\"}"));
  * }</pre>
+ *
+ * <p>The available paths depend on etcd's version. The second request works on etcd 3.4, but gets a 404 on 3.5.
  */
 public final class RawRequest {
     private static final Set<String> METHODS = Set.of("GET", "HEAD", "PUT", "POST", "DELETE", "PATCH", "OPTIONS");
