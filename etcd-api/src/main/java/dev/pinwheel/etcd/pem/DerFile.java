@@ -61,7 +61,7 @@ final class DerFile {
         }
     }
 
-    private static List<Integer> tags(List<Der.Element> elements) {
+    static List<Integer> tags(List<Der.Element> elements) {
         return elements.stream().map(Der.Element::tag).toList();
     }
 

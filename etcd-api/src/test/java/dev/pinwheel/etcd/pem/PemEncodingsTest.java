@@ -4,9 +4,12 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.Charset;
 import java.util.Base64;
 import java.util.List;
@@ -60,6 +63,31 @@ class PemEncodingsTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"", "\n", "\n# Second CA\n"})
+    void appendedDer_loadsInOrder(String between) throws IOException {
+        byte[] certificate = certificate();
+        String der = new String(certificate, ISO_8859_1);
+        for (String first : List.of(PEM, base64(PEM), new String(PEM.getBytes(UTF_16), ISO_8859_1), der)) {
+            byte[] file = (first + between + der + der + SECOND).getBytes(ISO_8859_1);
+
+            assertThat(PemFile.parse("ca.crt", file).blocks())
+                    .extracting(PemBlock::content)
+                    .hasSize(4)
+                    .endsWith(certificate, certificate, new byte[] {4, 5, 6});
+        }
+    }
+
+    @Test
+    void appendedBytes_thatOnlyResembleDerCertificates_areIgnored() {
+        byte[] otherDer = Der.sequence(Der.sequence(Der.octets(new byte[300])));
+        for (byte[] appended : List.of(otherDer, "\u3082".repeat(10).getBytes(UTF_16))) {
+            byte[] file = (PEM + new String(appended, ISO_8859_1)).getBytes(ISO_8859_1);
+
+            assertThat(PemFile.parse("ca.crt", file).blocks()).hasSize(1);
+        }
+    }
+
     @Test
     void appendedUtf16_loadsBoth() {
         assertLoadsBoth(PEM + new String(SECOND.getBytes(UTF_16LE), UTF_8));
@@ -103,6 +131,12 @@ class PemEncodingsTest {
     @Test
     void escapedWindowsLineEndings_load() {
         assertLoads(("# Root CA\n" + PEM).replace("\n", "\\r\\n"));
+    }
+
+    private static byte[] certificate() throws IOException {
+        try (InputStream pem = requireNonNull(PemEncodingsTest.class.getResourceAsStream("certificate.pem"))) {
+            return PemFile.parse("ca.crt", pem.readAllBytes()).blocks().get(0).content();
+        }
     }
 
     private static String base64(String text) {
