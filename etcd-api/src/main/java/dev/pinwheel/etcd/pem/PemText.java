@@ -31,6 +31,9 @@ final class PemText {
     /** A {@code #} directly before a mark. */
     private static final Pattern ENDS_WITH_HASH = Pattern.compile("#[\\h\\p{Pd}]*+$");
 
+    /** The start of a block, or a full line of {@link EncodedPem}. */
+    private static final Pattern PEM_OR_BASE64 = Pattern.compile("-----BEGIN|[A-Za-z0-9+/]{64}");
+
     private final String name;
     private final String text;
     private final boolean isOneLine;
@@ -56,7 +59,7 @@ final class PemText {
         }
         String utf8 = new String(file, UTF_8);
         // Decoding as UTF-16 would hide a block that was appended in UTF-8. UTF-16's byte order mark becomes U+FFFD.
-        String text = utf8.contains("-----BEGIN") ? utf8.replaceFirst("^\ufffd+", "") : new String(file, charset);
+        String text = PEM_OR_BASE64.matcher(utf8).find() ? utf8.replaceFirst("^\ufffd+", "") : new String(file, charset);
         return text.startsWith("\ufeff") ? text.substring(1) : text;
     }
 

@@ -89,6 +89,13 @@ class PemEncodingsTest {
     }
 
     @Test
+    void base64AppendedToUtf16_loadsBoth() {
+        byte[] file = (new String(PEM.getBytes(UTF_16), ISO_8859_1) + base64(SECOND)).getBytes(ISO_8859_1);
+
+        assertThat(PemFile.parse("ca.crt", file).blocks()).hasSize(2);
+    }
+
+    @Test
     void appendedUtf16_loadsBoth() {
         assertLoadsBoth(PEM + new String(SECOND.getBytes(UTF_16LE), UTF_8));
     }
