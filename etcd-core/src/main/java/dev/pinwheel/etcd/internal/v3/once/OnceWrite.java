@@ -200,13 +200,12 @@ final class OnceWrite implements PendingWrite {
     }
 
     private void findLease() {
-        Deadline ofGrant = Deadline.in(calls.runtime(), limits.timeToGrant(calls.options()));
-        CompletableFuture<ManagedLease> found = client.lease().get(calls.within(ofGrant.allowed()));
+        CompletableFuture<ManagedLease> found = client.lease().get(calls.within(limits.timeToGrant()));
         work.follow(found, () -> {}, (granted, failure) -> {
             if (failure == null) {
                 guard.assignName(granted);
                 next();
-            } else if (failure instanceof EtcdException known && mayGrantAgain(known, ofGrant)) {
+            } else if (failure instanceof EtcdException known && mayGrantAgain(known)) {
                 failures.add(Request.MAKE_GUARD, known);
                 next();
             } else {
@@ -218,13 +217,10 @@ final class OnceWrite implements PendingWrite {
     /**
      * Returns whether to retry a failed lease grant. Several writes share one grant, so the grant can time out while
      * this write still has time left.
-     *
-     * @param ofGrant the deadline that this write would have given the grant
      */
-    private boolean mayGrantAgain(EtcdException failure, Deadline ofGrant) {
-        boolean wasTooShort = client.lease().didLastGrantTimeOut() && !ofGrant.hasPassed();
+    private boolean mayGrantAgain(EtcdException failure) {
         boolean isWorthWaiting = failure instanceof DeadlineExceededException
-                || (wasTooShort && TimeLimits.isLongColdStart(calls.options()))
+                || (client.lease().didLastGrantTimeOut() && TimeLimits.isLongColdStart(calls.options()))
                 || calls.waitsForReadyAfter(failure)
                 || (limits.isChosen() && calls.showsElection(failure));
         return isWorthWaiting && !limits.isSendTimeOver();

@@ -83,14 +83,13 @@ record TimeLimits(Optional<Deadline> deadline) {
 
     /**
      * Returns the timeout for granting the guards' lease. It is clamped, because writes with different deadlines share
-     * the grant. During the cold start, a startup timeout above the default becomes the upper limit (F11.1).
+     * the grant.
      */
-    Duration timeToGrant(CallOptions options) {
-        Duration max = isLongColdStart(options) ? startupTimeout(options) : MAX_GRANT;
+    Duration timeToGrant() {
         return deadline.map(TimeLimits::timeToWrite)
-                .filter(time -> time.compareTo(max) < 0)
+                .filter(time -> time.compareTo(MAX_GRANT) < 0)
                 .map(time -> time.compareTo(MIN_GRANT) < 0 ? MIN_GRANT : time)
-                .orElse(max);
+                .orElse(MAX_GRANT);
     }
 
     /**

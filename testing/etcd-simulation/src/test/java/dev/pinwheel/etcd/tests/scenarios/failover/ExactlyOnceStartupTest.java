@@ -9,6 +9,7 @@ import dev.pinwheel.etcd.tests.simulation.world.World;
 import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Kv;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -17,8 +18,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ExactlyOnceStartupTest {
     private static final WorldOptions ONE_MEMBER = WorldOptions.of(1).withMembers(1);
 
+    /** With the default timeout, a write sends for two thirds of the time. Its last lease grant gets at least 4 s. */
     @ParameterizedTest
-    @CsvSource({"20, 14", "21, 21", "60, 60"}) // With the default, it sends for two thirds of the time.
+    @CsvSource({"20, 14", "21, 24", "25, 25", "60, 60"})
     void write_withoutResponse_waitsForARaisedStartupTimeout(int timeout, int waited) {
         World.run(ONE_MEMBER, world -> {
             Kv kv = atFrozenMember(world, timeout).kv().exactlyOnce();
@@ -57,6 +59,19 @@ class ExactlyOnceStartupTest {
             client.kv().exactlyOnce().put("key", "1");
 
             assertThat(shorter).isCompletedExceptionally();
+        });
+    }
+
+    @Test
+    void write_sharingTheGrantOfALongerWrite_reportsTheOutage() {
+        World.run(ONE_MEMBER, world -> {
+            EtcdClient client = atFrozenMember(world, 60);
+            var longer = client.async().kv().exactlyOnce().put("other", "1");
+            Kv shorter = client.withDeadline(ofSeconds(30)).kv().exactlyOnce();
+
+            assertThatThrownBy(() -> shorter.put("key", "1")).isInstanceOf(ClusterException.class);
+
+            assertThat(longer).isNotDone();
         });
     }
 
