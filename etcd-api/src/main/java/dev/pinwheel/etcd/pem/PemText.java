@@ -12,7 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Extracts PEM certificates and keys, ignoring any surrounding text. */
+/** Extracts PEM certificates and keys. Ignores any surrounding text, unless it is {@link EncodedPem}. */
 final class PemText {
     /**
      * Matches a block's BEGIN or END marker. Accepts any Unicode dash, because some editors replace hyphens. Every
@@ -30,6 +30,9 @@ final class PemText {
 
     /** A {@code #} directly before a mark. */
     private static final Pattern ENDS_WITH_HASH = Pattern.compile("#[\\h\\p{Pd}]*+$");
+
+    /** The start of a block, or a full line of {@link EncodedPem}. */
+    private static final Pattern PEM_OR_BASE64 = Pattern.compile("-----BEGIN|[A-Za-z0-9+/]{64}");
 
     private final String name;
     private final String text;
@@ -54,7 +57,9 @@ final class PemText {
         } else if (file.length > 1 && (file[0] == 0 || file[0] == (byte) 0xfe)) {
             charset = UTF_16BE;
         }
-        String text = new String(file, charset);
+        String utf8 = new String(file, UTF_8);
+        // Decoding as UTF-16 would hide a block that was appended in UTF-8. UTF-16's byte order mark becomes U+FFFD.
+        String text = PEM_OR_BASE64.matcher(utf8).find() ? utf8.replaceFirst("^\ufffd+", "") : new String(file, charset);
         return text.startsWith("\ufeff") ? text.substring(1) : text;
     }
 
@@ -81,6 +86,7 @@ final class PemText {
             isLineCommented = isCommented || (isLineCommented && continuesLine);
             if (isBegin) {
                 requireClosed(open, line);
+                blocks.addAll(new EncodedPem(name, before, false).blocks(!blocks.isEmpty()));
                 open = isCommented ? null : type;
                 line += lineEnds(start, mark.start());
                 start = mark.end();
@@ -98,6 +104,7 @@ final class PemText {
             followsCommentedBegin = isBegin && isCommented;
         }
         requireClosed(open, line);
+        blocks.addAll(new EncodedPem(name, text.substring(previousMarkEnd), true).blocks(!blocks.isEmpty()));
         return blocks;
     }
 

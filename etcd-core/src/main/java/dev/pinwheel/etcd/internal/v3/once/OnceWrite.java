@@ -220,6 +220,7 @@ final class OnceWrite implements PendingWrite {
      */
     private boolean mayGrantAgain(EtcdException failure) {
         boolean isWorthWaiting = failure instanceof DeadlineExceededException
+                || (client.lease().didLastGrantTimeOut() && TimeLimits.isLongColdStart(calls.options()))
                 || calls.waitsForReadyAfter(failure)
                 || (limits.isChosen() && calls.showsElection(failure));
         return isWorthWaiting && !limits.isSendTimeOver();
