@@ -1,9 +1,13 @@
-package dev.pinwheel.etcd.internal.client;
+package dev.pinwheel.etcd.tests.launch;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pinwheel.etcd.spi.Exchange;
+import dev.pinwheel.etcd.spi.TransportConfig;
+import dev.pinwheel.etcd.spi.support.ConnectionSilence;
+import dev.pinwheel.etcd.transport.apache.ApacheTransportFactory;
+import dev.pinwheel.etcd.transport.jdk.JdkTransportFactory;
+import dev.pinwheel.etcd.transport.jetty.JettyTransportFactory;
+import dev.pinwheel.etcd.transport.okhttp.OkHttpTransportFactory;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.io.IOException;
@@ -21,10 +25,26 @@ class ApiVersionTest {
         assertThatThrownBy(() -> newBuilder.getReturnType().getMethod("build").invoke(builder))
                 .cause()
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageContainingAll("etcd-api 0.11 or later", "etcd-bom");
+                .hasMessageContainingAll("etcd-core needs etcd-api 0.12 or later", "etcd-bom");
     }
 
-    /** Loads a copy of Pinwheel that lacks {@code Exchange.withdraw}, by renaming that method in the class file. */
+    /** An older core accepts the older API, so the transport has to reject it when the client is built. */
+    @ParameterizedTest
+    @ValueSource(classes = {JdkTransportFactory.class, ApacheTransportFactory.class, JettyTransportFactory.class, OkHttpTransportFactory.class})
+    void createTransport_withAnOlderApi_namesTheFix(Class<?> type) throws Exception {
+        ClassLoader loader = new OlderApiLoader();
+        Object factory = loader.loadClass(type.getName()).getConstructor().newInstance();
+        Class<?> configType = loader.loadClass(TransportConfig.class.getName());
+        Object builder = configType.getMethod("builder").invoke(null);
+        Object config = builder.getClass().getMethod("build").invoke(builder);
+
+        assertThatThrownBy(() -> factory.getClass().getMethod("create", configType).invoke(factory, config))
+                .cause()
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessageContainingAll("etcd-transport-", "etcd-api 0.12 or later", "etcd-bom");
+    }
+
+    /** Loads a copy of Pinwheel that lacks a class that was added in 0.12. */
     private static final class OlderApiLoader extends ClassLoader {
         OlderApiLoader() {
             super(ApiVersionTest.class.getClassLoader());
@@ -41,13 +61,11 @@ class ApiVersionTest {
 
         @Override
         protected Class<?> findClass(String name) throws ClassNotFoundException {
+            if (name.equals(ConnectionSilence.class.getName())) {
+                throw new ClassNotFoundException(name);
+            }
             try (InputStream file = getResourceAsStream(name.replace('.', '/') + ".class")) {
                 byte[] code = file.readAllBytes();
-                if (name.equals(Exchange.class.getName())) {
-                    code = new String(code, ISO_8859_1)
-                            .replace("withdraw", "obsolete")
-                            .getBytes(ISO_8859_1);
-                }
                 return defineClass(name, code, 0, code.length);
             } catch (IOException unreadable) {
                 throw new ClassNotFoundException(name, unreadable);
