@@ -12,6 +12,7 @@ public final class ConnectionStats {
     private final ResponseStats quorum;
     private final AtomicLong uploading = new AtomicLong();
     private volatile boolean hasRefused;
+    private volatile boolean hasAbandonedWrite;
     private volatile long refusingSince;
     private volatile long readAt;
 
@@ -82,6 +83,15 @@ public final class ConnectionStats {
      */
     public void uploads(long bytes) {
         uploading.addAndGet(bytes);
+    }
+
+    /** Records that the client has stopped waiting for a write that may still be in the socket's buffer. */
+    public void writeAbandoned() {
+        hasAbandonedWrite = true;
+    }
+
+    public boolean hasAbandonedWrite() {
+        return hasAbandonedWrite;
     }
 
     /** Returns how long the large requests in flight may delay a probe. */

@@ -95,7 +95,7 @@ public final class ProbeLog {
      * Whether a probe is still unanswered. Any response to a call or stream since {@link #askedAt} also satisfies the
      * probe, although for a quorum probe it must be a response that needed a leader.
      */
-    boolean isUnanswered() {
+    public boolean isUnanswered() {
         return isAsked && answeredAt() - askedAt <= 0;
     }
 

@@ -56,6 +56,36 @@ class DeadConnectionTest {
         assertThat(member.count("Put")).isEqualTo(1);
     }
 
+    @ParameterizedTest // F19.6
+    @CsvSource({"100, false", "100, true", "600, false", "1500, false", "10000, false"})
+    void abandonedWrite_onForgottenConnection_letsTheTransportCloseIt(int deadlineMillis, boolean wasJustProbed) {
+        FakeNetwork network = new FakeNetwork(at -> request -> FakeMember.is(request, "Put") && wasJustProbed
+                ? new Reaction.Late(Duration.ofMillis(400), member.apply(request))
+                : member.apply(request));
+        ScriptedTransport transport = network.transport();
+        try (EtcdClient client = network.client("http://etcd:1").build()) {
+            client.kv().put("k", "first");
+            VirtualTime.settle();
+            network.forgetConnections();
+            int answered = transport.sent().size();
+            EtcdClient limited = client.withDeadline(Duration.ofMillis(deadlineMillis));
+
+            assertThatThrownBy(() -> limited.kv().put("k", "lost")).hasMessageContaining("UNKNOWN");
+            VirtualTime.pass(Duration.ofSeconds(2));
+
+            assertThat(network.connections()).isEqualTo(2);
+            assertThat(transport.sent().stream().skip(answered))
+                    .as("the requests on the silent connection, which must all be cancelled")
+                    .filteredOn(request -> request.route().generation() == 0)
+                    .hasSize(transport.aborted());
+
+            VirtualTime.pass(Duration.ofSeconds(10));
+            int sent = transport.sent().size();
+            VirtualTime.pass(Duration.ofMinutes(1));
+            assertThat(transport.sent()).as("the idle client stops probing").hasSize(sent);
+        }
+    }
+
     @Test
     void longResponseTimeout_doesNotDelayTheNewConnection() {
         FakeNetwork network = new FakeNetwork(at -> member);

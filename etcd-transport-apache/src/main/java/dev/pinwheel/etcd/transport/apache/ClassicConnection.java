@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.transport.apache;
 
+import dev.pinwheel.etcd.spi.support.ConnectionSilence;
 import dev.pinwheel.etcd.spi.support.IdleChannel;
 import java.io.FilterInputStream;
 import java.io.IOException;
@@ -8,6 +9,7 @@ import java.io.InterruptedIOException;
 import java.net.Socket;
 import javax.net.ssl.SSLSocket;
 import org.apache.hc.client5.http.io.ManagedHttpClientConnection;
+import org.apache.hc.core5.http.ClassicHttpRequest;
 import org.apache.hc.core5.http.ClassicHttpResponse;
 import org.apache.hc.core5.http.ConnectionClosedException;
 import org.apache.hc.core5.http.ContentLengthStrategy;
@@ -29,7 +31,10 @@ import org.jspecify.annotations.Nullable;
 final class ClassicConnection extends DefaultBHttpClientConnection implements ManagedHttpClientConnection {
     private final WholeHeads heads;
     private volatile boolean isClosed;
-    private long releasedAt; // Only one exchange at a time uses the connection.
+
+    // Only one exchange at a time uses the connection.
+    private long releasedAt;
+    private boolean resetsOnClose;
 
     ClassicConnection(Http1Config limits) {
         this(limits, new WholeHeads(limits));
@@ -66,6 +71,28 @@ final class ClassicConnection extends DefaultBHttpClientConnection implements Ma
         if (isClosed) {
             super.close(CloseMode.IMMEDIATE);
             throw new InterruptedIOException("the connection was closed while it was being opened");
+        }
+    }
+
+    /**
+     * Makes an interrupt discard an unanswered write. HttpClient resets the connection when it aborts a request, but an
+     * interrupt closes the socket before it can.
+     */
+    @Override
+    protected void onRequestSubmitted(ClassicHttpRequest request) {
+        setResetOnClose(!request.getMethod().equals("GET"));
+    }
+
+    @Override
+    protected void onResponseReceived(ClassicHttpResponse response) {
+        setResetOnClose(false);
+    }
+
+    private void setResetOnClose(boolean resets) {
+        SocketHolder holder = getSocketHolder();
+        if (holder != null && resets != resetsOnClose) {
+            resetsOnClose = resets;
+            ConnectionSilence.setResetOnClose(holder.getBaseSocket(), resets);
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.transport.apache;
 
+import dev.pinwheel.etcd.spi.support.ConnectionSilence;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
@@ -28,6 +29,7 @@ final class Http2Session extends ForwardingSession implements ProtocolIOSession 
     private final ProtocolIOSession session;
     private final BooleanSupplier isAtStreamLimit;
     private final Lock lock;
+    private final ConnectionSilence silence = new ConnectionSilence();
     private boolean isInputHidden; // Only for the I/O thread.
 
     // Guarded by the lock.
@@ -47,6 +49,10 @@ final class Http2Session extends ForwardingSession implements ProtocolIOSession 
         this.session = session;
         this.lock = session.getLock();
         this.output = new Http2Output(session);
+    }
+
+    ConnectionSilence silence() {
+        return silence;
     }
 
     /** Starts buffering frames until {@link #end}. The I/O thread calls this before it handles an event. */
@@ -191,7 +197,7 @@ final class Http2Session extends ForwardingSession implements ProtocolIOSession 
         close(CloseMode.GRACEFUL);
     }
 
-    /** Flushes buffered frames, such as GOAWAY, before closing. */
+    /** Flushes buffered frames, such as GOAWAY, before closing. Resets a silent connection. */
     @Override
     public void close(CloseMode mode) {
         lock.lock();
@@ -201,7 +207,7 @@ final class Http2Session extends ForwardingSession implements ProtocolIOSession 
             // The connection is broken, so the buffered frames no longer matter.
         } finally {
             lock.unlock();
-            session.close(mode);
+            session.close(silence.isSilent() ? CloseMode.IMMEDIATE : mode); // IMMEDIATE sets SO_LINGER to 0.
         }
     }
 

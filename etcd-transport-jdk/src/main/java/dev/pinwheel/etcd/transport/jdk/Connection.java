@@ -76,6 +76,11 @@ final class Connection {
         return isOpen;
     }
 
+    /** Called once a stream is accepted, before any thread can send its request. */
+    void onRequest(Stream stream) {
+        socket.silence().onRequest(stream.request.method());
+    }
+
     void flush() {
         writer.flush();
     }

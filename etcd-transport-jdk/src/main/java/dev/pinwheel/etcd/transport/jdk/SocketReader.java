@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.transport.jdk;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.pinwheel.etcd.spi.support.ConnectionSilence;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class SocketReader implements SocketWriter.Reader {
     private static final int INPUT = 64 * 1024;
 
+    private final ConnectionSilence silence = new ConnectionSilence();
     private volatile @Nullable Selector selector;
     private volatile @Nullable Wire wire;
     private ByteBuffer input = ByteBuffer.allocate(0); // Only for the thread that reads.
@@ -43,6 +45,10 @@ final class SocketReader implements SocketWriter.Reader {
         requireNonNull(wire).useDirectMemory();
     }
 
+    ConnectionSilence silence() {
+        return silence;
+    }
+
     boolean wasConnected() {
         return wire != null;
     }
@@ -57,7 +63,10 @@ final class SocketReader implements SocketWriter.Reader {
         if (!from.hasUnread()) {
             requireNonNull(selector).select(ready -> resume(ready, writer), millis);
         }
-        if (from.read(input) < 0) {
+        int count = from.read(input);
+        if (count > 0) {
+            silence.onInput();
+        } else if (count < 0) {
             throw new EOFException("the server closed the connection");
         }
         input.flip();
@@ -100,6 +109,7 @@ final class SocketReader implements SocketWriter.Reader {
     void closeSocket() {
         Wire open = wire;
         if (open != null) {
+            silence.beforeClose(open.channel().socket());
             open.close();
         }
     }

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.transport.jetty;
 
+import dev.pinwheel.etcd.spi.support.ConnectionSilence;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -35,6 +36,7 @@ final class ConnectAttempt extends Transport.TCPIP implements Promise<Connection
     private final AtomicReference<@Nullable Promise<Connection>> pool;
     private final long idleMillis;
     private final long started = System.nanoTime();
+    private final ConnectionSilence silence = new ConnectionSilence();
     private volatile @Nullable Closeable socket;
     private volatile boolean isOpened;
     private volatile @Nullable Connection result;
@@ -62,6 +64,10 @@ final class ConnectAttempt extends Transport.TCPIP implements Promise<Connection
     @Nullable
     Http2Streams streams() {
         return streams;
+    }
+
+    ConnectionSilence silence() {
+        return silence;
     }
 
     /** Closes the connection, unless an exchange uses it or waits for it. */
@@ -181,6 +187,29 @@ final class ConnectAttempt extends Transport.TCPIP implements Promise<Connection
             opened();
         }
 
+        @Override
+        public int fill(ByteBuffer buffer) throws IOException {
+            int count = super.fill(buffer);
+            if (count > 0) {
+                silence.onInput();
+            }
+            return count;
+        }
+
+        @Override
+        public void doClose() {
+            silence.beforeClose(getChannel().socket());
+            super.doClose();
+        }
+
+        /** Sends no FIN ahead of a reset, because a proxy would then keep trying to deliver the request. */
+        @Override
+        protected void doShutdownOutput() {
+            if (!silence.isSilent()) {
+                super.doShutdownOutput();
+            }
+        }
+
         /**
          * Ignores the idle timeout while the connection is in use (T6.5). Jetty would close it even if an exchange is
          * waiting for an HTTP/2 response, or has acquired it since the timer fired. Until the server's HTTP/2 preface
@@ -269,6 +298,7 @@ final class ConnectAttempt extends Transport.TCPIP implements Promise<Connection
                 BufferUtil.flipToFlush(buffer, start);
             }
             if (count > 0) {
+                silence.onInput();
                 notIdle();
             } else if (count < 0) {
                 shutdownInput();

@@ -147,6 +147,9 @@ final class JettyDestination extends HttpDestination {
         } else if (input == null || input.resume()) {
             Http2Streams streams = attempt == null ? null : attempt.streams();
             exchange.getRequest().trailersSupplier(streams == null ? null : new Http2Stream(streams));
+            if (attempt != null) {
+                attempt.silence().onRequest(exchange.getRequest().getMethod());
+            }
             return super.send(connection, exchange);
         } else {
             connection.close();

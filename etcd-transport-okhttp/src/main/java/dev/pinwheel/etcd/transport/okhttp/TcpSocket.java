@@ -1,5 +1,7 @@
 package dev.pinwheel.etcd.transport.okhttp;
 
+import dev.pinwheel.etcd.spi.support.ConnectionSilence;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -20,7 +22,9 @@ final class TcpSocket extends Socket {
     private final Socket socket;
     private final boolean isHttp2;
     private final @Nullable InetAddress address; // If set, overrides the address that OkHttp connects to.
+    private final ConnectionSilence silence = new ConnectionSilence();
     private @Nullable InputStream input;
+    private volatile boolean resetsOnInterrupt;
 
     TcpSocket(Socket socket, boolean isHttp2, @Nullable InetAddress address) {
         this.address = address;
@@ -33,11 +37,53 @@ final class TcpSocket extends Socket {
         return socket;
     }
 
+    /** Called before a request is sent. */
+    void onRequest(String method) {
+        silence.onRequest(method);
+        if (socket.getChannel() != null && !method.equals("GET")) {
+            // An interrupt closes the channel without calling close(), so the option has to be set in advance.
+            resetsOnInterrupt = true;
+            ConnectionSilence.setResetOnClose(socket, true);
+        }
+    }
+
+    private void stopResettingOnInterrupt() {
+        if (resetsOnInterrupt) {
+            resetsOnInterrupt = false;
+            ConnectionSilence.setResetOnClose(socket, false);
+        }
+    }
+
+    /** Wraps this connection's input, decrypted or not, to notice when the server responds. */
+    InputStream observing(InputStream received) {
+        return new FilterInputStream(received) {
+            @Override
+            public int read(byte[] bytes, int offset, int length) throws IOException {
+                int count = in.read(bytes, offset, length);
+                if (count > 0) {
+                    silence.onInput();
+                    stopResettingOnInterrupt();
+                }
+                return count;
+            }
+        };
+    }
+
+    /** Resets a silent connection, and prepares any other for a graceful close. */
+    void resetIfSilent() throws IOException {
+        if (silence.isSilent()) {
+            ConnectionSilence.setResetOnClose(socket, true);
+            socket.close();
+        } else {
+            stopResettingOnInterrupt();
+        }
+    }
+
     /** Returns the same input each time. */
     @Override
     public synchronized InputStream getInputStream() throws IOException {
         if (input == null) {
-            InputStream received = socket.getInputStream();
+            InputStream received = observing(socket.getInputStream());
             input = isHttp2 ? new Http2Input(received) : new Http1Input(received);
         }
         return input;
@@ -63,6 +109,7 @@ final class TcpSocket extends Socket {
 
     @Override
     public void close() throws IOException {
+        resetIfSilent();
         socket.close();
     }
 

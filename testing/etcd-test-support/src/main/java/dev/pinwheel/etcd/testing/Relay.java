@@ -9,8 +9,10 @@ import java.net.Socket;
 import java.net.URI;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** A TCP balancer without health checks. It gives each new connection to the next of its targets. */
 public final class Relay implements AutoCloseable {
@@ -18,6 +20,9 @@ public final class Relay implements AutoCloseable {
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
     private final Set<Socket> forgotten = ConcurrentHashMap.newKeySet();
     private final AtomicInteger accepted = new AtomicInteger();
+    private final AtomicInteger resets = new AtomicInteger();
+    private final CompletableFuture<Boolean> released = new CompletableFuture<>();
+    private final AtomicLong bytesUntilHold = new AtomicLong(Long.MAX_VALUE);
     private volatile List<URI> targets = List.of();
 
     /** Listens at an address of loopback. It closes all connections until it has targets. */
@@ -65,6 +70,32 @@ public final class Relay implements AutoCloseable {
         forgotten.addAll(open);
     }
 
+    /** Returns how many forgotten connections their clients have ended with a TCP reset. */
+    public int resets() {
+        return resets.get();
+    }
+
+    public boolean hasClients() {
+        return open.stream().anyMatch(this::isFromClient);
+    }
+
+    private boolean isFromClient(Socket socket) {
+        return socket.getLocalPort() == port();
+    }
+
+    /** Forwards up to this many more bytes, and delays the rest until {@link #release}. Works only once. */
+    public void holdAfter(long bytes) {
+        bytesUntilHold.set(bytes);
+    }
+
+    public boolean hasHeldData() {
+        return bytesUntilHold.get() < 0;
+    }
+
+    public void release() {
+        released.complete(true);
+    }
+
     private void accept() {
         try {
             while (true) {
@@ -100,12 +131,17 @@ public final class Relay implements AutoCloseable {
         try (from) {
             to.setTcpNoDelay(true);
             for (int count; (count = from.getInputStream().read(buffer)) >= 0; ) {
+                if (bytesUntilHold.addAndGet(-count) < 0) {
+                    released.join();
+                }
                 if (!forgotten.contains(from)) {
                     to.getOutputStream().write(buffer, 0, count);
                 }
             }
         } catch (IOException ended) {
-            // The same as an orderly end.
+            if (forgotten.contains(from) && isFromClient(from)) {
+                resets.incrementAndGet();
+            }
         }
         if (!forgotten.contains(from)) {
             close(to);
@@ -131,5 +167,6 @@ public final class Relay implements AutoCloseable {
     public void close() {
         close(server);
         switchTo();
+        release();
     }
 }
