@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import java.io.IOException;
 import java.io.Serial;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +55,7 @@ public final class TransportException extends IOException {
     private final boolean requestNotSent;
     private final boolean isProvedRefusal;
     private final boolean followsGoAway;
+    private final @Nullable String proxy;
 
     /**
      * Creates an exception. If the kind is UNPROCESSED, {@link #provesUnprocessed()} returns false, which is correct
@@ -67,7 +69,7 @@ public final class TransportException extends IOException {
      * @throws IllegalArgumentException if {@code requestNotSent} is false for one of these kinds
      */
     public TransportException(Kind kind, boolean requestNotSent, String message, @Nullable Throwable cause) {
-        this(kind, requestNotSent, false, false, message, cause);
+        this(kind, requestNotSent, false, false, null, message, cause);
     }
 
     private TransportException(
@@ -75,6 +77,7 @@ public final class TransportException extends IOException {
             boolean requestNotSent,
             boolean isProvedRefusal,
             boolean followsGoAway,
+            @Nullable String proxy,
             String message,
             @Nullable Throwable cause) {
         super(ServerText.printable(requireNonNull(message, "message")), cause);
@@ -82,6 +85,7 @@ public final class TransportException extends IOException {
         this.requestNotSent = requestNotSent;
         this.isProvedRefusal = isProvedRefusal;
         this.followsGoAway = followsGoAway;
+        this.proxy = proxy;
         if (kind.neverSent && !requestNotSent) {
             throw new IllegalArgumentException(
                     "requestNotSent must be true for kind " + kind + ", which applies only to unsent requests");
@@ -94,7 +98,7 @@ public final class TransportException extends IOException {
      * stream ID.
      */
     public static TransportException afterGoAway(String message, @Nullable Throwable cause) {
-        return new TransportException(Kind.UNPROCESSED, true, true, true, message, cause);
+        return new TransportException(Kind.UNPROCESSED, true, true, true, null, message, cause);
     }
 
     /**
@@ -103,7 +107,25 @@ public final class TransportException extends IOException {
      * each part.
      */
     public static TransportException refusedWhileSending(String message, @Nullable Throwable cause) {
-        return new TransportException(Kind.UNPROCESSED, true, true, false, message, cause);
+        return new TransportException(Kind.UNPROCESSED, true, true, false, null, message, cause);
+    }
+
+    /**
+     * Returns a copy that names the proxy through which the transport tried to connect, so that error messages can show
+     * it. Returns this exception unless its kind is CONNECT_FAILED or CONNECT_TIMEOUT.
+     */
+    public TransportException viaProxy(String host, int port) {
+        if (kind != Kind.CONNECT_FAILED && kind != Kind.CONNECT_TIMEOUT) {
+            return this;
+        }
+        boolean needsBrackets = host.contains(":") && !host.startsWith("[");
+        String address = (needsBrackets ? "[" + host + "]" : host) + ":" + port;
+        return new TransportException(kind, true, false, false, address, getMessage() + " (via proxy " + address + ")", getCause());
+    }
+
+    /** Returns the {@code host:port} that was passed to {@link #viaProxy}, if any. */
+    public Optional<String> proxy() {
+        return Optional.ofNullable(proxy);
     }
 
     /** Returns the kind of failure. */

@@ -8,6 +8,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.SocketException;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.nio.channels.ClosedChannelException;
@@ -27,6 +28,19 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ConnectionFailuresTest {
     private static final URI PLAIN = URI.create("http://etcd-1:2379/v2/keys/foo");
     private static final URI SECURE = URI.create("https://etcd-1:2379/v2/keys/foo");
+
+    @Test
+    void unknownProxyHost_isNotBlamedOnTheEndpoint() {
+        TransportException failure = new TransportException(Kind.CONNECT_FAILED, true, "", new UnknownHostException("squid")).viaProxy("squid", 3128);
+
+        assertThat(ConnectionFailures.explain(PLAIN, failure, false, Optional.empty(), Optional.empty()))
+                .isEqualTo("cannot connect: unknown host squid. Check the hostname and DNS (via proxy squid:3128)");
+    }
+
+    @Test
+    void connectTimeout_isNamed() {
+        assertThat(explain(PLAIN, Kind.CONNECT_TIMEOUT, new SocketTimeoutException())).contains("the connect timeout");
+    }
 
     @Test
     void linkageError_pointsToVersionConflict() {

@@ -48,6 +48,7 @@ final class ClassicClient {
             builder.setProxySelector(new NoProxySelector())
                     .setDefaultCredentialsProvider(new BasicCredentialsProvider());
         }
+        builder.addExecInterceptorFirst("record-proxy", CallerExchange::recordProxy);
         customizer.accept(builder);
         // Add this interceptor last, so that no customizer's interceptor runs between it and the connection.
         builder.addExecInterceptorBefore(ChainElement.MAIN_TRANSPORT.name(), "sending", (request, scope, chain) -> {

@@ -10,12 +10,14 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 import org.apache.hc.client5.http.ClientProtocolException;
 import org.apache.hc.core5.http.HttpException;
+import org.apache.hc.core5.http.HttpHost;
 import org.apache.hc.core5.http.MalformedChunkCodingException;
 import org.apache.hc.core5.http.MessageConstraintException;
 import org.apache.hc.core5.http.RequestNotExecutedException;
 import org.apache.hc.core5.http.TruncatedChunkException;
 import org.apache.hc.core5.http2.H2Error;
 import org.apache.hc.core5.http2.H2StreamResetException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Translates HttpClient's exceptions, based on their type and whether the request may have been sent (T5).
@@ -61,6 +63,11 @@ record Failures(URI asked) {
         }
         Kind kind = maybeSent ? afterSending(failure) : beforeSending(failure);
         return TransportFailures.failed(asked, kind, maybeSent, failure);
+    }
+
+    /** Adds the proxy to a connect failure, if HttpClient chose one for the request. */
+    static TransportException withProxy(TransportException failure, @Nullable HttpHost proxy) {
+        return proxy == null ? failure : failure.viaProxy(proxy.getHostName(), proxy.getPort());
     }
 
     TransportException afterGoAway(Throwable failure) {

@@ -64,6 +64,7 @@ class DroppedPacketsTest {
             enableLoopback();
             Process server = inNewNamespace(Server.class).redirectError(ProcessBuilder.Redirect.INHERIT).start();
             String port = server.inputReader(UTF_8).readLine();
+            assertUnreachable(LOSSY + ":" + port, RELIABLE + ":" + port);
             shell("ip link add client up type veth peer name server netns " + server.pid());
             shell("ip address add 192.0.2.1/24 dev client");
             server.getOutputStream().write('\n');
@@ -71,6 +72,15 @@ class DroppedPacketsTest {
             assertThat(server.inputReader(UTF_8).readLine()).isEqualTo("ready");
 
             writeAcrossOutage(connect(LOSSY + ":" + port), connect(RELIABLE + ":" + port));
+        }
+
+        /** Until the link exists, there is no route, and every transport must say so. */
+        private static void assertUnreachable(String... endpoints) {
+            for (String kind : KeyClient.KINDS) {
+                try (KeyClient client = KeyClient.of(kind, builder -> builder.endpoints(endpoints))) {
+                    assertThatThrownBy(client::get).as(kind).hasMessageContaining("Network is unreachable");
+                }
+            }
         }
 
         private static void writeAcrossOutage(List<KeyClient> cutOff, List<KeyClient> others) throws Exception {

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pinwheel.etcd.spi.Http2;
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportConfig;
-import dev.pinwheel.etcd.spi.TransportFactory;
 import dev.pinwheel.etcd.tck.fixture.Fixture;
 import dev.pinwheel.etcd.tck.fixture.RecordingListener;
 import dev.pinwheel.etcd.tck.fixture.Timeouts;
@@ -17,17 +16,8 @@ import dev.pinwheel.etcd.tck.server.ReceivedRequest;
 import dev.pinwheel.etcd.tck.server.Script;
 import dev.pinwheel.etcd.tck.server.TlsOptions;
 import dev.pinwheel.etcd.transport.apache.ApacheTransportFactory;
-import dev.pinwheel.etcd.transport.jetty.JettyTransportFactory;
-import dev.pinwheel.etcd.transport.okhttp.OkHttpTransportFactory;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.Proxy;
 import java.net.URI;
 import java.util.concurrent.CountDownLatch;
-import org.apache.hc.core5.http.HttpHost;
-import org.eclipse.jetty.client.HttpProxy;
-import org.eclipse.jetty.client.ProxyConfiguration;
-import org.eclipse.jetty.client.Socks5Proxy;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,24 +26,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** A request can be withdrawn while its proxy tunnel is being set up, but not once a proxy or server has seen it. */
 @Tag("slow")
 class WithdrawThroughProxyTest {
-    private static final String LOOPBACK = "127.0.0.1";
-
-    private enum Setup {
-        APACHE,
-        APACHE_ON_CALLER,
-        JETTY,
-        JETTY_SOCKS,
-        JETTY_SOCKS_HTTP2,
-        OKHTTP,
-        OKHTTP_ON_CALLER,
-        OKHTTP_HTTP2,
-        OKHTTP_SOCKS_HTTP2_ON_CALLER;
-
-        boolean uses(String feature) {
-            return name().contains(feature);
-        }
-    }
-
     @AutoClose
     private final Fixture fixture = new Fixture(new ApacheTransportFactory(), new Timeouts(3));
 
@@ -68,7 +40,7 @@ class WithdrawThroughProxyTest {
 
     @ParameterizedTest
     @EnumSource
-    void withdraw_whileTunnelIsPending_neverSendsRequest(Setup setup) throws Exception {
+    void withdraw_whileTunnelIsPending_neverSendsRequest(ProxySetup setup) throws Exception {
         RawServer server = server(setup, answering(ok("x")));
         RawServer proxy = fixture.plain(connection -> {
             mayProceed.await();
@@ -90,7 +62,7 @@ class WithdrawThroughProxyTest {
 
     @ParameterizedTest
     @EnumSource
-    void withdraw_afterRequestPassedTunnel_hasNoEffect(Setup setup) throws Exception {
+    void withdraw_afterRequestPassedTunnel_hasNoEffect(ProxySetup setup) throws Exception {
         RawServer server = server(setup, answeringLater);
         Transport transport = transport(setup, fixture.plain(tunnel(setup, server)));
 
@@ -99,7 +71,7 @@ class WithdrawThroughProxyTest {
 
     @ParameterizedTest
     @EnumSource(names = {"APACHE", "APACHE_ON_CALLER", "JETTY", "OKHTTP", "OKHTTP_ON_CALLER"})
-    void withdraw_whileProxyHoldsPlaintextRequest_hasNoEffect(Setup setup) throws Exception {
+    void withdraw_whileProxyHoldsPlaintextRequest_hasNoEffect(ProxySetup setup) throws Exception {
         RawServer proxy = fixture.plain(answeringLater);
 
         assertTooLate(send(setup, transport(setup, proxy), fixture.refusingUri("http")), proxy);
@@ -115,43 +87,25 @@ class WithdrawThroughProxyTest {
         assertThat(receiver.requests()).hasSize(1);
     }
 
-    private RawServer server(Setup setup, Script script) {
+    private RawServer server(ProxySetup setup, Script script) {
         TlsOptions tls = fixture.certificates().server().agreeingTo(setup.uses("HTTP2") ? "h2" : "http/1.1");
         return fixture.closing(RawServer.tls(tls, script, setup.uses("HTTP2")));
     }
 
-    private static Script tunnel(Setup setup, RawServer server) {
+    private static Script tunnel(ProxySetup setup, RawServer server) {
         return setup.uses("SOCKS") ? Tunnels.socksTo(server) : Tunnels.httpTo(server);
     }
 
-    private Transport transport(Setup setup, RawServer proxy) {
+    private Transport transport(ProxySetup setup, RawServer proxy) {
         TransportConfig config = TransportConfig.builder()
                 .connectTimeout(fixture.timeouts().longTimeout())
                 .tls(fixture.certificates().client())
                 .http2(setup.uses("HTTP2") ? Http2.PRIOR_KNOWLEDGE : Http2.OFF)
                 .build();
-        return fixture.closing(factory(setup, proxy.uri("").getPort()).create(config));
+        return fixture.closing(setup.factory(proxy.uri("").getPort()).create(config));
     }
 
-    private static TransportFactory factory(Setup setup, int port) {
-        if (setup.uses("APACHE")) {
-            HttpHost proxy = new HttpHost(LOOPBACK, port);
-            return new ApacheTransportFactory()
-                    .customize(builder -> builder.setProxy(proxy))
-                    .customizeClassic(builder -> builder.setProxy(proxy));
-        }
-        if (setup.uses("JETTY")) {
-            ProxyConfiguration.Proxy proxy =
-                    setup.uses("SOCKS") ? new Socks5Proxy(LOOPBACK, port) : new HttpProxy(LOOPBACK, port);
-            return new JettyTransportFactory()
-                    .customize(client -> client.getProxyConfiguration().addProxy(proxy));
-        }
-        Proxy.Type type = setup.uses("SOCKS") ? Proxy.Type.SOCKS : Proxy.Type.HTTP;
-        Proxy proxy = new Proxy(type, new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-        return new OkHttpTransportFactory().customize(builder -> builder.proxy(proxy));
-    }
-
-    private RecordingListener send(Setup setup, Transport transport, URI uri) throws InterruptedException {
+    private RecordingListener send(ProxySetup setup, Transport transport, URI uri) throws InterruptedException {
         return setup.uses("ON_CALLER")
                 ? fixture.executeOnCaller(transport, put(uri, "x"))
                 : fixture.execute(transport, put(uri, "x"));
