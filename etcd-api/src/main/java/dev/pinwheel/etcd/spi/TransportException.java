@@ -120,7 +120,8 @@ public final class TransportException extends IOException {
         }
         boolean needsBrackets = host.contains(":") && !host.startsWith("[");
         String address = (needsBrackets ? "[" + host + "]" : host) + ":" + port;
-        return new TransportException(kind, true, false, false, address, getMessage() + " (via proxy " + address + ")", getCause());
+        return new TransportException(
+                kind, true, false, false, address, getMessage() + " (via proxy " + address + ")", getCause());
     }
 
     /** Returns the {@code host:port} that was passed to {@link #viaProxy}, if any. */

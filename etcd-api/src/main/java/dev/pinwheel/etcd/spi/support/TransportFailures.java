@@ -66,7 +66,8 @@ public final class TransportFailures {
     public static String describe(Kind kind) {
         return switch (kind) {
             case CONNECT_FAILED -> "cannot connect";
-            case CONNECT_TIMEOUT -> "the connect timeout expired while connecting or waiting for the server's handshake";
+            case CONNECT_TIMEOUT ->
+                "the connect timeout expired while connecting or waiting for the server's handshake";
             case TLS -> "the TLS handshake failed";
             case CAPACITY -> "a client-side limit was reached";
             case UNPROCESSED -> "the server did not process the request";

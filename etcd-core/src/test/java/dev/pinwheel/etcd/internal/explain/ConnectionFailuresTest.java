@@ -31,7 +31,9 @@ class ConnectionFailuresTest {
 
     @Test
     void unknownProxyHost_isNotBlamedOnTheEndpoint() {
-        TransportException failure = new TransportException(Kind.CONNECT_FAILED, true, "", new UnknownHostException("squid")).viaProxy("squid", 3128);
+        TransportException failure = new TransportException(
+                        Kind.CONNECT_FAILED, true, "", new UnknownHostException("squid"))
+                .viaProxy("squid", 3128);
 
         assertThat(ConnectionFailures.explain(PLAIN, failure, false, Optional.empty(), Optional.empty()))
                 .isEqualTo("cannot connect: unknown host squid. Check the hostname and DNS (via proxy squid:3128)");
@@ -39,7 +41,8 @@ class ConnectionFailuresTest {
 
     @Test
     void connectTimeout_isNamed() {
-        assertThat(explain(PLAIN, Kind.CONNECT_TIMEOUT, new SocketTimeoutException())).contains("the connect timeout");
+        assertThat(explain(PLAIN, Kind.CONNECT_TIMEOUT, new SocketTimeoutException()))
+                .contains("the connect timeout");
     }
 
     @Test

@@ -30,7 +30,13 @@ class ApiVersionTest {
 
     /** An older core accepts the older API, so the transport has to reject it when the client is built. */
     @ParameterizedTest
-    @ValueSource(classes = {JdkTransportFactory.class, ApacheTransportFactory.class, JettyTransportFactory.class, OkHttpTransportFactory.class})
+    @ValueSource(
+            classes = {
+                JdkTransportFactory.class,
+                ApacheTransportFactory.class,
+                JettyTransportFactory.class,
+                OkHttpTransportFactory.class
+            })
     void createTransport_withAnOlderApi_namesTheFix(Class<?> type) throws Exception {
         ClassLoader loader = new OlderApiLoader();
         Object factory = loader.loadClass(type.getName()).getConstructor().newInstance();
@@ -38,7 +44,8 @@ class ApiVersionTest {
         Object builder = configType.getMethod("builder").invoke(null);
         Object config = builder.getClass().getMethod("build").invoke(builder);
 
-        assertThatThrownBy(() -> factory.getClass().getMethod("create", configType).invoke(factory, config))
+        assertThatThrownBy(
+                        () -> factory.getClass().getMethod("create", configType).invoke(factory, config))
                 .cause()
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContainingAll("etcd-transport-", "etcd-api 0.12 or later", "etcd-bom");

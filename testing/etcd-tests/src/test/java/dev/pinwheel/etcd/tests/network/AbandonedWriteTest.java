@@ -45,7 +45,9 @@ class AbandonedWriteTest {
 
     @AutoClose
     private static final EmbeddedEtcd SECURE = EmbeddedEtcd.builder()
-            .tls(new ServerTls(AUTHORITY.serverContext(AUTHORITY.issue(CertificateSpec.server("127.0.0.1"))), ServerTls.ClientAuth.NONE))
+            .tls(new ServerTls(
+                    AUTHORITY.serverContext(AUTHORITY.issue(CertificateSpec.server("127.0.0.1"))),
+                    ServerTls.ClientAuth.NONE))
             .start();
 
     @AutoClose
@@ -81,7 +83,8 @@ class AbandonedWriteTest {
             Thread caller = new Thread(new FutureTask<>(() -> client.put("old"), true));
 
             caller.start();
-            CompletableFuture.delayedExecutor(SILENCE.toMillis(), MILLISECONDS, Runnable::run).execute(caller::interrupt);
+            CompletableFuture.delayedExecutor(SILENCE.toMillis(), MILLISECONDS, Runnable::run)
+                    .execute(caller::interrupt);
 
             await().until(() -> relay.resets() > 0 && !caller.isAlive());
         }
@@ -109,20 +112,27 @@ class AbandonedWriteTest {
     @ParameterizedTest
     @EachTransport
     void snapshot_waitingOnTheOldConnection_keepsItOpen(String transport, @TempDir Path dir) throws Exception {
-        assertSurvivesAbandonedWrite(transport, STORED_BYTES / 2, client -> client.maintenance().snapshot(dir.resolve("etcd.db")));
+        assertSurvivesAbandonedWrite(
+                transport, STORED_BYTES / 2, client -> client.maintenance().snapshot(dir.resolve("etcd.db")));
     }
 
     @ParameterizedTest
     @EachTransport
     void defragment_waitingOnTheOldConnection_keepsItOpen(String transport) throws Exception {
-        assertSurvivesAbandonedWrite(transport, 0, client -> client.maintenance().defragment(URI.create(relay.endpoint())));
+        assertSurvivesAbandonedWrite(
+                transport, 0, client -> client.maintenance().defragment(URI.create(relay.endpoint())));
     }
 
     /** New connections lead to a server that never responds, so the call can succeed only on the old connection. */
-    private void assertSurvivesAbandonedWrite(String transport, int stallAfterBytes, Consumer<EtcdClient> call) throws Exception {
+    private void assertSurvivesAbandonedWrite(String transport, int stallAfterBytes, Consumer<EtcdClient> call)
+            throws Exception {
         relay.sendTo(PLAIN.endpoints().get(0));
         try (ServerSocket hung = new ServerSocket(0, 50, InetAddress.getAllByName("127.0.0.1")[0]);
-                EtcdClient client = EtcdClient.builder().transport(transport).endpoints(relay.endpoint()).deadline(Duration.ofMinutes(1)).build()) {
+                EtcdClient client = EtcdClient.builder()
+                        .transport(transport)
+                        .endpoints(relay.endpoint())
+                        .deadline(Duration.ofMinutes(1))
+                        .build()) {
             warmUp(() -> {
                 call.accept(client);
                 client.kv().put("large", "x".repeat(STORED_BYTES));
@@ -134,7 +144,9 @@ class AbandonedWriteTest {
             new Thread(waiting).start();
             await().until(relay::hasHeldData);
 
-            assertThatThrownBy(() -> client.withDeadline(Duration.ofMillis(600)).kv().put("k", "old")).hasMessageContaining("UNKNOWN");
+            assertThatThrownBy(() ->
+                            client.withDeadline(Duration.ofMillis(600)).kv().put("k", "old"))
+                    .hasMessageContaining("UNKNOWN");
             await("the client tries new connections").until(() -> relay.accepted() >= connections + 2);
             relay.release();
 

@@ -33,7 +33,8 @@ class DroppedPacketsTest {
             shell("unshare --map-root-user --net ip link add type veth");
         } catch (IOException unavailable) {
             // bin/test prints reasons that have this form.
-            abort("Missing program: unshare and ip, with permission to create network namespaces (" + unavailable.getMessage() + ")");
+            abort("Missing program: unshare and ip, with permission to create network namespaces ("
+                    + unavailable.getMessage() + ")");
         }
         run(inNewNamespace(Clients.class));
     }
@@ -62,7 +63,9 @@ class DroppedPacketsTest {
 
         public static void main(String... arguments) throws Exception {
             enableLoopback();
-            Process server = inNewNamespace(Server.class).redirectError(ProcessBuilder.Redirect.INHERIT).start();
+            Process server = inNewNamespace(Server.class)
+                    .redirectError(ProcessBuilder.Redirect.INHERIT)
+                    .start();
             String port = server.inputReader(UTF_8).readLine();
             assertUnreachable(LOSSY + ":" + port, RELIABLE + ":" + port);
             shell("ip link add client up type veth peer name server netns " + server.pid());
@@ -86,7 +89,10 @@ class DroppedPacketsTest {
         private static void writeAcrossOutage(List<KeyClient> cutOff, List<KeyClient> others) throws Exception {
             // The server's kernel drops frames that are addressed to another MAC address.
             shell("ip neighbour replace " + LOSSY + " lladdr 02:00:00:00:00:01 dev client");
-            inParallel(cutOff, client -> assertThatThrownBy(() -> client.put("old", Duration.ofSeconds(2))).hasMessageContaining("UNKNOWN"));
+            inParallel(
+                    cutOff,
+                    client -> assertThatThrownBy(() -> client.put("old", Duration.ofSeconds(2)))
+                            .hasMessageContaining("UNKNOWN"));
             others.forEach(client -> client.put("new"));
             Thread.sleep(2000); // The outage lasts for the time that a client may take to reset its connection.
 
@@ -96,7 +102,10 @@ class DroppedPacketsTest {
                     .during(Duration.ofMillis(300))
                     .until(() -> !shell("ss -Htni dst " + LOSSY).contains("backoff:"));
 
-            assertThat(cutOff).extracting(KeyClient::get).as("the values of %s", KeyClient.KINDS).containsOnly("new");
+            assertThat(cutOff)
+                    .extracting(KeyClient::get)
+                    .as("the values of %s", KeyClient.KINDS)
+                    .containsOnly("new");
         }
 
         private static List<KeyClient> connect(String endpoint) {
@@ -110,21 +119,33 @@ class DroppedPacketsTest {
 
         private static void inParallel(List<KeyClient> clients, Consumer<KeyClient> action) {
             clients.stream()
-                    .map(client -> CompletableFuture.runAsync(() -> action.accept(client), task -> new Thread(task).start()))
+                    .map(client ->
+                            CompletableFuture.runAsync(() -> action.accept(client), task -> new Thread(task).start()))
                     .toList()
                     .forEach(CompletableFuture::join);
         }
     }
 
     private static void enableLoopback() throws IOException, InterruptedException {
-        assertThat(shell("ip link show up")).as("this program must run in a new network namespace").isEmpty();
+        assertThat(shell("ip link show up"))
+                .as("this program must run in a new network namespace")
+                .isEmpty();
         shell("ip link set lo up");
     }
 
     private static ProcessBuilder inNewNamespace(Class<?> program) {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         String classPath = System.getProperty("java.class.path");
-        return new ProcessBuilder("unshare", "--map-root-user", "--net", java, "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", "-cp", classPath, program.getName());
+        return new ProcessBuilder(
+                "unshare",
+                "--map-root-user",
+                "--net",
+                java,
+                "-XX:TieredStopAtLevel=1",
+                "-XX:-UsePerfData",
+                "-cp",
+                classPath,
+                program.getName());
     }
 
     private static String shell(String command) throws IOException, InterruptedException {

@@ -10,7 +10,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** A blocking client for either API. It reads and writes one key, which is named after its kind. */
-record KeyClient(BiConsumer<String, Duration> writer, Supplier<String> reader, Runnable closer) implements AutoCloseable {
+record KeyClient(BiConsumer<String, Duration> writer, Supplier<String> reader, Runnable closer)
+        implements AutoCloseable {
     static final List<String> KINDS = List.of("jdk", "apache", "okhttp", "jetty", "v2-apache", "v2-okhttp", "v2-jetty");
 
     static KeyClient of(String kind, Consumer<ClientBuilder<?, ?>> options) {

@@ -13,23 +13,23 @@ import org.eclipse.jetty.client.ProxyConfiguration;
 import org.eclipse.jetty.client.Socks5Proxy;
 
 /** The ways in which a transport can use a proxy on loopback. */
-    enum ProxySetup {
-        APACHE,
-        APACHE_ON_CALLER,
-        JETTY,
-        JETTY_SOCKS,
-        JETTY_SOCKS_HTTP2,
-        OKHTTP,
-        OKHTTP_ON_CALLER,
-        OKHTTP_HTTP2,
-        OKHTTP_SOCKS_HTTP2_ON_CALLER;
+enum ProxySetup {
+    APACHE,
+    APACHE_ON_CALLER,
+    JETTY,
+    JETTY_SOCKS,
+    JETTY_SOCKS_HTTP2,
+    OKHTTP,
+    OKHTTP_ON_CALLER,
+    OKHTTP_HTTP2,
+    OKHTTP_SOCKS_HTTP2_ON_CALLER;
 
     private static final String LOOPBACK = "127.0.0.1";
 
-boolean uses(String feature) {
-            return name().contains(feature);
-        }
-    
+    boolean uses(String feature) {
+        return name().contains(feature);
+    }
+
     TransportFactory factory(int port) {
         if (uses("APACHE")) {
             HttpHost proxy = new HttpHost(LOOPBACK, port);
@@ -47,5 +47,4 @@ boolean uses(String feature) {
         Proxy proxy = new Proxy(type, new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
         return new OkHttpTransportFactory().customize(builder -> builder.proxy(proxy));
     }
-
 }

@@ -42,18 +42,24 @@ class RefusedConnectionTest {
             List<URI> endpoints = etcd.endpoints().subList(0, 2);
 
             assertThatThrownBy(() -> get(setup, transport, endpoints))
-                    .hasMessageContainingAll("Connection refused (via proxy ", ":" + stopped.uri().getPort() + ")");
+                    .hasMessageContainingAll(
+                            "Connection refused (via proxy ",
+                            ":" + stopped.uri().getPort() + ")");
         }
     }
 
     private static void get(ProxySetup setup, TransportFactory transport, List<URI> endpoints) {
         if (setup.uses("HTTP2")) {
-            try (EtcdClient client = V3Clients.builder().transport(transport).endpoints(endpoints).build()) {
+            try (EtcdClient client = V3Clients.builder()
+                    .transport(transport)
+                    .endpoints(endpoints)
+                    .build()) {
                 client.kv().get("k");
             }
             return;
         }
-        try (EtcdV2Client client = EtcdV2Client.builder().transport(transport).endpoints(endpoints).build()) {
+        try (EtcdV2Client client =
+                EtcdV2Client.builder().transport(transport).endpoints(endpoints).build()) {
             if (setup.uses("ON_CALLER")) {
                 client.keys().get("/k");
             } else {
