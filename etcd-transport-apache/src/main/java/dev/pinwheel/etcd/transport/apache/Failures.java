@@ -9,6 +9,7 @@ import java.net.URI;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 import org.apache.hc.client5.http.ClientProtocolException;
+import org.apache.hc.client5.http.impl.DefaultSchemePortResolver;
 import org.apache.hc.core5.http.HttpException;
 import org.apache.hc.core5.http.HttpHost;
 import org.apache.hc.core5.http.MalformedChunkCodingException;
@@ -67,7 +68,9 @@ record Failures(URI asked) {
 
     /** Adds the proxy to a connect failure, if HttpClient chose one for the request. */
     static TransportException withProxy(TransportException failure, @Nullable HttpHost proxy) {
-        return proxy == null ? failure : failure.viaProxy(proxy.getHostName(), proxy.getPort());
+        return proxy == null
+                ? failure
+                : failure.viaProxy(proxy.getHostName(), DefaultSchemePortResolver.INSTANCE.resolve(proxy));
     }
 
     TransportException afterGoAway(Throwable failure) {

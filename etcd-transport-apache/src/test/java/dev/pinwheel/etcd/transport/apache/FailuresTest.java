@@ -18,6 +18,7 @@ import javax.net.ssl.SSLHandshakeException;
 import org.apache.hc.client5.http.ClientProtocolException;
 import org.apache.hc.client5.http.ConnectTimeoutException;
 import org.apache.hc.core5.http.ConnectionClosedException;
+import org.apache.hc.core5.http.HttpHost;
 import org.apache.hc.core5.http.MalformedChunkCodingException;
 import org.apache.hc.core5.http.MessageConstraintException;
 import org.apache.hc.core5.http.NoHttpResponseException;
@@ -31,6 +32,13 @@ import org.junit.jupiter.api.Test;
 class FailuresTest {
     private static final boolean UNSENT = false;
     private static final boolean SENT = true;
+
+    @Test
+    void proxyWithoutAPort_isNamedWithItsDefaultPort() {
+        TransportException refused = new TransportException(Kind.CONNECT_FAILED, true, "refused", null);
+
+        assertThat(Failures.withProxy(refused, new HttpHost("proxy")).proxy()).contains("proxy:80");
+    }
 
     @Test
     void failureBeforeSending_isClassifiedByType() {
