@@ -70,7 +70,7 @@ public final class ConnectionSilence {
      * rejects the option.
      *
      * <p>An interrupt closes a blocking channel without a call to {@link #beforeClose}. For such a channel, turn this
-     * on while a write waits for its response.
+     * on in advance, and turn it off when the response arrives.
      */
     public static void setResetOnClose(Socket socket, boolean resets) {
         try {

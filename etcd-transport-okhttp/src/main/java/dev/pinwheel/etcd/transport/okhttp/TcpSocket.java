@@ -11,6 +11,9 @@ import java.net.Socket;
 import java.net.SocketAddress;
 import java.net.SocketException;
 import java.nio.channels.SocketChannel;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,11 +22,15 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("UnsynchronizedOverridesSynchronized") // The wrapped socket is safe for use by many threads.
 final class TcpSocket extends Socket {
+    private static final int CHECK_MILLIS = 50;
+
     private final Socket socket;
     private final boolean isHttp2;
     private final @Nullable InetAddress address; // If set, overrides the address that OkHttp connects to.
     private final ConnectionSilence silence = new ConnectionSilence();
+    private final AtomicBoolean isCheckScheduled = new AtomicBoolean();
     private @Nullable InputStream input;
+    private volatile boolean isWriteWaiting;
     private volatile boolean resetsOnInterrupt;
 
     TcpSocket(Socket socket, boolean isHttp2, @Nullable InetAddress address) {
@@ -38,12 +45,33 @@ final class TcpSocket extends Socket {
     }
 
     /** Called before a request is sent. */
-    void onRequest(String method) {
+    void onRequest(String method, ScheduledExecutorService timer) {
         silence.onRequest(method);
         if (socket.getChannel() != null && !method.equals("GET")) {
-            // An interrupt closes the channel without calling close(), so the option has to be set in advance.
-            resetsOnInterrupt = true;
+            isWriteWaiting = true;
+            scheduleCheck(timer);
+        }
+    }
+
+    /** Consecutive writes share one timer task, so a quick write costs no system call. */
+    @SuppressWarnings("FutureReturnValueIgnored") // After the response, the task does nothing.
+    private void scheduleCheck(ScheduledExecutorService timer) {
+        if (isCheckScheduled.compareAndSet(false, true)) {
+            timer.schedule(() -> checkSilence(timer), CHECK_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    /** An interrupt closes the channel without calling {@link #close}, so the option has to be set in advance. */
+    private void checkSilence(ScheduledExecutorService timer) {
+        isCheckScheduled.set(false);
+        if (silence.isSilent()) {
             ConnectionSilence.setResetOnClose(socket, true);
+            resetsOnInterrupt = true;
+            if (!silence.isSilent()) {
+                stopResettingOnInterrupt(); // The response has just arrived.
+            }
+        } else if (isWriteWaiting && !socket.isClosed()) {
+            scheduleCheck(timer);
         }
     }
 
@@ -61,6 +89,7 @@ final class TcpSocket extends Socket {
             public int read(byte[] bytes, int offset, int length) throws IOException {
                 int count = in.read(bytes, offset, length);
                 if (count > 0) {
+                    isWriteWaiting = false;
                     silence.onInput();
                     stopResettingOnInterrupt();
                 }
