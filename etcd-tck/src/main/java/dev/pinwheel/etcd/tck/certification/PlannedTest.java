@@ -1,11 +1,13 @@
 package dev.pinwheel.etcd.tck.certification;
 
+import dev.pinwheel.etcd.tck.matrix.Cell;
 import dev.pinwheel.etcd.tck.rule.Certifies;
 import dev.pinwheel.etcd.tck.rule.Hints;
 import dev.pinwheel.etcd.tck.rule.Rule;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -41,6 +43,15 @@ record PlannedTest(Class<?> chapter, Method method, Variant variant, Set<Rule> r
                 .filter(inner -> inner.isAnnotationPresent(Nested.class) && applies.test(inner, variant))
                 .flatMap(inner -> find(inner, variant.within(inner), applies));
         return Stream.concat(own, nested);
+    }
+
+    /** Returns this test for one set of arguments. A cell of the state matrix also certifies its event's rule. */
+    PlannedTest invokedWith(List<Object> arguments) {
+        Set<Rule> all = new HashSet<>(rules);
+        if (arguments.get(0) instanceof Cell cell) {
+            all.add(cell.eventRule());
+        }
+        return new PlannedTest(chapter, method, variant, Set.copyOf(all));
     }
 
     boolean certifies(Rule rule) {

@@ -317,6 +317,11 @@ public enum Rule {
             "the transport never opens more streams than the server allows, even on a new connection",
             "does the stack open streams before it has the server's SETTINGS?"),
 
+    T8_14(
+            REQUIRED,
+            "the transport sends only valid HTTP/2 frames, and ignores PRIORITY and unknown frames (RFC 9113)",
+            "does the stack apply the SETTINGS that it has acknowledged, including the HPACK table size? Does it send a"
+                    + " frame for a stream before that stream's HEADERS?"),
     T9_1(
             REQUIRED,
             "requests share a connection only if their routes are equal, and the connection limit"

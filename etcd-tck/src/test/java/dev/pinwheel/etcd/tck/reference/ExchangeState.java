@@ -110,6 +110,8 @@ final class ExchangeState {
         if (phase.isNotSent()) {
             isWithdrawn = true;
             early(new TransportException(Kind.CANCELLED, true, "withdrawn", null));
+        } else if (flaws.has(Flaw.MARKS_A_REQUEST_UNSENT_IF_TOO_LATE_TO_WITHDRAW)) {
+            phase = Phase.QUEUED;
         }
         return isWithdrawn;
     }

@@ -23,6 +23,7 @@ import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -89,10 +90,24 @@ final class Http2Connection {
             FrameReader frames = new FrameReader(connected.getInputStream());
             while (true) {
                 Frame frame = frames.next();
-                loop.execute(() -> received(frame));
+                loop.execute(() -> dispatch(frame));
             }
         } catch (IOException ended) {
             loop.execute(() -> end(ended));
+        }
+    }
+
+    private void dispatch(Frame frame) {
+        if (flaws.has(Flaw.STOPS_READING_WHILE_A_WRITE_IS_BLOCKED) && !writer.isShutdown()) {
+            writer.execute(() -> loop.execute(() -> received(frame)));
+        } else {
+            received(frame);
+        }
+    }
+
+    void onQueuedRequestAborted() {
+        if (flaws.has(Flaw.RESETS_THE_STREAM_OF_A_QUEUED_REQUEST)) {
+            cancel(nextStream);
         }
     }
 
@@ -106,9 +121,14 @@ final class Http2Connection {
 
     /** Returns the buffer from which a whole body is sent. */
     ByteBuffer buffer(byte[] body) {
-        if (!flaws.has(Flaw.REUSES_THE_BUFFER_OF_A_WAITING_BODY)) {
-            return ByteBuffer.wrap(body);
-        }
+        return flaws.has(Flaw.REUSES_THE_BUFFER_OF_A_WAITING_BODY) ? inSharedBuffer(body) : ByteBuffer.wrap(body);
+    }
+
+    ByteBuffer responseBuffer(byte[] chunk) {
+        return flaws.has(Flaw.REUSES_ITS_BUFFER_OVER_HTTP2) ? inSharedBuffer(chunk) : ByteBuffer.wrap(chunk);
+    }
+
+    private ByteBuffer inSharedBuffer(byte[] body) {
         if (sharedBuffer.length < body.length) {
             sharedBuffer = new byte[body.length];
         }
@@ -345,7 +365,10 @@ final class Http2Connection {
 
     private List<Header> decoded(Frame frame) {
         try {
-            return headers.decode(frame.payload());
+            List<Header> fields = headers.decode(frame.payload());
+            return flaws.has(Flaw.SORTS_HEADERS_OVER_HTTP2)
+                    ? fields.stream().sorted(Comparator.comparing(Header::name)).toList()
+                    : fields;
         } catch (ProtocolException malformed) {
             end(malformed);
             return List.of();

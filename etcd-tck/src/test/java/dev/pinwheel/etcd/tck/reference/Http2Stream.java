@@ -69,10 +69,13 @@ final class Http2Stream implements SerialExchange.Stack {
                 new Header(":method", request.method()),
                 new Header(":scheme", uri.getScheme()),
                 new Header(":authority", uri.getRawAuthority()),
-                new Header(":path", uri.getRawPath() + query)));
+                new Header(":path", (uri.getRawPath().isEmpty() ? "/" : uri.getRawPath()) + query)));
         request.headers()
                 .fields()
                 .forEach(field -> fields.add(new Header(field.name().toLowerCase(Locale.ROOT), field.value())));
+        if (flaws.has(Flaw.ADDS_AN_ACCEPT_HEADER_OVER_HTTP2)) {
+            fields.add(new Header("accept", "*/*"));
+        }
         if (flaws.has(Flaw.LOGS_HEADERS_OF_HTTP2)) {
             System.getLogger(Http2Stream.class.getName()).log(System.Logger.Level.TRACE, fields::toString);
         }
@@ -155,6 +158,7 @@ final class Http2Stream implements SerialExchange.Stack {
             connection.send(Frame.ofNumbers(Frame.RST_STREAM, id, CANCEL));
         }
         boolean needsWholeRequest = flaws.has(Flaw.FAILS_IF_THE_REQUEST_IS_OPEN)
+                || (undelivered.size() > 2 && flaws.has(Flaw.FAILS_A_PAUSED_STREAM_ON_AN_EARLY_RESPONSE))
                 || (!request.hasOpenBody() && flaws.has(Flaw.FAILS_A_FIXED_BODY_ON_AN_EARLY_RESPONSE));
         if (!isRequestComplete && needsWholeRequest) {
             fail(Kind.CONNECTION_LOST, new IOException("the request is not complete"));
@@ -204,7 +208,7 @@ final class Http2Stream implements SerialExchange.Stack {
             if (flaws.widensOnDelivery()) {
                 connection.widen(Frame.CONNECTION, chunk.length);
             }
-            exchange.data(ByteBuffer.wrap(chunk));
+            exchange.data(connection.responseBuffer(chunk));
         }
     }
 

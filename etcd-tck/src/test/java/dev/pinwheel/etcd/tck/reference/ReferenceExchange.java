@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReferenceExchange implements Exchange {
     private static final int MAX_READ_AHEAD = 131_072;
+    private static final int LARGE_UPLOAD = 4_000_000;
 
     private HttpRequest request;
     private final TransportParts parts;
@@ -215,6 +216,8 @@ final class ReferenceExchange implements Exchange {
         } catch (EndedEarly | InterruptedException ended) {
             if (!asked.cancel(false)) {
                 parts.pool().giveBack(origin, asked.join());
+            } else if (flaws.has(Flaw.RELEASES_A_PERMIT_FOR_A_QUEUED_REQUEST)) {
+                parts.pool().giveUp(origin);
             }
             throw ended;
         }
@@ -280,7 +283,10 @@ final class ReferenceExchange implements Exchange {
         if (flaws.has(Flaw.NEEDS_DEMAND_FOR_THE_END)) {
             state.awaitDemand();
         }
-        if (readAhead > 0 && flaws.has(Flaw.POOLS_A_PAUSED_CONNECTION)) {
+        boolean wasLargeUpload =
+                request.body().filter(sent -> sent.length > LARGE_UPLOAD).isPresent();
+        if ((readAhead > 0 && flaws.has(Flaw.POOLS_A_PAUSED_CONNECTION))
+                || (wasLargeUpload && flaws.has(Flaw.POOLS_A_PAUSED_CONNECTION_AFTER_A_LARGE_UPLOAD))) {
             connection.pauseReading();
         }
         return connection.canBeKept(request, head, body);

@@ -11,13 +11,15 @@ import org.jspecify.annotations.Nullable;
 final class WaitingStream implements SerialExchange.Stack {
     private final SerialExchange exchange;
     private final Loop loop;
+    private final Runnable onAborted;
     private final List<Consumer<Http2Stream>> calls = new ArrayList<>();
     private @Nullable Http2Stream stream;
     private boolean isAborted;
 
-    WaitingStream(SerialExchange exchange, Loop loop) {
+    WaitingStream(SerialExchange exchange, Loop loop, Runnable onAborted) {
         this.exchange = exchange;
         this.loop = loop;
+        this.onAborted = onAborted;
     }
 
     boolean isAborted() {
@@ -44,6 +46,7 @@ final class WaitingStream implements SerialExchange.Stack {
         loop.execute(() -> {
             if (stream == null) {
                 isAborted = true;
+                onAborted.run();
                 exchange.fail(new TransportException(reason.kind(), true, "the request was waiting", null));
             } else {
                 stream.abort(reason);

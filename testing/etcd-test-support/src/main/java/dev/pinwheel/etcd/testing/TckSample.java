@@ -21,6 +21,7 @@ public final class TckSample implements PostDiscoveryFilter {
     public static final String TAG = "tck-sample";
 
     private static final int STEP = 8; // One or two methods per chapter.
+    private static final List<String> ONLY_OVER_HTTP1 = List.of(":ListenerError]", ":Head]", ":Body]", ":Wire]");
 
     @Override
     public FilterResult apply(TestDescriptor test) {
@@ -33,10 +34,12 @@ public final class TckSample implements PostDiscoveryFilter {
         return FilterResult.included("not sampled");
     }
 
-    /** The matrix has its own sample, and all chapters under ExecuteOnCaller except Caller are repeats. */
+    /** Omits most of the matrix, which has its own sample, and chapters that repeat others in a different mode. */
     private static boolean isOmitted(TestDescriptor test) {
         String id = test.getUniqueId().toString();
-        return id.contains(":MatrixRest]") || (id.contains(":ExecuteOnCaller]") && !id.contains(":Caller]"));
+        return id.contains(":MatrixRest]")
+                || (id.contains(":ExecuteOnCaller]") && !id.contains(":Caller]"))
+                || (id.contains(":OverHttp2]") && ONLY_OVER_HTTP1.stream().anyMatch(id::contains));
     }
 
     private static boolean isInSample(Class<?> chapter, String method) {
