@@ -53,7 +53,7 @@ final class BuildId {
                     .map(file -> file + " " + file.length() + " " + file.lastModified())
                     .toList();
         } catch (IOException | UncheckedIOException unreadable) {
-            return List.of(UUID.randomUUID().toString()); // Unknown code equals no earlier build.
+            return List.of(UUID.randomUUID().toString()); // Treat unreadable code as a new build.
         }
     }
 }

@@ -6,7 +6,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** Is about the connections of HTTP/1.1, so it does not run over HTTP/2. */
+/** Marks a test that is specific to HTTP/1.1, so that it does not run over HTTP/2. */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)

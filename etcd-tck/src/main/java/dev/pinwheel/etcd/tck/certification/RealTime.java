@@ -7,10 +7,7 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 
-/**
- * Marks a test with an upper limit in real time, which a busy machine can break. All other tests get timeouts that only
- * a hang can reach.
- */
+/** Marks a test that checks a time limit, and so can fail on a busy machine. Other tests' timeouts only detect hangs. */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)

@@ -55,7 +55,7 @@ public final class ReportFile {
         publish(test, "passed " + Plural.of(samples, "sample"));
     }
 
-    /** Also prints the verdict, because the tests of the rules may have printed a better one. */
+    /** Also prints the verdict, because the rule tests may already have printed "compliant". */
     public void publishFailed(RandomTest test, String seed) {
         print(publish(test, FAILED + " with the seed " + seed));
     }

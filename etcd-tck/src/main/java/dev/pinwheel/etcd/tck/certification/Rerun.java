@@ -26,7 +26,7 @@ public final class Rerun {
         }
     }
 
-    /** Returns a command that names no class, because Surefire would compare the name with the suite's own classes. */
+    /** Returns a command with a wildcard for the class, because Surefire matches the suite's classes, not the subclass. */
     public static String command(Method test) {
         return "mvn test -Dtest='*#" + test.getName() + "'";
     }
@@ -38,7 +38,7 @@ public final class Rerun {
                 : command(test);
     }
 
-    /** Returns a command that plays the same samples of a random test. They also depend on their number. */
+    /** Returns a command that replays a random test. The samples depend on both the seed and the number of tries. */
     public static String command(Method test, String seed, int tries) {
         return command(test) + " -D" + SEED + "=" + seed + " -D" + Tries.PROPERTY + "=" + tries;
     }

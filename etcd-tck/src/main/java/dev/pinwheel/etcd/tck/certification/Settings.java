@@ -24,7 +24,7 @@ public record Settings(
         Map<Rule, String> skips,
         Path reports) {
 
-    /** Returns the option with which the transport speaks HTTP/2, if possible as for gRPC; OFF if it has none. */
+    /** Returns the option that selects HTTP/2, preferring prior knowledge, or OFF if the transport lacks HTTP/2. */
     Http2 http2() {
         if (!speaksHttp1 || factory.capabilities().contains(Capability.GRPC)) {
             return Http2.PRIOR_KNOWLEDGE;

@@ -113,7 +113,7 @@ public final class SilentExchanges implements AutoCloseable {
         } catch (ExecutionException failed) {
             throw failed.getCause() instanceof Exception cause ? cause : failed;
         } catch (TimeoutException late) {
-            throw new AssertionError("the exchanges could not be opened", late);
+            throw new AssertionError("expected the exchanges for the idle timeout test to start, but starting them hung", late);
         }
     }
 

@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.tck.certification;
 
 import java.util.OptionalInt;
 
-/** Reads how many samples each random test plays. */
+/** Reads how many samples each random test runs. */
 public final class Tries {
     static final String PROPERTY = "etcd.tck.tries";
 

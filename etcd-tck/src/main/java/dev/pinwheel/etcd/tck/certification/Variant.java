@@ -28,7 +28,7 @@ record Variant(boolean onCaller, boolean againOverHttp2) {
         return new Variant(onCaller || needsCaller, againOverHttp2 || nested.isAnnotationPresent(AgainOverHttp2.class));
     }
 
-    /** Returns words such as "over HTTP/2", or an empty text for the first variant. */
+    /** Returns words such as "over HTTP/2", or "" for the first variant. */
     String inWords() {
         List<String> words = new ArrayList<>();
         if (onCaller) {

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.tck.chapter;
 
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expectEqual;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.pinwheel.etcd.tck.fixture.Fixture;
@@ -18,9 +19,9 @@ public abstract class AddressChapter {
     @Test
     @Certifies(value = Rule.T6_3, hint = HINT, failureHint = HINT)
     void ipv6Address_keepsItsBracketsInHost(Fixture fixture) throws Exception {
-        Assumptions.assumeTrue(Host.IPV6.isAvailable(), "this machine has no address ::1");
+        Assumptions.assumeTrue(Host.IPV6.isAvailable(), "this machine has no IPv6 loopback address");
         RawServer server = fixture.plain(Host.IPV6, Scripts.answering(Scripts.ok("x")));
         fixture.get(server).awaitBody();
-        assertEquals(server.authority(), server.requests().get(0).host(), "Host");
+        expectEqual(server.authority(), server.requests().get(0).host(), "the Host header");
     }
 }

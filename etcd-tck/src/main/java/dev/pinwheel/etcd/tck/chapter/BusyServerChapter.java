@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.tck.chapter;
 
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expect;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.pinwheel.etcd.embedded.wire.http2.Frame;
@@ -16,21 +17,20 @@ import java.time.Duration;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
-/** T8.8: a stack's guard against floods must not take a busy etcd for an attacker. */
+/** T8.8: a busy etcd's pings must not trigger the stack's flood protection. */
 public abstract class BusyServerChapter {
     private static final int REQUESTS = 2_000;
 
     /** Ends the test early on a slow machine, where further requests would not raise the rate of pings. */
     private static final Duration MAX_DURATION = Duration.ofSeconds(5);
 
-    /** The payload of the ping with which Go's gRPC server measures the connection. */
+    /** The payload of the ping that Go's gRPC server uses to estimate bandwidth. */
     private static final byte[] MEASURING = {2, 4, 16, 16, 9, 14, 7, 7};
 
     @Test
     @Certifies(
             value = Rule.T8_8,
-            failureHint = "does the stack limit the pings that it receives? raise the limit, or answer etcd's"
-                    + " measuring ping later")
+            failureHint = "does the stack limit the pings that it accepts?" + " Raise the limit, or delay acknowledging etcd's bandwidth pings (T8.8.1)")
     void pingAfterEachRequest_failsNoExchange(Fixture fixture) throws Exception {
         RawServer server = Grpc.server(fixture, BusyServerChapter::serve);
         Transport transport = Grpc.transport(fixture);
@@ -41,10 +41,10 @@ public abstract class BusyServerChapter {
         for (int i = 0; i < REQUESTS && System.nanoTime() - started < MAX_DURATION.toNanos(); i++) {
             fixture.execute(transport, call).awaitBody();
         }
-        assertFalse(watch.isEnded(), "the end of a response that the server has left open");
+        expect(!watch.isEnded(), "expected a watch to stay open while the server sends a PING after each request," + " but the watch ended");
     }
 
-    /** Never waits for the answer to a ping, because that answer may wait for later traffic. */
+    /** Never waits for a ping's acknowledgement, because the transport may delay it until there is more traffic. */
     private static void serve(Http2Peer peer) throws IOException {
         boolean isPingUnanswered = false;
         while (true) {

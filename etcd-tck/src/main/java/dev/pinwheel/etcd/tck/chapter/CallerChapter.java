@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.tck.chapter;
 
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expect;
 import static dev.pinwheel.etcd.tck.fixture.Requests.get;
 import static dev.pinwheel.etcd.tck.server.Scripts.answering;
 import static dev.pinwheel.etcd.tck.server.Scripts.answeringAndStalling;
@@ -35,8 +36,8 @@ public abstract class CallerChapter {
         RawServer server = fixture.plain(answering(ok("x".repeat(200_000))));
         RecordingListener listener = fixture.unlimited();
         fixture.transport().executeOnCaller(get(server.uri("/")), listener);
-        assertTrue(listener.isEnded(), "the terminal signal has come when executeOnCaller returns");
-        assertEquals(Set.of(Thread.currentThread()), Set.copyOf(listener.threads()), "the threads of all signals");
+        expect(listener.isEnded(), "expected executeOnCaller() to return only after the terminal signal, but it returned earlier");
+        expect(Set.of(Thread.currentThread()).equals(Set.copyOf(listener.threads())), "expected all signals on the thread that called executeOnCaller(), but they ran on " + Set.copyOf(listener.threads()));
     }
 
     @ParameterizedTest
@@ -50,7 +51,7 @@ public abstract class CallerChapter {
         fixture.timeouts().await(() -> !server.requests().isEmpty(), "the server sees the request");
         caller.interrupt();
         assertEndsSoon(listener, caller, fixture);
-        fixture.timeouts().awaitSoon(server.ended(), "the server sees the end");
+        fixture.timeouts().awaitSoon(server.ended(), "the server sees the interrupted exchange's connection close or its stream reset");
     }
 
     @ParameterizedTest
@@ -70,10 +71,10 @@ public abstract class CallerChapter {
         });
         Transport limited = fixture.transport(options -> options.maxConnectionsPerEndpoint(1));
         RecordingListener holder = fixture.execute(limited, get(server.uri("/holder")));
-        fixture.timeouts().await(() -> server.hasSeen("/holder"), "the connection is taken");
+        fixture.timeouts().await(() -> server.hasSeen("/holder"), "the server receives the request that occupies the only allowed connection");
         RecordingListener waiter = fixture.unlimited();
         Thread caller = call(limited, server.uri("/waiter"), waiter);
-        fixture.timeouts().await(() -> !waiter.signals().isEmpty(), "the call begins");
+        fixture.timeouts().await(() -> !waiter.signals().isEmpty(), "executeOnCaller() calls onStart");
         fixture.timeouts().pause(Duration.ofMillis(100)); // So that the call waits for the connection.
         if (byInterruption) {
             caller.interrupt();
@@ -84,7 +85,7 @@ public abstract class CallerChapter {
         mayAnswer.release(2);
         holder.awaitBody("x");
         fixture.execute(limited, get(server.uri("/next"))).awaitBody("x");
-        assertTrue(!server.hasSeen("/waiter"), "the ended call was sent");
+        expect(!server.hasSeen("/waiter"), "expected a call that was cancelled or interrupted while queued never to be sent," + " but the server received it");
     }
 
     private static Thread call(Transport transport, URI uri, RecordingListener listener) {
@@ -92,14 +93,14 @@ public abstract class CallerChapter {
         return caller;
     }
 
-    /** Names only T2.8 if it fails, because a call that does not end says nothing about the limit of connections. */
+    /** Blames only T2.8, because a call that hangs here says nothing about the connection limit (T7.1). */
     private static void assertEndsSoon(RecordingListener listener, Thread caller, Fixture fixture)
             throws InterruptedException {
         try {
-            assertTrue(listener.endsWithin(fixture.timeouts().shortTimeout()), "a terminal signal comes soon");
+            expect(listener.endsWithin(fixture.timeouts().shortTimeout()), "expected a terminal signal within 1 s of the cancellation or interrupt, but none arrived");
             listener.awaitFailure(Kind.CANCELLED);
             caller.join(fixture.timeouts().shortTimeout().toMillis());
-            assertTrue(!caller.isAlive(), "executeOnCaller returns after the terminal signal");
+            expect(!caller.isAlive(), "expected executeOnCaller() to return after the terminal signal, but it was still blocked");
         } catch (AssertionError failed) {
             throw new BrokenRuleError(Set.of(Rule.T2_8), String.valueOf(failed.getMessage()), failed);
         }

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.tck.chapter;
 
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expect;
 import static dev.pinwheel.etcd.tck.fixture.Requests.get;
 import static dev.pinwheel.etcd.tck.server.Scripts.answering;
 import static dev.pinwheel.etcd.tck.server.Scripts.ok;
@@ -34,12 +35,9 @@ public abstract class CancelRaceChapter {
 
     private static void assertOneEnd(RecordingListener listener, Fixture fixture) throws InterruptedException {
         if (!listener.endsWithin(fixture.timeouts().shortTimeout())) {
-            listener.awaitEnd(); // Tells a lost signal from a late one.
+            listener.awaitEnd(); // Keep waiting, to distinguish a lost signal from a late one.
         }
-        assertEquals(
-                1,
-                listener.signals().stream().filter(Signal::isTerminal).count(),
-                () -> "terminal signals in " + listener.signals());
+        expect(listener.signals().stream().filter(Signal::isTerminal).count() == 1, "expected exactly one terminal signal, but the signals were " + listener.signals());
     }
 
     @Test

@@ -1,5 +1,9 @@
 package dev.pinwheel.etcd.tck.chapter;
 
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expectNotSent;
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expectEqual;
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expectNone;
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expect;
 import static dev.pinwheel.etcd.tck.fixture.Requests.get;
 import static dev.pinwheel.etcd.tck.server.Scripts.answering;
 import static dev.pinwheel.etcd.tck.server.Scripts.answeringAndStalling;
@@ -30,9 +34,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** T4.6: the end of a transport. */
+/** T4.6: closing a transport. */
 public abstract class CloseChapter {
-    private static final Duration THREADS_END = Duration.ofSeconds(8); // Five, and some for a busy machine.
+    private static final Duration THREADS_END = Duration.ofSeconds(8); // T4.6 allows 5 s. The rest is a margin.
     private static final int MOMENTS = 20;
     private static final int BURST = 50;
     private static final int ROUNDS = 3;
@@ -51,11 +55,11 @@ public abstract class CloseChapter {
         stalled.awaitHead();
         transport.close();
         for (RecordingListener listener : List.of(beforeTheHead, waiting, stalled)) {
-            assertTrue(listener.endsWithin(fixture.timeouts().shortTimeout()), "no terminal signal soon after close");
+            expect(listener.endsWithin(fixture.timeouts().shortTimeout()), "expected a terminal signal within 1 s of close(), but none arrived");
             listener.awaitFailure(Kind.CLOSED);
         }
-        fixture.timeouts().awaitSoon(silent.ended(), "the server sees the end after close");
-        fixture.timeouts().awaitSoon(half.ended(), "the server sees the end after close");
+        fixture.timeouts().awaitSoon(silent.ended(), "the server sees the connection close after close()");
+        fixture.timeouts().awaitSoon(half.ended(), "the server sees the connection close after close()");
     }
 
     @Test
@@ -68,8 +72,8 @@ public abstract class CloseChapter {
         fixture.execute(transport, get(server.uri("/"))).awaitBody();
         fixture.execute(transport, get(encrypted.uri("/"))).awaitBody();
         transport.close();
-        fixture.timeouts().awaitSoon(server.ended(), "an idle connection ends with its transport");
-        fixture.timeouts().awaitSoon(encrypted.ended(), "an idle TLS connection ends with its transport");
+        fixture.timeouts().awaitSoon(server.ended(), "close() closes the idle connection");
+        fixture.timeouts().awaitSoon(encrypted.ended(), "close() closes the idle TLS connection");
     }
 
     @Test
@@ -84,7 +88,7 @@ public abstract class CloseChapter {
         fixture.execute(transport, get(server.uri("/"))).awaitBody();
         transport.close();
         open.awaitEnd();
-        assertEquals(List.of(), survivors(threads::alive, fixture), "threads that outlive their transport");
+        expectNone(survivors(threads::alive, fixture), "transport threads still running 5 s after close()");
     }
 
     /** Some stacks start threads of their own only when many connections are made at once. */
@@ -95,8 +99,8 @@ public abstract class CloseChapter {
         RawServer server = fixture.plain(silent());
         Optional<BlackHole> hole = BlackHole.openFilled();
         hole.ifPresent(fixture::closing);
-        // Some stacks have a pool of threads for all transports. It grows now, and later only if a busy machine holds
-        // more of its threads up than ever before. A transport that leaks threads does so in each round.
+        // Some stacks share a thread pool between transports, so warm it up first. It can still grow on a busy
+        // machine, so try several rounds. A real leak shows in every round.
         closeDuringManyExchanges(fixture, server, hole, 3);
         List<String> left;
         int round = 0;
@@ -105,7 +109,7 @@ public abstract class CloseChapter {
             closeDuringManyExchanges(fixture, server, hole, 1);
             left = survivors(started::alive, fixture);
         } while (!left.isEmpty() && ++round < ROUNDS);
-        assertEquals(List.of(), left, "threads that outlive their transport");
+        expectNone(left, "transport threads still running 5 s after close()");
     }
 
     private static void closeDuringManyExchanges(
@@ -145,10 +149,10 @@ public abstract class CloseChapter {
         transport.close();
         RecordingListener late = fixture.execute(transport, get(server.uri("/late")));
         late.awaitFailure(Kind.CLOSED);
-        assertEquals(List.of(Signal.START, Signal.FAILURE), late.signals());
-        assertTrue(late.awaitFailure().requestNotSent(), "nothing was sent");
+        expectEqual(List.of(Signal.START, Signal.FAILURE), late.signals(), "the signals of an exchange started after close()");
+        expectNotSent(late.awaitFailure(), "for a request started after close()");
         transport.close();
-        assertTrue(!server.hasSeen("/late"), "a request was sent after close");
+        expect(!server.hasSeen("/late"), "expected a request started after close() never to be sent, but the server received it");
     }
 
     @Test
@@ -160,7 +164,7 @@ public abstract class CloseChapter {
         fixture.execute(transport, get(server.uri("/")), listener);
         listener.awaitFailure(Kind.CLOSED);
         fixture.timeouts().pause(Duration.ofMillis(100));
-        assertEquals(List.of(), server.requests());
+        expectNone(server.requests(), "request at the server after close() was called inside onStart");
     }
 
     @Test
@@ -177,11 +181,10 @@ public abstract class CloseChapter {
                     Thread.onSpinWait();
                 }
                 transport.close();
-                assertTrue(
-                        listener.endsWithin(fixture.timeouts().shortTimeout()), "no terminal signal soon after close");
+                expect(listener.endsWithin(fixture.timeouts().shortTimeout()), "expected a terminal signal within 1 s of close(), but none arrived");
                 listener.awaitFailure(Kind.CLOSED);
                 if (server.accepted().tryAcquire()) {
-                    fixture.timeouts().awaitSoon(server.ended(), "a connection being made ends with its transport");
+                    fixture.timeouts().awaitSoon(server.ended(), "close() aborts the pending connection attempt");
                 }
             }
         }

@@ -24,11 +24,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Each bad end of an exchange, for several exchanges at once, many times, and beside others that must succeed. */
+/** Repeatedly fails or cancels batches of concurrent exchanges, next to healthy exchanges that must succeed. */
 public abstract class CrowdChapter {
-    private static final String ONLY_ONE_WAITER = "does a failed connect end every exchange that waits for it?";
+    private static final String ONLY_ONE_WAITER = "does a failed connection attempt fail every exchange that is waiting for it?";
     private static final String RESET_GUARD =
-            "does the stack close a connection after many resets, as a guard against floods? raise that limit";
+            "does the stack's flood protection close a connection after many resets? Raise that limit";
 
     @Test
     @Certifies({Rule.T2_4, Rule.T5_2, Rule.T5_8})
@@ -40,7 +40,7 @@ public abstract class CrowdChapter {
                 });
     }
 
-    /** A refusal may come before a second exchange waits. This server closes only when the whole wave has started. */
+    /** A refused connection can fail before a second exchange is waiting for it. This server instead holds its connections until the whole batch has started, and then closes them. */
     @ParameterizedTest
     @ValueSource(strings = {"http", "https"})
     @Certifies({Rule.T2_4, Rule.T5_8})
@@ -73,7 +73,7 @@ public abstract class CrowdChapter {
                         Rule.T5_8,
                         "does one lost connection close the whole pool?");
         waves.play(response, fixture::unlimited, crowd -> {}, crowd -> {
-            awaitEnds(crowd, "does a lost response give its connection or stream back to the limits?");
+            awaitEnds(crowd, "does a failed exchange release its connection or stream, so that queued exchanges can start?");
             assertKind(Kind.CONNECTION_LOST, crowd);
         });
     }
@@ -128,17 +128,16 @@ public abstract class CrowdChapter {
             List<TransportException> failures = failuresOf(crowd);
             String seen = failures.isEmpty()
                     ? String.valueOf(hung.getMessage())
-                    : failures.size() + " of " + crowd.size() + " exchanges have failed with " + failures.get(0)
-                            + ", but another has no terminal signal";
+                    : "expected all " + crowd.size() + " exchanges to fail, but only " + failures.size() + " did, and another got no terminal signal. First failure: " + failures.get(0);
             throw new BrokenRuleError(Set.of(Rule.T2_4), hint, seen, hung);
         }
     }
 
-    /** Leaves an exchange that completes to the tests of T3.11, which a transport may skip. */
+    /** Ignores exchanges that wrongly complete. Those violate T3.11, which the transport may have skipped. */
     private static void assertKind(Kind expected, List<RecordingListener> crowd) {
         for (TransportException failure : failuresOf(crowd)) {
             if (failure.kind() != expected) {
-                throw new BrokenRuleError(Set.of(Rule.T5_2), "expected " + expected + ", but got " + failure, failure);
+                throw new BrokenRuleError(Set.of(Rule.T5_2), "expected a failure of kind " + expected + ", but got " + failure, failure);
             }
         }
     }

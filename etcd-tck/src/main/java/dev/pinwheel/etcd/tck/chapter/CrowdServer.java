@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 
-/** A server that answers each request as its path says. Over HTTP/2, it loses a response by a reset of its stream. */
+/** A server whose response is selected by the request's path. Over HTTP/2, it drops a response by resetting the stream. */
 final class CrowdServer {
     private static final String HEAD = Scripts.responseHead("200 OK", "Content-Length: 1");
 
@@ -34,7 +34,7 @@ final class CrowdServer {
         return server.uri("/" + response);
     }
 
-    /** Returns a URI whose response has its head at once, and the body "x" after a permit. */
+    /** Returns a URI that responds with headers immediately, and with the body "x" once the semaphore is released. */
     URI heldUntil(Semaphore mayEnd) {
         String path = "/held/" + held.size();
         held.put(path, mayEnd);

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.tck.chapter;
 
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expect;
 import static dev.pinwheel.etcd.tck.fixture.Requests.put;
 import static dev.pinwheel.etcd.tck.server.Scripts.answering;
 import static dev.pinwheel.etcd.tck.server.Scripts.ok;
@@ -20,15 +21,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * T6.7: a request leaves at once, whatever its size.
+ * T6.7: a request is sent immediately, whatever its size.
  *
  * <p>With Nagle's algorithm on, the last segment of a request may wait until the server has acknowledged the one before
- * it, which takes 40 ms or more. The test compares requests of different sizes, not speeds of machines.
+ * it, which takes 40 ms or more. The test compares request sizes with each other, so the machine's speed does not matter.
  */
 public abstract class DelayChapter {
     private static final List<Integer> SIZES = List.of(1, 1_024, 9_216, 70_000);
 
-    /** Without the largest: as long as the JVM has not compiled the encryption, that takes as long as a delay. */
+    /** Omits the largest size, because encrypting it on a cold JVM takes as long as the delay being tested. */
     private static final List<Integer> SIZES_OVER_TLS = SIZES.subList(0, 3);
 
     private static final int EXCHANGES_PER_SIZE = 30;
@@ -42,12 +43,10 @@ public abstract class DelayChapter {
         RawServer server = fixture.server(tls, answering(ok("x")));
         Transport transport = fixture.transportTo(server);
         Map<Integer, Long> fastest = fastestMillis(tls ? SIZES_OVER_TLS : SIZES, server, transport, fixture);
-        assertTrue(
-                Collections.max(fastest.values()) - Collections.min(fastest.values()) < DELAYED_MILLIS,
-                () -> "milliseconds of the fastest exchange by the size of its request: " + fastest);
+        expect(Collections.max(fastest.values()) - Collections.min(fastest.values()) < DELAYED_MILLIS, "expected requests of all sizes to take about equally long, but they differed by " + DELAYED_MILLIS + " ms or more. Best time for each body size (bytes=ms): " + fastest);
     }
 
-    /** A delayed segment delays every exchange of its size; a busy machine leaves some of them fast. */
+    /** Uses each size's best time, because Nagle's algorithm delays every exchange, while load only delays some. */
     private static Map<Integer, Long> fastestMillis(
             List<Integer> sizes, RawServer server, Transport transport, Fixture fixture) throws InterruptedException {
         Map<Integer, Long> fastest = new TreeMap<>();

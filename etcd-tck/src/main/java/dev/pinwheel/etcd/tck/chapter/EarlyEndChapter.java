@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.tck.chapter;
 
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expect;
 import static dev.pinwheel.etcd.tck.fixture.Requests.get;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -19,10 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * T4.3 and T4.6: exchanges that end while their connections are being made. A socket that connects after the end must
- * be closed, too.
- */
+/** T4.3 and T4.6: cancelling or closing while a connection is being opened. A socket that connects afterwards must be closed too. */
 public abstract class EarlyEndChapter {
     private static final int MOMENTS = 50;
     private static final Duration LATE_CONNECTS = Duration.ofMillis(100);
@@ -34,7 +32,7 @@ public abstract class EarlyEndChapter {
         });
     }
 
-    /** Waits up to 2.4 ms, but less than 0.2 ms for a third of the moments: connects on loopback are that quick. */
+    /** Busy-waits for up to 2.4 ms. The delay grows quadratically, because loopback often connects within 0.2 ms. */
     private static void spinUntil(int moment) {
         long nanos = 1_000L * moment * moment;
         long started = System.nanoTime();
@@ -63,17 +61,14 @@ public abstract class EarlyEndChapter {
         assertAllClosed(server, fixture);
     }
 
-    /**
-     * Sends and cancels an exchange for each open connection. If a connection was ready just before its exchange was
-     * cancelled, it may wait in the pool, and carries one of these. A socket that the transport has lost stays open.
-     */
+    /** Flushes the pool by sending and cancelling one request per open connection. A connection that became ready just as its exchange was cancelled may legitimately be pooled. Any socket that is open afterwards has leaked. */
     private static List<RecordingListener> useIdleConnections(RawServer server, Transport transport, Fixture fixture)
             throws InterruptedException {
         List<RecordingListener> next = new ArrayList<>();
         for (int i = server.openConnections(); i > 0; i--) {
             String target = "/next/" + i;
             next.add(fixture.execute(transport, get(server.uri(target))));
-            fixture.timeouts().await(() -> server.hasSeen(target), "the next request arrives");
+            fixture.timeouts().await(() -> server.hasSeen(target), "the server receives a new request after the earlier ones were cancelled");
         }
         next.forEach(RecordingListener::cancel);
         return next;
@@ -107,7 +102,7 @@ public abstract class EarlyEndChapter {
 
     private static void assertAllEnded(List<RecordingListener> listeners, Fixture fixture) throws InterruptedException {
         for (RecordingListener listener : listeners) {
-            assertTrue(listener.endsWithin(fixture.timeouts().shortTimeout()), "no terminal signal soon after the end");
+            expect(listener.endsWithin(fixture.timeouts().shortTimeout()), "expected a terminal signal within 1 s of cancel() or close(), but none arrived");
         }
         fixture.timeouts().pause(LATE_CONNECTS);
     }
@@ -117,6 +112,6 @@ public abstract class EarlyEndChapter {
                 .await(
                         () -> server.openConnections() == 0,
                         fixture.timeouts().shortTimeout(),
-                        "the client has closed every socket");
+                        "the transport has closed every socket, including those that connected after" + " cancel() or close()");
     }
 }

@@ -1,5 +1,8 @@
 package dev.pinwheel.etcd.tck.chapter;
 
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expectCount;
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expectEqual;
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expect;
 import static dev.pinwheel.etcd.tck.fixture.Requests.get;
 import static dev.pinwheel.etcd.tck.server.Scripts.answering;
 import static dev.pinwheel.etcd.tck.server.Scripts.ok;
@@ -31,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** T1: what a factory makes. */
+/** T1: creating transports, their options, and their independence from each other and from JVM-wide settings. */
 public abstract class FactoryChapter {
     private static final Duration UNHARMED = Duration.ofMillis(100);
 
@@ -40,7 +43,7 @@ public abstract class FactoryChapter {
     void create_opensNoConnection(Fixture fixture) throws Exception {
         RawServer server = fixture.plain(answering(ok("x")));
         Transport transport = fixture.transport();
-        assertEquals(0, server.accepted().availablePermits(), "connections before the first request");
+        expectCount(0, server.accepted().availablePermits(), "connections opened before the first request");
         fixture.execute(transport, get(server.uri("/"))).awaitBody("x");
     }
 
@@ -61,9 +64,7 @@ public abstract class FactoryChapter {
         try {
             transport = fixture.transportOrRefusal(options -> set(option, options, fixture));
         } catch (UnsupportedOptionException refused) {
-            assertTrue(
-                    option.equals("timeouts of zero") || option.equals(refused.option()),
-                    "names another option: " + refused);
+            expect(option.equals("timeouts of zero") || option.equals(refused.option()), "expected the UnsupportedOptionException to name the option " + option + ", but got " + refused);
             return;
         }
         fixture.execute(transport, get(server.uri("/"))).awaitBody("x");
@@ -90,7 +91,7 @@ public abstract class FactoryChapter {
         } catch (UnsupportedOptionException refusal) {
             refused = true;
         }
-        assertEquals(!declared, refused, "HTTP2 declared: " + declared + ", option http2 refused: " + refused);
+        expect(declared != refused, declared ? "expected a factory that declares HTTP2 to accept Http2.NEGOTIATE, but it rejected it" : "expected a factory that does not declare HTTP2 to reject Http2.NEGOTIATE, but it accepted it");
     }
 
     @Test
@@ -104,7 +105,7 @@ public abstract class FactoryChapter {
         RecordingListener open =
                 fixture.execute(survivor, get(fixture.plain(silent()).uri("/")));
         closed.close();
-        assertTrue(!open.endsWithin(UNHARMED), "an exchange of the other transport has ended");
+        expect(!open.endsWithin(UNHARMED), "expected closing one transport not to affect another, but the other transport's exchange ended");
         fixture.execute(survivor, get(server.uri("/"))).awaitBody("x");
         fixture.get(server).awaitBody("x");
     }
@@ -115,7 +116,7 @@ public abstract class FactoryChapter {
         RawServer server = fixture.plain(answering(ok("x")));
         fixture.get(server).awaitBody();
         fixture.get(server).awaitBody();
-        assertEquals(2, server.accepted().availablePermits(), "connections of two transports");
+        expectCount(2, server.accepted().availablePermits(), "connections opened by two transports with one request each");
     }
 
     @Test
@@ -155,16 +156,14 @@ public abstract class FactoryChapter {
             for (int i = 0; i < 2; i++) {
                 RecordingListener listener = fixture.execute(transport, get(server.uri("/")));
                 listener.awaitBody();
-                assertEquals(401, listener.awaitHead().status());
+                expectEqual(401, listener.awaitHead().status(), "the response status");
             }
         } finally {
             CookieHandler.setDefault(before);
             Authenticator.setDefault(null);
         }
-        assertTrue(
-                server.requests().stream()
+        expect(server.requests().stream()
                         .allMatch(request -> request.headers().first("Cookie").isEmpty()
-                                && request.headers().first("Authorization").isEmpty()),
-                () -> "a cookie or credentials were sent: " + server.requests());
+                                && request.headers().first("Authorization").isEmpty()), "expected no Cookie or Authorization header from the JVM-wide handlers," + " but the server received " + server.requests());
     }
 }

@@ -1,5 +1,9 @@
 package dev.pinwheel.etcd.tck.chapter;
 
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expectMaybeSent;
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expectEqual;
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expectNotSent;
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expect;
 import static dev.pinwheel.etcd.tck.fixture.Requests.get;
 import static dev.pinwheel.etcd.tck.fixture.Requests.put;
 import static dev.pinwheel.etcd.tck.server.Scripts.answering;
@@ -36,13 +40,10 @@ public abstract class FailureChapter {
     void failure_hasCauseFromStack(Fixture fixture) throws Exception {
         RawServer server = fixture.plain(answeringOnce(""));
         Transport transport = fixture.transport();
-        assertNotNull(
-                fixture.execute(transport, get(fixture.refusingUri("http")))
+        expect(fixture.execute(transport, get(fixture.refusingUri("http")))
                         .awaitFailure()
-                        .getCause(),
-                "cause when refused");
-        assertNotNull(
-                fixture.execute(transport, get(server.uri("/"))).awaitFailure().getCause(), "cause when lost");
+                        .getCause() != null, "expected the failure for a refused connection to have a cause, but getCause() returned null");
+        expect(fixture.execute(transport, get(server.uri("/"))).awaitFailure().getCause() != null, "expected the failure for a lost connection to have a cause, but getCause() returned null");
     }
 
     @Test
@@ -97,8 +98,7 @@ public abstract class FailureChapter {
     @Test
     @Certifies(
             value = Rule.T5_2,
-            hint = "no request asks for an upgrade: fail a response with the status 101 as PROTOCOL, and close its"
-                    + " connection")
+            hint = "the client never asks for an upgrade, so fail a 101 response with kind PROTOCOL" + " and close its connection")
     @OverHttp1
     void switchOfProtocols_failsWithProtocol(Fixture fixture) throws Exception {
         assertFailsWithProtocol(
@@ -108,7 +108,7 @@ public abstract class FailureChapter {
     private static void assertFailsWithProtocol(String response, Fixture fixture) throws InterruptedException {
         RawServer server = fixture.plain(answeringAndStalling(response));
         fixture.get(server).awaitFailure(Kind.PROTOCOL);
-        fixture.timeouts().awaitSoon(server.ended(), "the connection is given up");
+        fixture.timeouts().awaitSoon(server.ended(), "the transport closes the failed exchange's connection");
     }
 
     /**
@@ -122,7 +122,7 @@ public abstract class FailureChapter {
         RawServer server = fixture.plain(
                 answeringAndStalling("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\nzz\r\nabc\r\n0\r\n\r\n"));
         TransportException failure = fixture.get(server).awaitFailure();
-        assertTrue(Set.of(Kind.PROTOCOL, Kind.CONNECTION_LOST).contains(failure.kind()), failure::toString);
+        expect(Set.of(Kind.PROTOCOL, Kind.CONNECTION_LOST).contains(failure.kind()), "expected kind PROTOCOL or CONNECTION_LOST for a malformed chunk size, but got " + failure);
     }
 
     @Test
@@ -149,7 +149,7 @@ public abstract class FailureChapter {
                 + "Content-Length: 2\r\n\r\nhm"));
         RecordingListener listener = fixture.execute(fixture.transport(), put(server.uri("/"), "value=x"));
         listener.awaitBody("hm");
-        assertEquals(status, listener.awaitHead().status());
+        expectEqual(status, listener.awaitHead().status(), "the response status");
     }
 
     @Test
@@ -166,10 +166,10 @@ public abstract class FailureChapter {
         cancelled.cancel();
         cancelled.awaitFailure();
         transport.close();
-        assertTrue(!lost.awaitFailure().requestNotSent(), "connection lost: " + lost.awaitFailure());
-        assertTrue(!cancelled.awaitFailure().requestNotSent(), "cancelled: " + cancelled.awaitFailure());
+        expectMaybeSent(lost.awaitFailure(), "when the connection is lost after the server received the request");
+        expectMaybeSent(cancelled.awaitFailure(), "when cancel() is called after the server received the request");
         if (closed.endsWithin(fixture.timeouts().scaled(Duration.ofSeconds(3)))) { // If not, T4.6 is broken.
-            assertTrue(!closed.awaitFailure().requestNotSent(), "closed: " + closed.awaitFailure());
+            expectMaybeSent(closed.awaitFailure(), "when close() is called after the server received the request");
         }
     }
 
@@ -197,9 +197,7 @@ public abstract class FailureChapter {
             RecordingListener second = fixture.execute(transport, put(server.uri("/second"), "value=" + moment));
             second.awaitEnd();
             boolean seen = server.hasSeen("/second");
-            assertTrue(
-                    !seen || second.body().equals("x") || !second.awaitFailure().requestNotSent(),
-                    "a request that was reported as not sent has arrived");
+            expect(!seen || second.body().equals("x") || !second.awaitFailure().requestNotSent(), "expected requestNotSent() to be false for a request that the server received, but it was true");
             server.close();
         }
     }
@@ -211,10 +209,10 @@ public abstract class FailureChapter {
         RawServer server = fixture.plain(silent());
         Transport limited = fixture.transport(options -> options.maxConnectionsPerEndpoint(1));
         fixture.execute(limited, get(server.uri("/holder")));
-        fixture.timeouts().await(() -> server.hasSeen("/holder"), "the connection is taken");
+        fixture.timeouts().await(() -> server.hasSeen("/holder"), "the server receives the request that occupies the only allowed connection");
         RecordingListener waiter = fixture.execute(limited, put(server.uri("/waiter"), "value=1"));
         waiter.cancel();
-        assertTrue(waiter.awaitFailure().requestNotSent(), "cancelled while it waited for a connection");
+        expectNotSent(waiter.awaitFailure(), "for a request that was cancelled while waiting for a connection");
     }
 
     @ParameterizedTest
@@ -223,6 +221,6 @@ public abstract class FailureChapter {
     void uriThatIsNotHttp_failsWithOther(String uri, Fixture fixture) throws Exception {
         RecordingListener listener = fixture.execute(fixture.transport(), get(URI.create(uri)));
         listener.awaitFailure(Kind.OTHER);
-        assertTrue(listener.awaitFailure().requestNotSent(), "nothing was sent");
+        expectNotSent(listener.awaitFailure(), "for the non-HTTP URI " + uri);
     }
 }

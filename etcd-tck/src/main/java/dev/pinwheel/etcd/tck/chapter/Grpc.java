@@ -12,7 +12,7 @@ import dev.pinwheel.etcd.tck.server.RawServer;
 import dev.pinwheel.etcd.tck.server.Script;
 import java.net.URI;
 
-/** Creates what the chapters about gRPC share. */
+/** Creates servers, transports and requests for the gRPC chapters. */
 final class Grpc {
     private static final Headers HEADERS = Headers.of("content-type", "application/grpc", "te", "trailers");
 
@@ -40,7 +40,7 @@ final class Grpc {
         return tls ? tlsTransport(fixture) : transport(fixture);
     }
 
-    /** Returns a request whose body is sent at once. */
+    /** Returns a request with a complete body, like a unary call. */
     static HttpRequest call(URI uri) {
         return HttpRequest.builder("POST", uri)
                 .headers(HEADERS)

@@ -1,5 +1,10 @@
 package dev.pinwheel.etcd.tck.chapter;
 
+import java.util.Objects;
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expectCount;
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expectEqual;
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expectIntact;
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expect;
 import static dev.pinwheel.etcd.tck.server.Http2Peer.END_STREAM;
 import static dev.pinwheel.etcd.tck.server.Http2Peer.NO_ERROR;
 import static dev.pinwheel.etcd.tck.server.Http2Peer.REFUSED_STREAM;
@@ -39,7 +44,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What one gRPC call needs: trailers, open requests, and ends that can be told apart. */
+/** Tests a single gRPC call: trailers, open request bodies, and the different ways in which a stream can end. */
 public abstract class GrpcExchangeChapter {
     private static final int CODES_OF_RESETS = 15; // One more than HTTP/2 defines.
     private static final int ROUNDS = 15;
@@ -65,10 +70,10 @@ public abstract class GrpcExchangeChapter {
                 fixture.execute(Grpc.transport(fixture), Grpc.call(server.uri("/")), fixture.withoutDemand());
         listener.awaitHead();
         fixture.timeouts().pause(Duration.ofMillis(50));
-        assertEquals(List.of(Signal.START, Signal.HEADERS), listener.signals(), "without demand");
+        expectEqual(List.of(Signal.START, Signal.HEADERS), listener.signals(), "the signals before the listener requested any data");
         listener.request(Long.MAX_VALUE);
         listener.awaitBody("ab");
-        assertEquals(Headers.of("grpc-status", "5", "detail", "1", "detail", "2"), listener.trailers());
+        expectEqual(Headers.of("grpc-status", "5", "detail", "1", "detail", "2"), listener.trailers(), "the trailers");
     }
 
     @Test
@@ -80,8 +85,8 @@ public abstract class GrpcExchangeChapter {
         });
         RecordingListener listener = fixture.execute(Grpc.transport(fixture), Grpc.call(server.uri("/")));
         listener.awaitBody("");
-        assertEquals(Headers.of("grpc-status", "14"), listener.awaitHead().headers());
-        assertEquals(List.of(Signal.START, Signal.HEADERS, Signal.COMPLETE), listener.signals());
+        expectEqual(Headers.of("grpc-status", "14"), listener.awaitHead().headers(), "the headers of a headers-only response");
+        expectEqual(List.of(Signal.START, Signal.HEADERS, Signal.COMPLETE), listener.signals(), "the signals for a headers-only response");
     }
 
     /** Cuts the response into two TCP segments, and its header blocks into two frames. */
@@ -104,14 +109,14 @@ public abstract class GrpcExchangeChapter {
         });
         Transport transport = Grpc.transport(fixture);
         fixture.execute(transport, Grpc.call(server.uri("/0"))).awaitBody("message");
-        fixture.timeouts().await(() -> length.get() > 0, "the length of the response is known");
+        fixture.timeouts().await(() -> length.get() > 0, "the server has finished writing its first response");
         List<RecordingListener> listeners = new ArrayList<>();
         for (int cut = 1; cut < length.get(); cut++) {
             listeners.add(fixture.execute(transport, Grpc.call(server.uri("/" + cut))));
         }
         for (RecordingListener listener : listeners) {
             listener.awaitBody("message");
-            assertEquals(Headers.of("grpc-status", "0", "grpc-message", "fine"), listener.trailers());
+            expectEqual(Headers.of("grpc-status", "0", "grpc-message", "fine"), listener.trailers(), "the trailers of a response that was split across frames and TCP segments");
         }
     }
 
@@ -144,7 +149,7 @@ public abstract class GrpcExchangeChapter {
         parts.subList(3, parts.size()).forEach(part -> listener.exchange().send(part, false));
         listener.exchange().send(new byte[0], true);
         listener.awaitBody();
-        assertArrayEquals(sent.toByteArray(), received.take(), "the body of the request");
+        expectIntact(sent.toByteArray(), received.take(), "the request body passed to send()");
     }
 
     @Test
@@ -163,7 +168,7 @@ public abstract class GrpcExchangeChapter {
         listener.exchange().send(bytes("c"), true);
         listener.awaitBody();
         listener.exchange().send(bytes("d"), true);
-        assertEquals("a", received.take(), "the body of the request");
+        expectEqual("a", received.take(), "the request body, which must exclude anything sent after the last part,");
     }
 
     /** Sends each message in two parts. With Nagle's algorithm on, the second would wait for 40 ms. */
@@ -193,10 +198,10 @@ public abstract class GrpcExchangeChapter {
                 return;
             }
         }
-        fail("a message in two parts takes " + delay + " ms longer than its answer");
+        fail("expected send() to transmit immediately, but a message in two parts took " + delay + " ms longer to reach the server than the reply took to return");
     }
 
-    /** Compares the way to the server with the way back, because a busy machine delays both. */
+    /** Subtracts the reply's latency from the request's, because load delays both equally. */
     private static long medianDelayMillis(RecordingListener listener, AtomicLong arrival, Fixture fixture)
             throws InterruptedException {
         List<Long> times = new ArrayList<>();
@@ -205,7 +210,7 @@ public abstract class GrpcExchangeChapter {
             long started = System.nanoTime();
             listener.exchange().send(bytes("head"), false);
             listener.exchange().send(bytes("rest."), false);
-            fixture.timeouts().await(() -> listener.body().length() > answers, "an open request is answered");
+            fixture.timeouts().await(() -> listener.body().length() > answers, "onData delivers the server's reply to data from send(), while the request body is still open");
             long back = System.nanoTime() - arrival.get();
             times.add(Duration.ofNanos(arrival.get() - started - back).toMillis());
         }
@@ -237,14 +242,14 @@ public abstract class GrpcExchangeChapter {
             listener.exchange().send(bytes("late"), true);
             fixture.timeouts().pauseForPool();
         }
-        assertEquals(1, server.accepted().availablePermits(), "connections");
+        expectCount(1, server.accepted().availablePermits(), "connections opened for three sequential calls whose responses ended before their requests");
     }
 
     @Test
     @Certifies(Rule.T8_11)
     void responseWhileRequestIsOnItsWay_isComplete(Fixture fixture) throws Exception {
         RawServer server = Grpc.server(fixture, peer -> {
-            int stream = peer.awaitRequest(); // It reads nothing more, so most of the body cannot be sent.
+            int stream = peer.awaitRequest(); // The body is larger than the initial window.
             peer.headers(stream, END_STREAM, ":status", "200", "grpc-status", "8");
             peer.reset(stream, NO_ERROR);
             peer.stall();
@@ -252,7 +257,7 @@ public abstract class GrpcExchangeChapter {
         RecordingListener listener = fixture.execute(Grpc.transport(fixture), Grpc.stream(server.uri("/")));
         listener.exchange().send(new byte[4 * 1024 * 1024], true);
         listener.awaitBody("");
-        assertEquals(Headers.of("grpc-status", "8"), listener.awaitHead().headers());
+        expectEqual(Headers.of("grpc-status", "8"), listener.awaitHead().headers(), "the headers of a response that arrived during the upload");
     }
 
     @Test
@@ -267,7 +272,7 @@ public abstract class GrpcExchangeChapter {
         });
         RecordingListener listener = fixture.execute(Grpc.transport(fixture), Grpc.call(server.uri("/")));
         listener.awaitBody("message");
-        assertFalse(listener.signals().contains(Signal.TRAILERS), "there were no trailers");
+        expect(!listener.signals().contains(Signal.TRAILERS), "expected no onTrailers for a response without trailers, but it was called");
     }
 
     @Test
@@ -287,7 +292,7 @@ public abstract class GrpcExchangeChapter {
                 fixture.execute(transport, Grpc.stream(server.uri("/reset"))).awaitFailure(Kind.CONNECTION_LOST);
         TransportException lost =
                 fixture.execute(transport, Grpc.stream(server.uri("/lost"))).awaitFailure(Kind.CONNECTION_LOST);
-        assertNotEquals(lost.getMessage(), reset.getMessage(), "the messages of a lost connection and of a reset");
+        expect(!Objects.equals(lost.getMessage(), reset.getMessage()), "expected different failure messages for a stream reset and a lost connection, but both were: " + reset.getMessage());
     }
 
     @ParameterizedTest
@@ -314,11 +319,11 @@ public abstract class GrpcExchangeChapter {
             RecordingListener listener = fixture.execute(transport, Grpc.call(server.uri("/" + code)));
             listener.awaitEnd();
             if (listener.signals().contains(Signal.COMPLETE)) {
-                wrong.put(code, "complete");
+                wrong.put(code, "onComplete");
             } else if (listener.awaitFailure().kind() != expected) {
                 wrong.put(code, listener.awaitFailure().toString());
             }
         }
-        assertEquals(Map.of(), wrong, "exchanges by the code of their reset");
+        expect(wrong.isEmpty(), "expected RST_STREAM to cause kind CONNECTION_LOST, or UNPROCESSED for REFUSED_STREAM (7)," + " but got (error code=result) " + wrong);
     }
 }

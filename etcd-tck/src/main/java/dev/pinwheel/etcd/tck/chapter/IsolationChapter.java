@@ -1,5 +1,8 @@
 package dev.pinwheel.etcd.tck.chapter;
 
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expectEqual;
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expectNotSent;
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expect;
 import static dev.pinwheel.etcd.tck.fixture.Requests.get;
 import static dev.pinwheel.etcd.tck.server.Scripts.ok;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -29,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** T5.8: a connection that cannot be made fails one exchange at most, and none on other connections. */
+/** T5.8: a failed connection attempt fails at most one exchange, and none on other connections. */
 public abstract class IsolationChapter {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration SHORT_CONNECT_TIMEOUT = Duration.ofMillis(500);
@@ -60,10 +63,10 @@ public abstract class IsolationChapter {
                         .connectTimeout(fixture.timeouts().scaled(CONNECT_TIMEOUT))
                         .maxConnectionsPerEndpoint(connections));
         RecordingListener inFlight = fixture.execute(transport, get(server.uri("/in-flight")));
-        fixture.timeouts().await(() -> server.hasSeen("/in-flight"), "one exchange is in flight");
+        fixture.timeouts().await(() -> server.hasSeen("/in-flight"), "the server receives the first request");
         List<RecordingListener> others = new ArrayList<>();
         others.add(fixture.execute(transport, get(server.uri("/stuck"))));
-        fixture.timeouts().await(() -> accepted.get() == 2, "the second connection is being made");
+        fixture.timeouts().await(() -> accepted.get() == 2, "the transport opens a second connection");
         for (int i = 0; i < 4; i++) {
             others.add(fixture.execute(transport, get(server.uri("/other"))));
         }
@@ -75,18 +78,18 @@ public abstract class IsolationChapter {
             }
         }
         // None fails if the stack sends the waiting exchange on another connection.
-        assertTrue(failures.size() <= 1, () -> "exchanges that failed: " + failures);
+        expect(failures.size() <= 1, "expected one stalled TLS handshake to fail at most one exchange, but several failed: " + failures);
         failures.forEach(failure -> assertNotSent(Kind.CONNECT_TIMEOUT, failure));
         if (failures.isEmpty()) { // The second connection may fail only now, and must not end the exchange in flight.
             fixture.timeouts().pause(fixture.timeouts().scaled(CONNECT_TIMEOUT));
         }
         mayAnswer.release();
-        assertEquals("x", inFlight.awaitBody(), "the exchange on the established connection");
+        expectEqual("x", inFlight.awaitBody(), "the response body on the established connection");
     }
 
     private static void assertNotSent(Kind kind, TransportException failure) {
-        assertEquals(kind, failure.kind(), failure::toString);
-        assertTrue(failure.requestNotSent(), () -> "nothing was sent: " + failure);
+        expect(failure.kind() == kind, "expected a failure of kind " + kind + ", but got " + failure);
+        expectNotSent(failure, "after a connect timeout");
     }
 
     @Test
@@ -100,7 +103,7 @@ public abstract class IsolationChapter {
         RecordingListener inFlight = fixture.execute(transport, get(server.uri()));
         ServerConnection open = server.accept();
         open.readRequest();
-        Assumptions.assumeTrue(server.fill(), "this kernel answers every connect");
+        Assumptions.assumeTrue(server.fill(), "this operating system cannot simulate an unanswered TCP connect");
         RecordingListener late = fixture.execute(transport, get(server.uri()));
         assertNotSent(Kind.CONNECT_TIMEOUT, late.awaitFailure());
         open.write(ok("x"));
@@ -121,7 +124,7 @@ public abstract class IsolationChapter {
         URI uri = server.uri("/");
         Transport transport = fixture.transport();
         RecordingListener inFlight = fixture.execute(transport, get(uri));
-        fixture.timeouts().await(() -> server.hasSeen("/"), "one exchange is in flight");
+        fixture.timeouts().await(() -> server.hasSeen("/"), "the server receives the first request");
         server.refuse();
         fixture.execute(transport, get(uri)).awaitFailure();
         mayAnswer.release();

@@ -13,10 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/**
- * A gRPC server that lets requests wait in the client. It says nothing before {@link #start}, not even in the TLS
- * handshake, and then allows only some streams on each connection. Thread-safe.
- */
+/** A gRPC server that makes the client queue requests. It sends nothing, not even its TLS handshake, until {@link #start} is called, and then limits the streams per connection. Thread-safe. */
 final class LimitedServer {
     private static final String HELD = "/held/";
 
@@ -58,7 +55,7 @@ final class LimitedServer {
     }
 
     private void serve(Http2Peer peer) throws IOException {
-        // Like etcd after large values, sends further settings that do not repeat the limit.
+        // Send more SETTINGS that omit the stream limit, as etcd does after receiving large values.
         peer.send(Frame.ofSetting(Frame.INITIAL_WINDOW_SIZE, 1024 * 1024));
         Set<Integer> open = new HashSet<>();
         while (true) {

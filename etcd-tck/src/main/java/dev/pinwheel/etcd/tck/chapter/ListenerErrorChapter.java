@@ -1,5 +1,7 @@
 package dev.pinwheel.etcd.tck.chapter;
 
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expectEqual;
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expect;
 import static dev.pinwheel.etcd.tck.fixture.Requests.get;
 import static dev.pinwheel.etcd.tck.server.Scripts.answering;
 import static dev.pinwheel.etcd.tck.server.Scripts.answeringOnce;
@@ -36,7 +38,7 @@ public abstract class ListenerErrorChapter {
         });
         fixture.execute(transport, get(server.uri("/")), listener);
         listener.awaitFailure(Kind.LISTENER);
-        assertSame(thrown, listener.awaitFailure().getCause(), "the cause");
+        expectEqual(thrown, listener.awaitFailure().getCause(), "the cause of the LISTENER failure");
         fixture.execute(transport, get(server.uri("/"))).awaitBody("x");
     }
 
@@ -54,16 +56,13 @@ public abstract class ListenerErrorChapter {
         fixture.execute(transport, get(server.uri("/")), listener);
         listener.awaitEnd();
         fixture.timeouts().pause(Duration.ofMillis(100));
-        assertEquals(signal, listener.signals().get(listener.signals().size() - 1));
-        assertTrue(!other.isEnded(), "another exchange has ended");
+        expectEqual(signal, listener.signals().get(listener.signals().size() - 1), "the last signal, after the listener threw from its terminal callback,");
+        expect(!other.isEnded(), "expected a listener's exception not to affect other exchanges, but an unrelated exchange ended");
         RawServer next = fixture.plain(answering(ok("x")));
         fixture.execute(transport, get(next.uri("/"))).awaitBody("x");
     }
 
-    /**
-     * With a limit of one, the next exchange hangs if the failed one keeps its permit; its connection must not leak
-     * either. The body has several chunks, so the next response is wrong if the connection is used again too early.
-     */
+    /** Uses a limit of one connection, so that the next exchange hangs if the failed one leaks its permit. The body spans several chunks, so reusing the connection too early corrupts the next response. */
     @ParameterizedTest
     @EnumSource
     @Certifies(Rule.T2_7)
@@ -88,6 +87,6 @@ public abstract class ListenerErrorChapter {
                 .await(
                         () -> server.openConnections() <= 1,
                         fixture.timeouts().shortTimeout(),
-                        "only one connection is open");
+                        "at most one connection remains open after several listeners threw");
     }
 }

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.tck.chapter;
 
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expectNone;
 import static dev.pinwheel.etcd.tck.fixture.Requests.request;
 import static dev.pinwheel.etcd.tck.server.Scripts.answering;
 import static dev.pinwheel.etcd.tck.server.Scripts.answeringOnce;
@@ -24,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** T1.6: what a stack logs, at any level, contains neither authorization headers nor bodies. */
 public abstract class LogChapter {
-    // Repeats the secret, so that a log that shows only part of a buffer, or 16 bytes a line, contains it as well.
+    // Repeat the secret, so that it also shows up in truncated buffers and in hex dumps with 16 bytes per line.
     private static final int TIMES = 16;
 
     @ParameterizedTest
@@ -64,7 +65,7 @@ public abstract class LogChapter {
                         .awaitEnd();
             }
             transport.close();
-            assertEquals(List.of(), search.found(), "loggers that show the authorization header or a body");
+            expectNone(search.found(), "logger to print the Authorization header or a message body");
         }
         Optional<String> invisibleLibrary = LogSearch.invisibleLibrary();
         Assumptions.assumeTrue(

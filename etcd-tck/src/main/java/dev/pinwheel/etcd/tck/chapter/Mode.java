@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Assumptions;
 
-/** The ways to run an exchange, for which stacks have separate connections and separate code. */
+/** Execution modes that take different code paths in an HTTP stack. */
 enum Mode {
     HTTP_1,
     HTTP_1_ON_CALLER,
@@ -33,7 +33,7 @@ enum Mode {
 
     /** Creates a transport, or skips the test if the factory lacks this mode. */
     Transport transport(Fixture fixture, UnaryOperator<TransportConfig.Builder> options) {
-        Assumptions.assumeTrue(isKnownTo(fixture.factory()), "the transport has no mode " + this);
+        Assumptions.assumeTrue(isKnownTo(fixture.factory()), "the transport does not support the mode " + this);
         return fixture.transport(all -> options.apply(all.http2(isHttp2() ? Http2.PRIOR_KNOWLEDGE : Http2.OFF)));
     }
 

@@ -1,5 +1,7 @@
 package dev.pinwheel.etcd.tck.chapter;
 
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expectCount;
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expect;
 import static dev.pinwheel.etcd.tck.server.Http2Peer.REFUSED_STREAM;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -46,10 +48,8 @@ public abstract class RefusalChapter {
             peer.reset(stream, REFUSED_STREAM);
             peer.stall();
         });
-        assertFalse(
-                refusal(isLarge ? large(server) : Grpc.call(server.uri("/")), fixture)
-                        .provesUnprocessed(),
-                "provesUnprocessed");
+        expect(!refusal(isLarge ? large(server) : Grpc.call(server.uri("/")), fixture)
+                        .provesUnprocessed(), "expected provesUnprocessed() to be false for REFUSED_STREAM after the whole" + " request was sent, but it was true");
     }
 
     @Test
@@ -62,7 +62,7 @@ public abstract class RefusalChapter {
             peer.reset(stream, REFUSED_STREAM);
             peer.stall();
         });
-        assertFalse(refusal(Grpc.call(server.uri("/")), fixture).provesUnprocessed(), "provesUnprocessed");
+        expect(!refusal(Grpc.call(server.uri("/")), fixture).provesUnprocessed(), "expected provesUnprocessed() to be false for REFUSED_STREAM on a fully sent" + " stream that is not above the GOAWAY's last stream ID, but it was true");
     }
 
     @Test
@@ -74,7 +74,7 @@ public abstract class RefusalChapter {
         });
         RecordingListener stream = fixture.execute(Grpc.transport(fixture), Grpc.stream(server.uri("/")));
         stream.exchange().send(new byte[] {1}, false);
-        assertFalse(stream.awaitFailure().provesUnprocessed(), "provesUnprocessed");
+        expect(!stream.awaitFailure().provesUnprocessed(), "expected provesUnprocessed() to be false for REFUSED_STREAM after part of an" + " open body was sent, but it was true");
     }
 
     @Test
@@ -86,7 +86,7 @@ public abstract class RefusalChapter {
             peer.goAway(stream);
         });
         RecordingListener exchange = fixture.execute(Grpc.transport(fixture), Grpc.call(server.uri("/")));
-        assertFalse(exchange.awaitFailure().provesUnprocessed(), "provesUnprocessed");
+        expect(!exchange.awaitFailure().provesUnprocessed(), "expected provesUnprocessed() to be false when the connection closes and the" + " stream is not above the GOAWAY's last stream ID, but it was true");
     }
 
     @Test
@@ -103,7 +103,7 @@ public abstract class RefusalChapter {
         RecordingListener exchange = fixture.execute(Grpc.transport(fixture), Grpc.call(server.uri("/")));
         exchange.awaitHead();
         hasHead.release();
-        assertFalse(exchange.awaitFailure().provesUnprocessed(), "provesUnprocessed");
+        expect(!exchange.awaitFailure().provesUnprocessed(), "expected provesUnprocessed() to be false for a stream that got response headers" + " before the GOAWAY, but it was true");
     }
 
     @ParameterizedTest
@@ -117,11 +117,11 @@ public abstract class RefusalChapter {
                 peer.stall();
             }
         });
-        assertTrue(refusal(Grpc.call(server.uri("/")), fixture).followsGoAway(), "followsGoAway");
+        expect(refusal(Grpc.call(server.uri("/")), fixture).followsGoAway(), "expected followsGoAway() to be true for a stream above the GOAWAY's last stream ID," + " but it was false");
     }
 
     @Test
-    @Certifies(value = Rule.T5_9, hint = "a gRPC server names the last id only in its second GOAWAY: read both")
+    @Certifies(value = Rule.T5_9, hint = "a gRPC server sends two GOAWAY frames, and only the second has the real last stream ID." + " Handle both")
     void streamAboveTheLastIdOfSecondGoAway_followsGoAway(Fixture fixture) throws Exception {
         RawServer server = Grpc.server(fixture, peer -> {
             peer.awaitBody(peer.awaitRequest());
@@ -129,22 +129,22 @@ public abstract class RefusalChapter {
             peer.goAway(0);
             peer.stall();
         });
-        assertTrue(refusal(Grpc.call(server.uri("/")), fixture).followsGoAway(), "followsGoAway");
+        expect(refusal(Grpc.call(server.uri("/")), fixture).followsGoAway(), "expected followsGoAway() to be true for a stream above the second GOAWAY's last" + " stream ID, but it was false");
     }
 
     @Test
     @Certifies(Rule.T5_10)
     void refusedWhileBodyWaitsForWindow_isProved(Fixture fixture) throws Exception {
         RawServer server = Grpc.server(fixture, peer -> {
-            peer.reset(peer.awaitRequest(), REFUSED_STREAM); // Before it has widened a window.
+            peer.reset(peer.awaitRequest(), REFUSED_STREAM); // The upload is still blocked by flow control.
             peer.stall();
         });
         TransportException failure = refusal(large(server), fixture);
-        assertTrue(failure.provesUnprocessed(), "provesUnprocessed");
-        assertFalse(failure.followsGoAway(), "followsGoAway");
+        expect(failure.provesUnprocessed(), "expected provesUnprocessed() to be true for REFUSED_STREAM before the body was" + " fully sent, but it was false");
+        expect(!failure.followsGoAway(), "expected followsGoAway() to be false because the server sent no GOAWAY, but it was true");
     }
 
-    /** As nginx does, the server refuses what is beyond its limit. Its settings are late, as over a long distance. */
+    /** The server's SETTINGS arrive late, as on a slow link. It counts the excess streams, which nginx would refuse. */
     @Test
     @Certifies(Rule.T8_13)
     void burstOnNewConnection_keepsTheLimitOfStreams(Fixture fixture) throws Exception {
@@ -165,7 +165,7 @@ public abstract class RefusalChapter {
         for (int i = 0; i < 6; i++) {
             fixture.execute(transport, Grpc.call(server.uri("/")));
         }
-        fixture.timeouts().await(arrived, 6, fixture.timeouts().longTimeout(), "all requests have arrived");
-        assertEquals(0, surplus.get(), "streams beyond the limit");
+        fixture.timeouts().await(arrived, 6, fixture.timeouts().longTimeout(), "the server has received all six requests, with a limit of two streams per connection");
+        expectCount(0, surplus.get(), "streams opened beyond the server's MAX_CONCURRENT_STREAMS");
     }
 }

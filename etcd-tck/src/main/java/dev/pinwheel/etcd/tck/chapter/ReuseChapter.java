@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.tck.chapter;
 
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expectCount;
 import static dev.pinwheel.etcd.tck.fixture.Requests.get;
 import static dev.pinwheel.etcd.tck.server.Scripts.ok;
 import static dev.pinwheel.etcd.tck.server.Scripts.responseHead;
@@ -88,7 +89,7 @@ public abstract class ReuseChapter {
         for (int round = 0; round < ROUNDS; round++) {
             assertAnswered("/first" + round, server, transport, fixture);
             idle.release();
-            fixture.timeouts().await(surplusSent, "the server has sent the surplus");
+            fixture.timeouts().await(surplusSent, "the server has written an unsolicited response to the idle connection");
             if (pause) {
                 fixture.timeouts().pause(SHORT_PAUSE);
             }
@@ -101,7 +102,7 @@ public abstract class ReuseChapter {
             strings = {"Connection: close", "Connection: X-Other, Close", "Connection: X-Other\r\nConnection: close"})
     @Certifies(
             value = Rule.T7_4,
-            hint = "does the stack ignore Connection: close? look for it in every Connection field, in any case")
+            hint = "does the stack ignore Connection: close? Check every Connection header, case-insensitively")
     @OverHttp1
     void connectionCloseHeader_connectionIsNotReused(String fields, Fixture fixture) throws Exception {
         RawServer server = fixture.plain(connection -> {
@@ -113,7 +114,7 @@ public abstract class ReuseChapter {
         Transport transport = fixture.transport();
         assertAnswered("/first", server, transport, fixture);
         assertAnswered("/next", server, transport, fixture);
-        assertEquals(2, server.accepted().availablePermits(), "connections for two exchanges");
-        fixture.timeouts().await(server.ended(), "the client closes the connection");
+        expectCount(2, server.accepted().availablePermits(), "connections opened for two exchanges whose responses had Connection: close");
+        fixture.timeouts().await(server.ended(), "the transport closes the connection after a response with Connection: close");
     }
 }

@@ -1,5 +1,9 @@
 package dev.pinwheel.etcd.tck.chapter;
 
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expectCount;
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expectEqual;
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expectNone;
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expect;
 import static dev.pinwheel.etcd.tck.fixture.Requests.get;
 import static dev.pinwheel.etcd.tck.fixture.Requests.put;
 import static dev.pinwheel.etcd.tck.server.Scripts.answering;
@@ -60,14 +64,14 @@ public abstract class ScaleChapter {
         for (int i = 0; i < 10; i++) {
             all.add(fixture.execute(limited, get(server.uri("/" + i))));
         }
-        fixture.timeouts().await(() -> server.requests().size() == 2, "two requests are on the wire");
+        fixture.timeouts().await(() -> server.requests().size() == 2, "the server has received exactly two requests, with maxConnectionsPerEndpoint set to 2");
         fixture.timeouts().pause(Duration.ofMillis(200));
-        assertEquals(2, server.accepted().availablePermits(), "connections at once");
+        expectCount(2, server.accepted().availablePermits(), "connections opened with maxConnectionsPerEndpoint set to 2");
         mayAnswer.release(10);
         for (RecordingListener listener : all) {
             listener.awaitBody("x");
         }
-        assertEquals(10, server.requests().size());
+        expectCount(10, server.requests().size(), "requests that the server received for ten exchanges");
     }
 
     @Test
@@ -78,7 +82,7 @@ public abstract class ScaleChapter {
         RawServer server = fixture.plain(answeringWhenAllowed(mayAnswer));
         Transport limited = fixture.transport(options -> options.maxConnectionsPerEndpoint(1));
         RecordingListener holder = fixture.execute(limited, get(server.uri("/holder")));
-        fixture.timeouts().await(() -> server.hasSeen("/holder"), "the connection is taken");
+        fixture.timeouts().await(() -> server.hasSeen("/holder"), "the server receives the request that occupies the only allowed connection");
         RecordingListener waiter = fixture.execute(limited, get(server.uri("/waiter")));
         RecordingListener next = fixture.execute(limited, get(server.uri("/next")));
         waiter.cancel();
@@ -88,8 +92,7 @@ public abstract class ScaleChapter {
         next.awaitBody("x");
         RawServer other = fixture.plain(answering(ok("other")));
         fixture.execute(limited, get(server.uri("/again")));
-        assertEquals(
-                "other", fixture.execute(limited, get(other.uri("/"))).awaitBody(), "the limit is for each endpoint");
+        expectEqual("other", fixture.execute(limited, get(other.uri("/"))).awaitBody(), "the response body from a second endpoint, while the first is at its connection limit,");
     }
 
     @Test
@@ -106,7 +109,7 @@ public abstract class ScaleChapter {
         long handles = ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
                 ? unix.getMaxFileDescriptorCount()
                 : Long.MAX_VALUE;
-        Assumptions.assumeTrue(handles > 21_000, () -> "needs 21,000 file handles, there are " + handles);
+        Assumptions.assumeTrue(handles > 21_000, () -> "this test needs more than 21,000 file descriptors, but the limit is " + handles);
         manySilent(10_000, fixture);
     }
 
@@ -122,9 +125,9 @@ public abstract class ScaleChapter {
                 .await(
                         () -> server.silent() == number,
                         fixture.timeouts().scaled(CONNECTING),
-                        "all requests are on the wire");
+                        "the server has received all concurrent requests");
         fixture.execute(transport, get(server.uri("/quick"))).awaitBody("x");
-        assertTrue(silent.stream().noneMatch(RecordingListener::isEnded), "all are silent");
+        expect(silent.stream().noneMatch(RecordingListener::isEnded), "expected all " + number + " exchanges to keep waiting for their responses, but at least one ended");
         assertFewThreads(threadsBefore, number, fixture);
         transport.close();
         for (RecordingListener listener : silent) {
@@ -135,7 +138,7 @@ public abstract class ScaleChapter {
     static void assertFewThreads(int threadsBefore, int exchanges, Fixture fixture) {
         int threads = threadCount() - threadsBefore;
         boolean declared = fixture.factory().capabilities().contains(Capability.THREAD_PER_EXCHANGE);
-        assertTrue(declared || threads <= MAX_THREADS, () -> threads + " threads for " + exchanges + " exchanges");
+        expect(declared || threads <= MAX_THREADS, "expected at most " + MAX_THREADS + " new threads for " + exchanges + " exchanges, but found " + threads);
     }
 
     static int threadCount() {
@@ -159,7 +162,7 @@ public abstract class ScaleChapter {
                 .tls(fixture.certificates().client()));
         for (RawServer server : List.of(plain, encrypted)) {
             fixture.execute(transport, get(server.uri("/"))).awaitBody();
-            fixture.timeouts().await(server.ended(), "an idle connection is closed");
+            fixture.timeouts().await(server.ended(), "the transport closes the idle connection after connectionIdleTimeout");
             fixture.execute(transport, get(server.uri("/"))).awaitBody("x");
         }
     }
@@ -190,7 +193,7 @@ public abstract class ScaleChapter {
             fixture.execute(transport, get(server.uri("/"))).awaitBody();
             servers.add(server);
         }
-        fixture.timeouts().pause(Duration.ofMillis(50)); // The client shall pool the connections first.
+        fixture.timeouts().pause(Duration.ofMillis(50)); // Let the client pool the connections first.
         mayClose.release(4);
         fixture.timeouts()
                 .await(
@@ -217,6 +220,6 @@ public abstract class ScaleChapter {
         List<Thread> unmanaged = started.alive().stream()
                 .filter(thread -> !threads.created(thread))
                 .toList();
-        assertEquals(List.of(), unmanaged, "threads that do not come from the factory");
+        expectNone(unmanaged, "threads created without the configured thread factory");
     }
 }

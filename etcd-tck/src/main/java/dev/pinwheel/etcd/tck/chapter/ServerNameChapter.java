@@ -1,5 +1,8 @@
 package dev.pinwheel.etcd.tck.chapter;
 
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expectEqual;
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expectNone;
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expect;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.pinwheel.etcd.spi.Capability;
@@ -31,7 +34,7 @@ public abstract class ServerNameChapter {
         TellingServer server = TellingServer.named("localhost", mode, fixture);
         mode.execute(fixture, transport, server.get("localhost", "/", Route.DEFAULT))
                 .awaitBody();
-        assertEquals(List.of("localhost"), server.serverNames(), "SNI");
+        expectEqual(List.of("localhost"), server.serverNames(), "the SNI name that the server received");
     }
 
     @ParameterizedTest
@@ -45,8 +48,8 @@ public abstract class ServerNameChapter {
             mode.execute(fixture, transport, server.get(host, "/", Route.DEFAULT))
                     .awaitBody();
         }
-        assertEquals(List.of("etcd", "etcd"), server.serverNames(), "SNI");
-        assertEquals(List.of(server.authority("127.0.0.1"), server.authority("localhost")), server.hosts(), "Host");
+        expectEqual(List.of("etcd", "etcd"), server.serverNames(), "the SNI names of two connections with serverName set");
+        expectEqual(List.of(server.authority("127.0.0.1"), server.authority("localhost")), server.hosts(), "the Host headers, which serverName must not change,");
     }
 
     @ParameterizedTest
@@ -58,7 +61,7 @@ public abstract class ServerNameChapter {
         TellingServer server = TellingServer.named("127.0.0.2", mode, fixture);
         mode.execute(fixture, transport, server.get("localhost", "/", Route.DEFAULT))
                 .awaitBody();
-        assertEquals(List.of(""), server.serverNames(), "SNI");
+        expect(server.serverNames().equals(List.of("")), "expected one handshake without SNI because serverName is an IP address, but got the SNI names " + server.serverNames());
     }
 
     @ParameterizedTest
@@ -70,6 +73,6 @@ public abstract class ServerNameChapter {
         TellingServer server = TellingServer.named("localhost", mode, fixture);
         mode.execute(fixture, transport, server.get("localhost", "/", Route.DEFAULT))
                 .awaitFailure(Kind.TLS);
-        assertEquals(List.of(), server.hosts(), "requests sent to the wrong server");
+        expectNone(server.hosts(), "request at a server whose certificate does not match serverName");
     }
 }

@@ -1,5 +1,10 @@
 package dev.pinwheel.etcd.tck.chapter;
 
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expect;
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expectEqual;
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expectThrows;
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expectNone;
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expectCount;
 import static dev.pinwheel.etcd.tck.fixture.Requests.get;
 import static dev.pinwheel.etcd.tck.server.Scripts.answering;
 import static dev.pinwheel.etcd.tck.server.Scripts.answeringAndStalling;
@@ -44,11 +49,11 @@ public abstract class SignalsChapter {
         RawServer server = fixture.plain(answering(ok("x")));
         RecordingListener listener = fixture.unlimited();
         fixture.transport().execute(get(server.uri("/")), listener);
-        assertEquals(1, listener.signals().stream().filter(Signal.START::equals).count(), "onStart in execute");
-        assertSame(Thread.currentThread(), listener.threads().get(0), "the thread of onStart");
+        expectCount(1, listener.signals().stream().filter(Signal.START::equals).count(), "onStart calls before execute() returned");
+        expect(Thread.currentThread().equals(listener.threads().get(0)), "expected onStart on the thread that called execute(), but it ran on " + listener.threads().get(0));
         listener.awaitBody();
-        assertEquals(Signal.START, listener.signals().get(0));
-        assertEquals(1, listener.signals().stream().filter(Signal.START::equals).count(), "onStart in all");
+        expectEqual(Signal.START, listener.signals().get(0), "the first signal");
+        expectCount(1, listener.signals().stream().filter(Signal.START::equals).count(), "onStart calls for one exchange");
     }
 
     @Test
@@ -58,7 +63,7 @@ public abstract class SignalsChapter {
         RecordingListener listener = fixture.unlimited();
         listener.on(Signal.START, () -> {
             LockSupport.parkNanos(Duration.ofMillis(200).toNanos());
-            assertEquals(List.of(Signal.START), listener.signals());
+            expectEqual(List.of(Signal.START), listener.signals(), "the signals while onStart is still running");
         });
         fixture.get(server, listener).awaitBody("x");
     }
@@ -69,9 +74,9 @@ public abstract class SignalsChapter {
     void executeWithNull_throwsAndSignalsNothing(Fixture fixture) {
         Transport transport = fixture.transport();
         RecordingListener listener = fixture.unlimited();
-        assertThrows(NullPointerException.class, () -> transport.execute(null, listener));
-        assertThrows(NullPointerException.class, () -> transport.execute(get(URI.create("http://127.0.0.1:1/")), null));
-        assertEquals(List.of(), listener.signals());
+        expectThrows(NullPointerException.class, () -> transport.execute(null, listener), "execute() with a null request");
+        expectThrows(NullPointerException.class, () -> transport.execute(get(URI.create("http://127.0.0.1:1/")), null), "execute() with a null listener");
+        expectNone(listener.signals(), "signals after execute() with a null request");
     }
 
     @Test
@@ -84,7 +89,7 @@ public abstract class SignalsChapter {
             listeners.add(fixture.execute(limited, get(server.uri("/"))));
         }
         fixture.timeouts().await(() -> !server.requests().isEmpty(), "the server sees a request");
-        assertTrue(listeners.stream().noneMatch(RecordingListener::isEnded), "exchanges in flight and waiting");
+        expect(listeners.stream().noneMatch(RecordingListener::isEnded), "expected all three exchanges to keep waiting for a response or a connection," + " but at least one ended");
     }
 
     @Test
@@ -96,7 +101,7 @@ public abstract class SignalsChapter {
             RecordingListener listener = fixture.unlimited();
             Thread.currentThread().interrupt();
             transport.execute(get(server.uri("/")), listener);
-            assertTrue(Thread.interrupted(), "the interrupt flag is set after execute");
+            expect(Thread.interrupted(), "expected execute() to preserve the thread's interrupt flag, but the flag was cleared");
             listener.awaitBody("x");
         }
     }
@@ -132,7 +137,7 @@ public abstract class SignalsChapter {
         }
     }
 
-    /** The thread that reports an unknown host has looked it up. The name is new, so that no cache has it. */
+    /** Assumes that the thread that reports an unknown host also did the lookup. A unique name bypasses DNS caches. */
     @Test
     @Certifies(Rule.T2_2)
     void execute_doesNotLookUpHost(Fixture fixture) throws Exception {
@@ -141,7 +146,7 @@ public abstract class SignalsChapter {
         fixture.transport().execute(get(unknown), listener);
         listener.awaitFailure();
         Thread ofTheEnd = listener.threads().get(listener.threads().size() - 1);
-        assertNotSame(Thread.currentThread(), ofTheEnd, "the thread that reports an unknown host");
+        expect(!Thread.currentThread().equals(ofTheEnd), "expected the DNS lookup to run in the background, but the unknown host was reported" + " on the thread that called execute()");
     }
 
     @Test
@@ -151,7 +156,7 @@ public abstract class SignalsChapter {
         RecordingListener listener = fixture.get(server);
         listener.awaitEnd();
         fixture.timeouts().pause(Duration.ofMillis(100));
-        assertEquals(List.of(Signal.START, Signal.HEADERS, Signal.DATA, Signal.COMPLETE), listener.signals());
+        expectEqual(List.of(Signal.START, Signal.HEADERS, Signal.DATA, Signal.COMPLETE), listener.signals(), "the signals for a one-byte response");
     }
 
     @ParameterizedTest
@@ -208,7 +213,7 @@ public abstract class SignalsChapter {
             transport.close();
         });
         fixture.execute(transport, get(server.uri("/")), listener).awaitEnd();
-        assertEquals(signal, listener.signals().get(listener.signals().size() - 1));
+        expectEqual(signal, listener.signals().get(listener.signals().size() - 1), "the last signal, after the listener called the transport from its terminal callback,");
         next.awaitFailure(Kind.CLOSED);
     }
 
@@ -219,7 +224,7 @@ public abstract class SignalsChapter {
         RawServer server = fixture.plain(answering(ok(body)));
         RecordingListener listener = fixture.withoutDemand();
         listener.on(Signal.HEADERS, () -> listener.request(1)).on(Signal.DATA, () -> listener.request(1));
-        assertEquals(body.length(), fixture.get(server, listener).awaitBody().length());
+        expectCount(body.length(), fixture.get(server, listener).awaitBody().length(), "response bytes delivered");
     }
 
     @ParameterizedTest
@@ -245,6 +250,6 @@ public abstract class SignalsChapter {
                             System.gc();
                             return gone.stream().allMatch(reference -> reference.get() == null);
                         },
-                        "all listeners of ended exchanges are collected");
+                        "the listeners of finished exchanges have been garbage collected");
     }
 }

@@ -1,5 +1,7 @@
 package dev.pinwheel.etcd.tck.chapter;
 
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expectCount;
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expect;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -23,7 +25,7 @@ public abstract class SilenceChapter {
     void longSilence_endsNoExchange(Fixture fixture, SilentExchanges silentExchanges) throws Exception {
         for (RecordingListener listener : silentExchanges.awaitAnswers()) {
             fixture.check(listener);
-            assertTrue(List.of("late", "ab").contains(listener.awaitBody()), "the late response is complete");
+            expect(List.of("late", "ab").contains(listener.awaitBody()), "expected the body \"late\" or \"ab\" after the server's long silence, but got: " + listener.body());
         }
     }
 
@@ -34,9 +36,7 @@ public abstract class SilenceChapter {
         SilentStream stream = silentExchanges.awaitStream();
         fixture.check(stream.end()).awaitBody("late");
         long seconds = stream.age().toSeconds();
-        assertTrue(
-                stream.pingsWithStream() <= seconds / 10,
-                () -> Plural.of(stream.pingsWithStream(), "ping") + " in " + seconds + " s");
-        assertEquals(0, stream.pingsWhileIdle(), "pings without a stream");
+        expect(stream.pingsWithStream() <= seconds / 10, "expected at most one PING every 10 s, but the transport sent " + stream.pingsWithStream() + " in " + seconds + " s");
+        expectCount(0, stream.pingsWhileIdle(), "PING frames that the transport sent on an idle connection");
     }
 }

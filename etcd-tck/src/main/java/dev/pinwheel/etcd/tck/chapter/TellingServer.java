@@ -22,9 +22,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A server that responds with the number of the connection, and notes the names that the client has sent. */
+/** A server that responds with the connection's sequence number, and records SNI names and Host headers. */
 final class TellingServer {
-    /** The response to this path waits for {@link #finish}, and so does its connection. */
+    /** A request for this path blocks its connection until {@link #finish} is called. */
     static final String HELD = "/held";
 
     private final List<String> serverNames = new CopyOnWriteArrayList<>();
@@ -94,7 +94,7 @@ final class TellingServer {
         return host + ":" + server.uri("/").getPort();
     }
 
-    /** The SNI of each connection, or an empty text. */
+    /** The SNI of each connection, or "". */
     List<String> serverNames() {
         return serverNames;
     }
@@ -105,7 +105,7 @@ final class TellingServer {
     }
 
     void awaitHeld() throws InterruptedException {
-        fixture.timeouts().await(held, "the server has the request");
+        fixture.timeouts().await(held, "the server receives the request");
     }
 
     void finish() {
@@ -116,6 +116,6 @@ final class TellingServer {
         fixture.timeouts()
                 .await(
                         () -> server.openConnections() == count,
-                        "the server has " + Plural.of(count, "open connection"));
+                        "the transport has closed the idle connections of older route generations, leaving " + Plural.of(count, "open connection"));
     }
 }

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.tck.chapter;
 
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expect;
 import static dev.pinwheel.etcd.tck.fixture.Requests.get;
 import static dev.pinwheel.etcd.tck.server.Scripts.ok;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** T3.11 and T5.7: a connection that ends within a response, after each of its bytes. */
+/** T3.11 and T5.7: cuts the connection at every byte of a response. */
 public abstract class TruncationChapter {
 
     /** How the server frames the response that it cuts. */
@@ -84,7 +85,7 @@ public abstract class TruncationChapter {
         assertLost(response, response.cutsInBody(), true, ConnectionType.FRESH_TLS, fixture);
     }
 
-    /** Without length and chunks a FIN ends the body properly, but a reset never does. */
+    /** Without Content-Length or chunked encoding, FIN is the normal end of the body, but RST is still a failure. */
     @Test
     @Certifies(Rule.T3_11)
     void resetInBodyWithoutLength_failsWithConnectionLost(Fixture fixture) throws Exception {
@@ -114,21 +115,17 @@ public abstract class TruncationChapter {
                 wrong.merge(end, exchange.getKey().toString(), (some, more) -> some + " " + more);
             }
         }
-        assertEquals(
-                Map.of(),
-                wrong,
-                () -> (reset ? "RST" : "FIN") + " after so many bytes of the response " + response + ", connection "
-                        + type);
+        expect(wrong.isEmpty(), "expected kind CONNECTION_LOST when the server cuts a response short with " + (reset ? "RST" : "FIN") + ", but got (result=byte offsets of the cuts) " + wrong + ". Response framing: " + response + ", connection: " + type);
     }
 
     private static String endOf(RecordingListener listener) throws InterruptedException {
         listener.awaitEnd();
         return listener.signals().contains(Signal.COMPLETE)
-                ? "complete"
+                ? "onComplete"
                 : listener.awaitFailure().kind().name();
     }
 
-    /** Answers "/warm", and of the response to any other path sends as many bytes as the path says. */
+    /** Responds normally to "/warm". For a path such as "/12", sends only that many bytes of the response. */
     private static Script cutting(String response, boolean reset) {
         return connection -> {
             String path = connection.readRequest().target();

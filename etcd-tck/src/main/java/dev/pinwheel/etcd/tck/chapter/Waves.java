@@ -16,23 +16,20 @@ import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 
-/**
- * Plays waves of exchanges that end badly, beside two that must succeed. One of the two is open all the time, like a
- * watch. The other starts within each wave, so it may get a connection that the wave has used.
- */
+/** Runs batches of failing exchanges next to two healthy ones. One stays open throughout, like a watch. The other is started during each batch, so it may get a connection that the batch has used. */
 final class Waves {
     private static final int AT_ONCE = 8;
 
-    /** For a stack with a limit of its own. With the two that must succeed, that is as many as other tests need. */
+    /** The batch size if T7.1 is skipped. With the two healthy exchanges, it needs no more concurrency than other tests. */
     private static final int AT_ONCE_IF_LIMITED = 3;
 
-    /** For ends that cost a connection each. No guard of a connection can count those. */
+    /** The number of batches if each failure ends its connection, and so cannot trigger per-connection flood protection. */
     private static final int FEW = 4;
 
-    /** Common guards against floods allow up to 200 resets on one connection. */
+    /** Enough batches to exceed the 200 resets per connection that flood protection typically allows. */
     private static final int MANY = 32;
 
-    /** A part of a wave. */
+    /** An action on all exchanges of a batch. */
     @FunctionalInterface
     interface Step {
         void run(List<RecordingListener> crowd) throws InterruptedException;
@@ -49,7 +46,7 @@ final class Waves {
     /**
      * Starts the server.
      *
-     * @param isolation the rule that is broken if an exchange fails that must succeed
+     * @param isolation the rule that is broken if a healthy exchange fails
      * @param hint what to check then; empty for the hint of the rule
      */
     Waves(Fixture fixture, Settings settings, Transport transport, Rule isolation, String hint) {
@@ -65,13 +62,13 @@ final class Waves {
         return server;
     }
 
-    /** Plays requests for such a response. */
+    /** Runs batches of requests that get the given response. */
     void play(CrowdServer.Response response, Supplier<RecordingListener> listeners, Step prepare, Step end)
             throws InterruptedException {
         play(fixture.isOverHttp2() ? MANY : FEW, server.uri(response), listeners, prepare, end);
     }
 
-    /** Plays requests to a server that gives no connection. */
+    /** Runs batches of requests whose connection attempts fail. */
     void playConnects(URI target, Step end) throws InterruptedException {
         play(FEW, target, fixture::unlimited, crowd -> {}, end);
     }
@@ -121,7 +118,7 @@ final class Waves {
         if (failure.isEmpty() || !fixture.violations().isEmpty()) {
             return failed;
         }
-        String seen = "an exchange has failed, while up to " + wave * atOnce + " others ended badly: " + failure.get();
+        String seen = "expected a healthy exchange to be unaffected when up to " + wave * atOnce + " others failed or were cancelled, but it failed too: " + failure.get();
         return new BrokenRuleError(Set.of(isolation), hint, seen, failed);
     }
 }

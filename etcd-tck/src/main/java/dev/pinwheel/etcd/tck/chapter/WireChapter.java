@@ -1,5 +1,10 @@
 package dev.pinwheel.etcd.tck.chapter;
 
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expect;
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expectEqual;
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expectNotSent;
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expectNone;
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expectCount;
 import static dev.pinwheel.etcd.tck.fixture.Requests.get;
 import static dev.pinwheel.etcd.tck.fixture.Requests.put;
 import static dev.pinwheel.etcd.tck.fixture.Requests.request;
@@ -42,7 +47,7 @@ public abstract class WireChapter {
         RawServer server = fixture.plain(answering(ok("")));
         fixture.execute(fixture.transport(), request(method, server.uri(target), headers, body.orElse(null)))
                 .awaitEnd();
-        assertEquals(1, server.requests().size(), "requests on the wire");
+        expectCount(1, server.requests().size(), "requests that the server received for one exchange");
         return server.requests().get(0);
     }
 
@@ -59,7 +64,7 @@ public abstract class WireChapter {
             fixture.execute(transport, request(method, server.uri("/"), method.equals("GET") ? null : "a=b"))
                     .awaitEnd();
         }
-        assertEquals(3, server.requests().size(), "requests on the wire for three exchanges");
+        expectCount(3, server.requests().size(), "requests that the server received for three exchanges with status " + status);
     }
 
     @ParameterizedTest
@@ -83,12 +88,9 @@ public abstract class WireChapter {
         fixture.execute(transport, request(method, server.uri("/once"), method.startsWith("P") ? "value=1" : null))
                 .awaitFailure();
         fixture.timeouts().pause(Duration.ofMillis(20));
-        assertEquals(
-                1,
-                server.requests().stream()
+        expectCount(1, server.requests().stream()
                         .filter(request -> request.target().equals("/once"))
-                        .count(),
-                "requests on the wire");
+                        .count(), "times that the server received a request whose response was lost");
     }
 
     @Test
@@ -107,12 +109,10 @@ public abstract class WireChapter {
             RecordingListener second = fixture.execute(transport, put(server.uri("/second"), "value=1"));
             die.release(2);
             second.awaitEnd();
-            assertTrue(
-                    server.requests().stream()
+            expect(server.requests().stream()
                                     .filter(request -> request.method().equals("PUT"))
                                     .count()
-                            <= 1,
-                    "a PUT was sent twice");
+                            <= 1, "expected a PUT on a dead pooled connection to be sent at most once," + " but the server received it again");
             transport.close();
         }
     }
@@ -128,9 +128,7 @@ public abstract class WireChapter {
             })
     @Certifies(Rule.T6_2)
     void pathAndQuery_areSentVerbatim(String target, Fixture fixture) throws Exception {
-        assertEquals(
-                "GET " + target + " HTTP/1.1",
-                sent("GET", target, Headers.none(), Optional.empty(), fixture).line());
+        expectEqual("GET " + target + " HTTP/1.1", sent("GET", target, Headers.none(), Optional.empty(), fixture).line(), "the request line");
     }
 
     /**
@@ -146,14 +144,10 @@ public abstract class WireChapter {
         listener.awaitEnd();
         if (server.requests().isEmpty()) {
             TransportException refusal = listener.awaitFailure(Kind.OTHER);
-            assertTrue(refusal.requestNotSent(), "nothing was sent");
-            assertTrue(
-                    String.valueOf(refusal.getMessage()).contains(target),
-                    () -> "the refusal does not show what cannot be sent, \"" + target + "\": " + refusal);
+            expectNotSent(refusal, "for a URI that the transport refused to send");
+            expect(String.valueOf(refusal.getMessage()).contains(target), "expected the failure message to include the rejected path and query " + target + ", but got " + refusal);
         } else {
-            assertEquals(
-                    List.of("GET " + target + " HTTP/1.1"),
-                    server.requests().stream().map(ReceivedRequest::line).toList());
+            expectEqual(List.of("GET " + target + " HTTP/1.1"), server.requests().stream().map(ReceivedRequest::line).toList(), "the request line");
         }
     }
 
@@ -161,9 +155,7 @@ public abstract class WireChapter {
     @CsvSource({"'', /", "?q=1, /?q=1"})
     @Certifies(Rule.T6_2)
     void emptyPath_isSentAsSlash(String given, String wanted, Fixture fixture) throws Exception {
-        assertEquals(
-                wanted,
-                sent("GET", given, Headers.none(), Optional.empty(), fixture).target());
+        expectEqual(wanted, sent("GET", given, Headers.none(), Optional.empty(), fixture).target(), "the request target for a URI with an empty path");
     }
 
     @ParameterizedTest
@@ -172,8 +164,8 @@ public abstract class WireChapter {
     void methodAndBody_areSentVerbatim(String method, Fixture fixture) throws Exception {
         String body = "value=\u0000\u00ff%20+\r\n";
         ReceivedRequest sent = sent(method, "/k", Headers.none(), Optional.of(body), fixture);
-        assertEquals(method, sent.method());
-        assertEquals(body, sent.body());
+        expectEqual(method, sent.method(), "the request method that the server received");
+        expectEqual(body, sent.body(), "the request body that the server received");
     }
 
     @ParameterizedTest
@@ -181,8 +173,8 @@ public abstract class WireChapter {
     @Certifies(Rule.T6_2)
     void requestWithoutBody_isSentWithoutBody(String method, Fixture fixture) throws Exception {
         ReceivedRequest sent = sent(method, "/k", Headers.none(), Optional.empty(), fixture);
-        assertEquals(method, sent.method());
-        assertEquals("", sent.body());
+        expectEqual(method, sent.method(), "the request method that the server received");
+        expectEqual("", sent.body(), "the request body that the server received");
     }
 
     @ParameterizedTest
@@ -192,18 +184,16 @@ public abstract class WireChapter {
     void emptyPutOrPost_hasLengthZero(String method, boolean emptyBody, Fixture fixture) throws Exception {
         Optional<String> body = emptyBody ? Optional.of("") : Optional.empty();
         ReceivedRequest sent = sent(method, "/k", Headers.none(), body, fixture);
-        assertEquals(method, sent.method());
-        assertEquals(List.of("0"), sent.headers().all("Content-Length"));
+        expectEqual(method, sent.method(), "the request method that the server received");
+        expectEqual(List.of("0"), sent.headers().all("Content-Length"), "the Content-Length header of an empty " + method);
     }
 
     @Test
     @Certifies(Rule.T6_2)
     void largeBody_isSentWhole(Fixture fixture) throws Exception {
         String body = "0123456789".repeat(300_000);
-        assertTrue(
-                body.equals(sent("PUT", "/k", Headers.none(), Optional.of(body), fixture)
-                        .body()),
-                "another body");
+        expect(body.equals(sent("PUT", "/k", Headers.none(), Optional.of(body), fixture)
+                        .body()), "expected a 3 MB request body to arrive intact, but the server received different bytes");
     }
 
     @Test
@@ -212,10 +202,10 @@ public abstract class WireChapter {
         Headers given = Headers.of(
                 "User-Agent", "me", "Accept-Encoding", "identity", "X-A", "1", "X-A", "2", "Content-Type", "text/x");
         ReceivedRequest sent = sent("PUT", "/", given, Optional.of("a"), fixture);
-        assertEquals(List.of("me"), sent.headers().all("User-Agent"));
-        assertEquals(List.of("identity"), sent.headers().all("Accept-Encoding"));
-        assertEquals(List.of("1", "2"), sent.headers().all("X-A"));
-        assertEquals(List.of("text/x"), sent.headers().all("Content-Type"));
+        expectEqual(List.of("me"), sent.headers().all("User-Agent"), "the User-Agent header that the server received");
+        expectEqual(List.of("identity"), sent.headers().all("Accept-Encoding"), "the Accept-Encoding header that the server received");
+        expectEqual(List.of("1", "2"), sent.headers().all("X-A"), "the values of the repeated request header X-A");
+        expectEqual(List.of("text/x"), sent.headers().all("Content-Type"), "the Content-Type header that the server received");
     }
 
     @ParameterizedTest
@@ -227,7 +217,7 @@ public abstract class WireChapter {
                 .map(name -> name.toLowerCase(Locale.ROOT))
                 .filter(name -> !MAY_BE_ADDED.contains(name))
                 .toList();
-        assertEquals(List.of(), added, "headers that were not requested");
-        assertEquals(1, sent.headers().all("Host").size(), "Host headers");
+        expectNone(added, "extra request headers from the transport");
+        expectCount(1, sent.headers().all("Host").size(), "Host headers in the request");
     }
 }

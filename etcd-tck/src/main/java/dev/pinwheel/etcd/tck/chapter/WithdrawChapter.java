@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.tck.chapter;
 
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expect;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -66,8 +67,7 @@ public abstract class WithdrawChapter {
                 fixture.timeouts().pause(round % 3 == 0 ? Duration.ZERO : TIME_TO_SEND);
                 subject.cancel();
                 TransportException failure = subject.awaitFailure();
-                assertTrue(
-                        failure.provesUnprocessed(), "a withdrawn request was reported as possibly sent: " + failure);
+                expect(failure.provesUnprocessed(), "expected provesUnprocessed() to be true after withdraw() returned true, but it was false: " + failure);
                 delay = Math.min(delay * 3 / 2, MAX_DELAY_NANOS);
             } else {
                 subject.awaitBody("x");
@@ -78,10 +78,7 @@ public abstract class WithdrawChapter {
             }
         }
         mode.execute(fixture, transport, put(server, "/last")).awaitBody("x");
-        assertEquals(
-                List.of(),
-                withdrawn.stream().filter(arrived::contains).toList(),
-                "withdrawn requests that reached the server");
+        List<String> sent = withdrawn.stream().filter(arrived::contains).toList(); expect(sent.isEmpty(), "expected no request to be sent if withdraw() returned true, but the server received " + sent);
     }
 
     /** Records each request as soon as its headers arrive. */

@@ -1,4 +1,4 @@
-/** The tests, one chapter a class; each test names the rules that it tries. */
+/** The tests, with one class per chapter. Each test names the rules that it certifies. */
 @NullMarked
 package dev.pinwheel.etcd.tck.chapter;
 

@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
-/** Plays the caller and the listener of one exchange. Thread-safe. */
+/** Acts as the caller and the listener of one exchange. Thread-safe. */
 final class ClientSide {
     private final ExchangeScript script;
     private final Content request;
@@ -30,7 +30,7 @@ final class ClientSide {
     private volatile boolean hasClosedTransport;
     private volatile boolean hasCancelledBeforeEnd;
 
-    /** Gives the parts of an open body an order. The last part keeps the permit. */
+    /** Serializes calls to send(). The permit is not released after the last part, so nothing can follow it. */
     private final Semaphore sending = new Semaphore(1);
 
     ClientSide(ExchangeScript script, Content request, long maxDemand, Transport transport, Timeouts timeouts) {
@@ -80,12 +80,12 @@ final class ClientSide {
                 .build();
     }
 
-    /** Waits for the head or a failure. Returns false if the exchange hangs. */
+    /** Waits for the headers or a failure. Returns false if the exchange hangs. */
     boolean awaitHead() throws InterruptedException {
         return headOrFailure.await(timeouts.longTimeout().toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    /** Plays the steps, and waits for the end. Leaves an exchange that hangs as it is. */
+    /** Runs the steps, and waits for the terminal signal. Returns normally on a hang, which is reported later. */
     void play(Consumer<Step> server) throws InterruptedException {
         for (Step step : script.steps()) {
             if (!(step instanceof ExchangeScript.AwaitHead)) {
@@ -142,7 +142,7 @@ final class ClientSide {
         }
     }
 
-    /** Does not wait for the caller's part, because the transport may hold a lock that the caller needs. */
+    /** Skips sending if the caller is already sending. Waiting could deadlock on a lock that the transport holds. */
     private void sendInsideSignal() {
         if (script.body() instanceof ExchangeScript.OpenBody open && open.bytesInSignal() > 0 && sending.tryAcquire()) {
             sendAndRelease(open.bytesInSignal());

@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.tck.exchange;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-/** The bytes of a body. The seed and the position decide each, so that lost, repeated and foreign bytes are noticed. */
+/** Generates each byte of a body from a seed and its position, to expose lost, repeated or misrouted bytes. */
 record Content(int seed) {
     private static final int GOLDEN_RATIO = 0x9e37_79b1; // Spreads neighbouring numbers over all high bits.
 

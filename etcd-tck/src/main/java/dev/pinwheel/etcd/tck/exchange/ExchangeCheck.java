@@ -16,10 +16,7 @@ import java.util.concurrent.ExecutionException;
 import net.jqwik.api.Arbitrary;
 import org.opentest4j.TestAbortedException;
 
-/**
- * Runs random exchanges on a transport. Every byte must arrive once, unchanged and in order, and afterwards the
- * transport must be able to do as much as a new one.
- */
+/** Runs random exchanges on a transport. Every byte must arrive once, unchanged and in order, and the transport must keep its full capacity. */
 public final class ExchangeCheck {
     /** The rules that all exchanges test or rely on. */
     public static final Set<Rule> RULES = Set.of(
@@ -46,7 +43,7 @@ public final class ExchangeCheck {
             Rule.T6_7,
             Rule.T7_1);
 
-    /** The further rules that the exchanges with the protocol GRPC test or rely on. */
+    /** Additional rules that gRPC exchanges test or rely on. */
     private static final Set<Rule> GRPC_RULES =
             Set.of(Rule.T8_1, Rule.T8_2, Rule.T8_3, Rule.T8_4, Rule.T8_5, Rule.T8_6);
 
@@ -82,7 +79,7 @@ public final class ExchangeCheck {
         }
     }
 
-    /** Plays a sample, and throws a {@link BrokenRuleError} if the transport breaks a rule. */
+    /** Runs a sample, and throws a {@link BrokenRuleError} if the transport breaks a rule. */
     public void run(Sample sample) throws InterruptedException, ExecutionException {
         try (Fixture fixture = newFixture()) {
             new SampleRun(sample, fixture, clientTls, serverTls).run();

@@ -57,7 +57,7 @@ record ExchangeScript(Connect connect, RequestBody body, Framing framing, Listen
     /** The caller sends a part of an open body. */
     record Send(int bytes) implements Step {}
 
-    /** The caller waits for the head of the response, or for a failure. */
+    /** The caller waits for the response headers, or for a failure. */
     record AwaitHead() implements Step {}
 
     /** The listener waits, while the server continues. */
@@ -109,7 +109,7 @@ record ExchangeScript(Connect connect, RequestBody body, Framing framing, Listen
                 .sum();
     }
 
-    /** Returns the head of the response. Its Content-Length is too large if the response is truncated. */
+    /** Returns the response headers. Its Content-Length is too large if the response is truncated. */
     String head() {
         int announced = length() + (endsWith(End.COMPLETE) ? 0 : 1);
         return "HTTP/1.1 200 OK\r\n"

@@ -58,7 +58,7 @@ record PlayedExchange(int number, URI uri, ExchangeScript script, ClientSide cli
             return List.of("take Host and :authority from the URI, with the brackets of an IPv6 address");
         }
         if (script.isRefused() && broken == Rule.T2_4 && !client.listener().isEnded()) {
-            return List.of("does a failed connect end every exchange that waits for it?");
+            return List.of("does a failed connection attempt fail every exchange that is waiting for it?");
         }
         return hasFailedUnexpectedly(isClosed) ? Hints.afterFailure(Set.of(broken), "") : List.of(broken.hint());
     }
@@ -69,7 +69,7 @@ record PlayedExchange(int number, URI uri, ExchangeScript script, ClientSide cli
 
     private Optional<Violation> wrongRequest() {
         if (server.requests() > 1) {
-            return broken(Rule.T6_1, "the request has arrived " + server.requests() + " times");
+            return broken(Rule.T6_1, "expected the request to be sent at most once, but the server received it " + server.requests() + " times");
         }
         Optional<String> wrongHost = server.host().filter(host -> !host.equals(uri.getRawAuthority()));
         // A transport that skips T6.3 gets only the IPv4 address, so only the other forms test that rule.
@@ -79,11 +79,11 @@ record PlayedExchange(int number, URI uri, ExchangeScript script, ClientSide cli
         Rule rule = script.hasOpenBody() ? Rule.T8_3 : Rule.T6_2;
         String body = server.body().orElse("");
         if (!Content.ofRequest(number).startsWith(body, client.sentBytes())) {
-            return broken(rule, "the request has arrived with other bytes, or in another order");
+            return broken(rule, "expected the request body to arrive intact, but its bytes were changed or reordered");
         }
         if (server.body().isPresent() && isComplete() && body.length() < client.sentBytes()) {
             return broken(
-                    rule, "the request has ended after " + body.length() + " of " + client.sentBytes() + " bytes");
+                    rule, "expected the whole request body, but the server received only " + body.length() + " of " + client.sentBytes() + " bytes");
         }
         return Optional.empty();
     }
@@ -91,39 +91,39 @@ record PlayedExchange(int number, URI uri, ExchangeScript script, ClientSide cli
     private Optional<Violation> wrongResponse() {
         return Content.ofResponse(number).startsWith(client.listener().body(), script.length())
                 ? Optional.empty()
-                : broken(Rule.T3_7, "the response has arrived with other bytes, or in another order");
+                : broken(Rule.T3_7, "expected the response body to arrive intact, but its bytes were changed or reordered");
     }
 
     /** Names the rule of the phase in which the exchange hangs. */
     private Violation hang(boolean isClosed) {
         RecordingListener listener = client.listener();
         if (isClosed) {
-            return new Violation(Rule.T2_4, "no terminal signal, although the transport was closed");
+            return new Violation(Rule.T2_4, "expected a terminal signal after close(), but none arrived");
         }
         if (script.isRefused()) {
-            return new Violation(Rule.T2_4, "no terminal signal, although the connect was refused");
+            return new Violation(Rule.T2_4, "expected onFailure after the connection was refused, but it was never called");
         }
         if (server.requests() == 0) {
-            return new Violation(Rule.T7_1, "the request does not arrive, although the limits leave room for it");
+            return new Violation(Rule.T7_1, "expected the request to be sent because no limit was reached, but the server never received it");
         }
         if (server.awaitsBody() && !script.hasOpenBody()) {
-            return new Violation(Rule.T6_7, "the rest of the request does not arrive");
+            return new Violation(Rule.T6_7, "expected the whole request body, but the server is still waiting for part of it");
         }
         if (!listener.signals().contains(Signal.HEADERS)) {
-            return new Violation(Rule.T3_1, "no onHeaders, although the server has sent the head");
+            return new Violation(Rule.T3_1, "expected onHeaders after the server sent the headers, but it was never called");
         }
         if (server.awaitsBody()) {
-            return new Violation(Rule.T8_3, "the rest of the open request does not arrive");
+            return new Violation(Rule.T8_3, "expected everything passed to send() to arrive, but the server is still waiting for part of it");
         }
         if (listener.bodyLength() < script.length()) {
             return new Violation(
                     Rule.T3_9,
-                    "the response stops after " + listener.bodyLength() + " of " + script.length() + " bytes");
+                    "expected the whole response body, but delivery stalled after " + listener.bodyLength() + " of " + script.length() + " bytes");
         }
-        return new Violation(Rule.T2_4, "no terminal signal after the last byte");
+        return new Violation(Rule.T2_4, "expected a terminal signal after the last response byte, but none arrived");
     }
 
-    /** Without length and chunks, FIN completes the body, and some stacks cannot tell RST from FIN. */
+    /** A body that ends with the connection may complete even after RST, because some stacks cannot tell it from FIN. */
     private boolean mayComplete() {
         if (script.isRefused()) {
             return false;
@@ -134,11 +134,11 @@ record PlayedExchange(int number, URI uri, ExchangeScript script, ClientSide cli
 
     private Optional<Violation> wrongCompletion() {
         if (!mayComplete()) {
-            return broken(Rule.T3_11, "onComplete, although the response was truncated");
+            return broken(Rule.T3_11, "expected onFailure because the server sent no complete response, but got onComplete");
         }
         int length = client.listener().bodyLength();
         if (length != script.length() && !script.endsWith(End.TRUNCATED_BY_RST)) {
-            return broken(Rule.T3_11, "onComplete after " + length + " of " + script.length() + " bytes");
+            return broken(Rule.T3_11, "expected the whole response body, but got onComplete after " + length + " of " + script.length() + " bytes");
         }
         return Optional.empty();
     }
@@ -166,10 +166,10 @@ record PlayedExchange(int number, URI uri, ExchangeScript script, ClientSide cli
         String phase = server.requests() == 0 ? "before" : "after";
         return broken(
                 ruleOf(failure.kind(), expected),
-                "it has failed " + phase + " the server saw it, with " + failure + "; expected " + allowed);
+                "expected " + allowed + ", but the exchange failed " + phase + " the server received the request: " + failure);
     }
 
-    /** Names the rule by the failure and its moment. A cancellation that came later has no part in it. */
+    /** Chooses the rule from the failure's kind and phase. Ignores a cancellation that came after the failure. */
     private Rule ruleOf(Kind seen, Set<Kind> expected) {
         if (seen == Kind.CANCELLED) {
             return expected.contains(Kind.CLOSED) ? Rule.T4_6 : Rule.T4_4;

@@ -84,7 +84,7 @@ final class RandomExchanges {
             return Combinators.combine(connectionWindows, lasting)
                     .as((connectionWindow, settings) -> new Http2Limits(connectionWindow, settings, 1, settings));
         }
-        // Only the first window can be tiny, because it lasts for a few frames. A later one would take too long.
+        // Only the first window may be tiny, because it is soon replaced. A tiny final window would be too slow.
         Arbitrary<Integer> firstWindows = Arbitraries.of(65_535, 1, 1_000, 16_384, 1 << 20);
         return Combinators.combine(
                         connectionWindows,
@@ -122,7 +122,7 @@ final class RandomExchanges {
             Arbitrary<Step> step) {
         Arbitrary<Listener> listener = Combinators.combine(Arbitraries.of(0, 1, 2), Arbitraries.of(0, 2_000))
                 .as(Listener::new);
-        // Half of the responses lie unread for a moment, before the listener demands the rest or cancels.
+        // Leave half of the responses unread for a moment before the listener requests the rest or cancels.
         Arbitrary<List<Step>> lastSteps = Arbitraries.of(List.of(), LEAVE_UNREAD);
         Arbitrary<List<Step>> steps = Combinators.combine(step.list().ofMaxSize(14), lastSteps)
                 .as((first, last) ->

@@ -10,7 +10,7 @@ import java.util.List;
 /**
  * The exchanges between one transport and one server.
  *
- * @param limits those of the server, if the protocol is HTTP/2
+ * @param limits the server's limits, if the protocol is HTTP/2
  * @param rounds run one after the other. The exchanges of a round run at the same time
  */
 public record Sample(
@@ -21,7 +21,7 @@ public record Sample(
         if (setup.protocol() != Protocol.GRPC) {
             return setup.hasOneConnection() ? 1 : Integer.MAX_VALUE;
         }
-        // If the limit falls, a request may already have its connection, and wait there.
+        // If the stream limit drops, a request may stay queued on the connection that it was assigned to.
         boolean limitFalls = limits.later().streams() < limits.first().streams();
         return setup.hasOneConnection() || limitFalls ? limits.minStreams() : Integer.MAX_VALUE;
     }

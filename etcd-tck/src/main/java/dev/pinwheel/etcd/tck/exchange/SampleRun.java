@@ -28,14 +28,14 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Plays one sample on a transport and a server of its own. Only a hang reaches a timeout here. */
+/** Runs one sample with a new transport and server. Its timeouts only detect hangs. */
 final class SampleRun {
-    /** Follows each sample. Its bodies are larger than the default window of HTTP/2. */
+    /** The exchange that runs after each sample. Its bodies exceed HTTP/2's default window. */
     private static final ExchangeScript LAST = ExchangeScript.ordinary(70_000);
 
     private static final int MAX_LAST_EXCHANGES = 2;
 
-    /** An exchange waits once for its head, and once for its end. */
+    /** An exchange waits once for its headers, and once for its end. */
     private static final int MAX_LONG_TIMEOUTS = 3;
 
     private final Sample sample;
@@ -70,9 +70,9 @@ final class SampleRun {
         checkAsGoodAsNew(transport);
     }
 
-    /** Opens exchanges at the same time, and completes none of them before all have their heads. */
+    /** Checks for lost capacity by keeping several exchanges open until all of them have received headers. */
     private void checkAsGoodAsNew(Transport transport) throws InterruptedException, ExecutionException {
-        String when = ", which follows those of the sample";
+        String when = ", which checks that the transport still works after the sample";
         int atOnce = Math.min(sample.capacity(), MAX_LAST_EXCHANGES);
         List<PlayedExchange> exchanges = start(Collections.nCopies(atOnce, LAST), transport);
         for (PlayedExchange exchange : exchanges) {
@@ -109,9 +109,9 @@ final class SampleRun {
         try {
             return task.get(fixture.timeouts().longTimeout().toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException hung) {
-            throw broken(Rule.T2_2, "execute does not return", hung);
+            throw broken(Rule.T2_2, "expected execute() to return immediately, but it blocked", hung);
         } catch (ExecutionException failed) {
-            throw broken(Rule.T2_2, "execute threw " + failed.getCause(), failed);
+            throw broken(Rule.T2_2, "expected execute() not to throw, but it threw " + failed.getCause(), failed);
         } finally {
             task.cancel(true);
         }
@@ -136,7 +136,7 @@ final class SampleRun {
         return exchanges;
     }
 
-    /** Gives each exchange a thread, because a limit may let any of them wait for the end of another. */
+    /** Runs each exchange on its own thread, because any of them may be queued behind another. */
     private void play(List<PlayedExchange> exchanges) throws InterruptedException, ExecutionException {
         List<Future<?>> running = new ArrayList<>();
         try {
@@ -152,16 +152,13 @@ final class SampleRun {
                 task.get(MAX_LONG_TIMEOUTS * fixture.timeouts().longTimeout().toNanos(), TimeUnit.NANOSECONDS);
             }
         } catch (TimeoutException hung) {
-            throw broken(Rule.T4_1, "a call of cancel, request, send or close does not return");
+            throw broken(Rule.T4_1, "expected cancel(), request(), send() and close() to return, but one of them blocked");
         } finally {
             running.forEach(task -> task.cancel(true));
         }
     }
 
-    /**
-     * Begins with failed exchanges, and then those that have reached the server, because the others may only wait for
-     * them.
-     */
+    /** Checks failed exchanges first, and then those that reached the server. The rest may just be queued behind them. */
     private void check(List<PlayedExchange> exchanges, boolean isClosed, String when) throws InterruptedException {
         List<PlayedExchange> ordered = new ArrayList<>(exchanges);
         ordered.sort(Comparator.comparing((PlayedExchange exchange) -> !exchange.hasFailedUnexpectedly(isClosed))

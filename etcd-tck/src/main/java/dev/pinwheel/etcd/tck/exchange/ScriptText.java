@@ -16,7 +16,7 @@ final class ScriptText {
         if (script.body() instanceof ExchangeScript.WholeBody whole) {
             parts.add("body of " + whole.bytes());
         } else if (script.body() instanceof ExchangeScript.OpenBody open) {
-            parts.add("open body, signals send " + open.bytesInSignal());
+            parts.add("open body, each callback sends " + open.bytesInSignal());
         }
         parts.add(script.framing().name());
         if (script.listener().microsInOnHeaders() > 0) {
@@ -46,7 +46,7 @@ final class ScriptText {
             return "pause " + pause.micros() / 1_000.0 + " ms";
         }
         if (step instanceof ExchangeScript.AwaitHead) {
-            return "await head";
+            return "await headers";
         }
         return step instanceof ExchangeScript.Cancel ? "cancel" : "close transport";
     }

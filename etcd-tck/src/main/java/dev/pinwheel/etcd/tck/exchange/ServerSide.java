@@ -15,7 +15,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** Plays the server's steps of one exchange, and records the request. Thread-safe. */
+/** Runs the server's steps of one exchange, and records the request. Thread-safe. */
 final class ServerSide {
     private final ExchangeScript script;
     private final Content response;
@@ -34,7 +34,7 @@ final class ServerSide {
         steps.add(step);
     }
 
-    /** Returns how often the head of the request has arrived. */
+    /** Returns how often the request headers have arrived. */
     int requests() {
         return requests.get();
     }

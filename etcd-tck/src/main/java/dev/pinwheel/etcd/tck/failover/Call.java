@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.tck.failover;
 
 import dev.pinwheel.etcd.tck.failover.Step.Operation;
 
-/** One call. Each has a key or a value of its own, so that the checks can tell its effect from that of the others. */
+/** One call. Its key or value is unique, so that the checks can identify its effect. */
 record Call(int number, Operation operation) {
     String ownKey() {
         return "/own-" + number;

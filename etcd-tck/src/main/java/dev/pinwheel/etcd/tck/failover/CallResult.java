@@ -6,7 +6,7 @@ import dev.pinwheel.etcd.v2.keys.KeysException;
 import java.time.Duration;
 import java.util.Optional;
 
-/** How a call ended: successfully, if there is no failure. */
+/** The result of a call. The failure is empty if the call succeeded. */
 record CallResult(Call call, Optional<Throwable> failure, Duration duration) {
     /** Makes a call, and waits for its end. */
     static CallResult of(Call call, Workload workload) {

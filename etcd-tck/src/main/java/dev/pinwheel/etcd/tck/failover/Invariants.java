@@ -14,7 +14,7 @@ final class Invariants {
         }
         check(
                 failure == null || failure instanceof EtcdException,
-                "E: a call fails with an exception that is not an EtcdException",
+                "E: expected a failed call to throw EtcdException, but it threw " + failure,
                 result);
     }
 
@@ -22,13 +22,13 @@ final class Invariants {
     static void checkOutcome(CallResult result, long applied) {
         check(
                 result.failure().isPresent() || applied == 1,
-                "a successful write was applied " + applied + " times",
+                "expected a successful write to be applied once, but it was applied " + applied + " times",
                 result);
         check(
                 !result.hasOutcome(Outcome.NOT_APPLIED) || applied == 0,
-                "F8: a write was applied, but reported as NOT_APPLIED",
+                "F8: expected a write reported as NOT_APPLIED to have no effect, but it was applied",
                 result);
-        check(applied <= 1, "F6: a write was applied " + applied + " times", result);
+        check(applied <= 1, "F6: expected a write to be applied at most once, but it was applied " + applied + " times", result);
     }
 
     static void check(boolean holds, String violation, Object subject) {

@@ -5,7 +5,7 @@ import dev.pinwheel.etcd.embedded.fault.Fault.BodyFraming;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
-/** Faults that hit single requests. Redirects are not among them, because they send one request to two members. */
+/** Faults that affect a single request. Redirects are excluded, because they send one request to two members. */
 enum RequestFault {
     RESET_ON_CONNECT(Fault.resetOnConnect()),
     RESET_BEFORE_RESPONSE(Fault.resetBeforeResponse()),

@@ -2,12 +2,16 @@ package dev.pinwheel.etcd.tck.matrix;
 
 /** How a call must end. */
 enum Ending {
-    COMPLETED,
-    /** With a failure of any kind. */
-    FAILED,
-    CANCELLED,
-    CLOSED,
-    /** With a failure that proves that the request was not processed. */
-    WITHDRAWN,
-    ANY
+    COMPLETED("onComplete"),
+FAILED("onFailure because the server ended the stream or connection"),
+CANCELLED("a failure of kind CANCELLED after cancel()"),
+CLOSED("a failure of kind CLOSED after close()"),
+WITHDRAWN("a failure whose provesUnprocessed() is true, because withdraw() returned true"),
+ANY("onComplete or onFailure");
+
+private final String description;
+
+Ending(String description) { this.description = description; }
+
+String description() { return description; }
 }

@@ -27,7 +27,7 @@ final class Invariants {
                 .or(() -> require(
                         call.expected() != Ending.WITHDRAWN || !call.served().hasArrived(),
                         Rule.T4_7,
-                        "withdraw returned true, but the server received the request"))
+                        "expected the request never to be sent because withdraw() returned true," + " but the server received it"))
                 .or(() -> checkAtMostOnce(call))
                 .or(() -> checkEnding(call, isolationRule))
                 .or(() -> checkBodies(call));
@@ -38,11 +38,11 @@ final class Invariants {
         int arrivals = call.served().arrivals();
         Optional<TransportException> unprocessed =
                 call.listener().failure().filter(TransportException::provesUnprocessed);
-        return require(arrivals <= 1, Rule.T6_1, "the server received the request " + arrivals + " times")
+        return require(arrivals <= 1, Rule.T6_1, "expected the request to be sent at most once, but the server received it " + arrivals + " times")
                 .or(() -> unprocessed.flatMap(failure -> require(
                         !call.served().isFullyReceived(),
                         Rule.T5_3,
-                        "the server received the request, but it was reported as unprocessed: " + failure)));
+                        "expected provesUnprocessed() to be false because the server received the whole request," + " but it was true: " + failure)));
     }
 
     private static Optional<Violation> checkEnding(Call call, Rule isolationRule) {
@@ -51,7 +51,7 @@ final class Invariants {
         }
         Optional<TransportException> failure = call.listener().failure();
         Optional<Kind> kind = failure.map(TransportException::kind);
-        String seen = "expected " + call.expected() + ", but got "
+        String seen = "expected " + call.expected().description() + ", but got "
                 + failure.map(String::valueOf).orElse("onComplete");
         return switch (call.expected()) {
             case COMPLETED -> require(failure.isEmpty(), isolationRule, seen);
@@ -78,7 +78,7 @@ final class Invariants {
     private static Optional<Violation> compare(byte[] sent, byte[] received, boolean isWhole, Rule rule, String name) {
         int mismatch = Arrays.mismatch(sent, received);
         boolean isIntact = mismatch < 0 || (!isWhole && mismatch == received.length);
-        return require(isIntact, rule, "the " + name + " body differs at byte " + mismatch + " of " + sent.length);
+        return require(isIntact, rule, "expected the " + name + " body to arrive intact, but it differs at byte " + mismatch + " of " + sent.length);
     }
 
     /** Wrong headers mean that the stack has skipped another stream's header block, or mixed up two responses. */
@@ -88,7 +88,7 @@ final class Invariants {
                 .allMatch(field -> received.all(field.name()).equals(List.of(field.value())));
         // A call that the client has aborted may still see the server's late headers.
         return require(
-                isIntact || call.expected() != Ending.COMPLETED, isolationRule, "wrong response headers: " + received);
+                isIntact || call.expected() != Ending.COMPLETED, isolationRule, "expected the response headers " + call.served().responseHeaders() + ", but got " + received);
     }
 
     private static Optional<Violation> require(boolean condition, Rule rule, String seen) {

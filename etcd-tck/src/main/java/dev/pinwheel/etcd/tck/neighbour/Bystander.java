@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.tck.neighbour;
 
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expect;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -48,13 +49,13 @@ final class Bystander {
         EchoCall call = EchoCall.of(server, size, size);
         RecordingListener listener =
                 Caller.start(call.request(), Long.MAX_VALUE, transport, fixture).listener();
-        assertTrue(listener.awaitBody().equals(call.response()), "a call has received other bytes than it should");
-        stream.awaitUntil(() -> stream.bodyLength() >= sent.length(), "the stream stays open, and goes on");
+        expect(listener.awaitBody().equals(call.response()), "expected a response to arrive intact while other callers cancel their exchanges," + " but its bytes differ");
+        stream.awaitUntil(() -> stream.bodyLength() >= sent.length(), "an open stream receives its echo while other callers cancel their exchanges");
     }
 
     /** Ends the stream, and checks all its bytes. */
     void finish() throws InterruptedException {
         stream.exchange().send(new byte[0], true);
-        assertTrue(stream.awaitBody().contentEquals(sent), "the stream has received other bytes than it has sent");
+        expect(stream.awaitBody().contentEquals(sent), "expected a stream's response to arrive intact while other callers cancel their" + " exchanges, but its bytes differ");
     }
 }

@@ -1,14 +1,13 @@
 package dev.pinwheel.etcd.tck.neighbour;
 
-/**
- * A caller that starts one exchange after the other, and gives each of them up at another moment.
+/** A caller that starts exchanges in sequence, and abandons each after a different delay.
  *
  * @param requestBytes the length of each request's body
  * @param responseBytes how many bytes the server adds to the echo of each request
  */
 public record Neighbour(Habit habit, int requestBytes, int responseBytes) {
 
-    /** How a neighbour gives an exchange up. */
+    /** How a neighbour abandons an exchange. */
     public enum Habit {
         CANCELS,
         IS_INTERRUPTED,

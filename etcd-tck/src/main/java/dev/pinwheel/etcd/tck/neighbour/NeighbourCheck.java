@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.tck.neighbour;
 
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expect;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinwheel.etcd.spi.Http2;
@@ -22,9 +23,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/**
- * Lets neighbours give their exchanges up, while a bystander uses the same transport. At the end, the network holds the
- * rest of a large response up, so that it arrives long after its cancellation.
+/** Has neighbours abandon their exchanges while a bystander uses the same transport. Finally, delays part of a large response, so that it arrives long after its exchange was cancelled.
  *
  * <p>Only a hang reaches a timeout here, and the transport may use as many connections as it likes.
  */
@@ -33,8 +32,7 @@ public final class NeighbourCheck {
     public static final Set<Rule> RULES =
             Set.of(Rule.T2_4, Rule.T3_7, Rule.T4_4, Rule.T8_3, Rule.T8_4, Rule.T8_6, Rule.T8_9);
 
-    private static final String HINT = "an interrupt counts as a cancellation: can it stop a write within a frame? does"
-            + " a late frame of a cancelled stream end the connection?";
+    private static final String HINT = "can an interrupt stop a write in the middle of a frame?" + " Does a late frame for a cancelled stream close the connection?";
 
     private static final int MOMENTS = 25;
     private static final int LARGE = 1_000_000;
@@ -60,7 +58,7 @@ public final class NeighbourCheck {
         this.transport = fixture.transport(options -> options.http2(Http2.PRIOR_KNOWLEDGE));
     }
 
-    /** Plays one sample, and throws a {@link BrokenRuleError} if the bystander is disturbed. */
+    /** Runs one sample, and throws a {@link BrokenRuleError} if the bystander is disturbed. */
     public void run(List<Neighbour> neighbours) throws InterruptedException {
         FutureTask<Void> task = new FutureTask<>(() -> {
             playSample(neighbours);
@@ -70,7 +68,7 @@ public final class NeighbourCheck {
         try {
             task.get(MAX_LONG_TIMEOUTS * fixture.timeouts().longTimeout().toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException hung) {
-            throw broken("a call of execute, send or cancel does not return", hung);
+            throw broken("expected execute(), send() and cancel() to return, but one of them blocked", hung);
         } catch (ExecutionException failed) {
             if (failed.getCause() instanceof AssertionError disturbed) {
                 throw broken(String.valueOf(disturbed.getMessage()), disturbed);
@@ -112,7 +110,7 @@ public final class NeighbourCheck {
                 task.get();
             }
         } catch (ExecutionException failed) {
-            throw new AssertionError("in the exchange of a neighbour: " + failed.getCause(), failed.getCause());
+            throw new AssertionError("in an exchange that the test cancels: " + failed.getCause(), failed.getCause());
         } finally {
             running.forEach(task -> task.cancel(true));
         }
@@ -126,7 +124,7 @@ public final class NeighbourCheck {
             fixture.timeouts().pause(Duration.ofNanos(10_000L * moment * moment));
             giveUp(caller, neighbour.habit());
             caller.listener().awaitEnd();
-            assertTrue(call.response().startsWith(caller.listener().body()), "the body has bytes that were not sent");
+            expect(call.response().startsWith(caller.listener().body()), "expected a cancelled exchange to deliver a prefix of its response," + " but it delivered different bytes");
         }
     }
 

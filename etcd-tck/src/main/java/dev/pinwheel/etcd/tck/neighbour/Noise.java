@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.util.SplittableRandom;
 
-/** Creates bodies whose length decides their bytes, so that lost, repeated and foreign bytes are noticed. */
+/** Creates random bodies seeded by their length, to expose lost, repeated or misrouted bytes. */
 final class Noise {
     private Noise() {}
 

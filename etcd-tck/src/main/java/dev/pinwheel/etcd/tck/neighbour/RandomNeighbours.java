@@ -17,6 +17,6 @@ public final class RandomNeighbours implements ArbitrarySupplier<List<Neighbour>
                 .list()
                 .ofMinSize(6)
                 .ofMaxSize(10)
-                .withoutEdgeCases(); // They are lists of equal neighbours, and there are few samples.
+                .withoutEdgeCases(); // Edge cases would waste the few samples on identical neighbours.
     }
 }

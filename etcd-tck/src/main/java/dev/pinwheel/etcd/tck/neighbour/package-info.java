@@ -1,4 +1,4 @@
-/** The isolation test: random exchanges that share a connection with those of careless callers. */
+/** The isolation test: one caller's exchanges share a connection with callers that abandon theirs. */
 @NullMarked
 package dev.pinwheel.etcd.tck.neighbour;
 

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Set;
 import org.opentest4j.AssertionFailedError;
 
-/** A transport has broken a rule. The message says which, what the test saw, and what to check. */
+/** Reports that a transport broke a rule. The message names the rule, what the test saw, and what to check. */
 public final class BrokenRuleError extends AssertionFailedError {
     @Serial
     private static final long serialVersionUID = 1L;

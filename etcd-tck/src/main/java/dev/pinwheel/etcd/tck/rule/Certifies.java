@@ -20,6 +20,6 @@ public @interface Certifies {
     /** What to check if the test fails, in place of the hints of its rules. */
     String hint() default "";
 
-    /** What to check instead if an exchange has failed that had to succeed. */
+    /** The hint to show instead if an exchange failed unexpectedly. */
     String failureHint() default "";
 }

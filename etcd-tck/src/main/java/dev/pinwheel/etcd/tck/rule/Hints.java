@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Chooses the hints that fit what a test has seen. The hint of a test replaces those of its rules. */
+/** Chooses the hints for a failure. A test's own hint replaces its rules' hints. */
 public final class Hints {
     private Hints() {}
 

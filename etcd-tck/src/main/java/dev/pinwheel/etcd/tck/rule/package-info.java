@@ -1,4 +1,4 @@
-/** The rules T of the contract, and the annotation that connects tests with them. */
+/** The contract's transport rules, and the annotation that links tests to them. */
 @NullMarked
 package dev.pinwheel.etcd.tck.rule;
 

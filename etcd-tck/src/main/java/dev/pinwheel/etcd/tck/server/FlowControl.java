@@ -4,7 +4,7 @@ import dev.pinwheel.etcd.embedded.wire.http2.Frame;
 import java.util.List;
 import java.util.Map;
 
-/** Decides which frames a gateway sends to let the client of one connection go on. */
+/** Decides which SETTINGS and WINDOW_UPDATE frames a gateway sends on one connection. */
 interface FlowControl {
 
     /** Announces no limits, and gives each received byte back to the windows at once. */

@@ -22,19 +22,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/**
- * Lets scripts that speak HTTP/1.1 serve a client that speaks HTTP/2. Each request that is open at the same time has a
- * {@link StreamSocket} of its own, so a script sees what it would see on a connection. Thread-safe.
- */
+/** Lets HTTP/1.1 scripts serve an HTTP/2 client. Each concurrent request gets its own {@link StreamSocket}, which looks like a separate connection to the script. Thread-safe. */
 final class Http2Gateway {
     private final InputStream in;
     private final OutputStream out;
     private final IndexingEncoder encoder = new IndexingEncoder(); // Guarded by out.
     private final Set<Integer> unanswered = new HashSet<>(); // Streams without response headers. Guarded by out.
-    private final FlowControl flowControl; // Only for the thread that runs.
+    private final FlowControl flowControl; // Confined to the gateway's thread.
     private final Consumer<Socket> connected;
     private final Runnable endedEarly;
-    private final HpackDecoder headers = new HpackDecoder(); // Only for the thread that runs.
+    private final HpackDecoder headers = new HpackDecoder(); // Confined to the gateway's thread.
 
     // Guarded by this.
     private final SendWindow window = new SendWindow();
@@ -45,7 +42,7 @@ final class Http2Gateway {
      * Creates a gateway.
      *
      * @param connected serves a new connection to the script, on another thread
-     * @param endedEarly called when the client ends what no script has seen: a request or a handshake
+     * @param endedEarly called when the client aborts a request or handshake before any script has seen it
      */
     Http2Gateway(
             InputStream in,
@@ -226,7 +223,7 @@ final class Http2Gateway {
         open.forEach(StreamSocket::endByClient);
     }
 
-    // For the sockets of the streams.
+    // The methods below are called on behalf of a StreamSocket.
 
     void headers(int stream, boolean isLast, List<Header> fields) throws IOException {
         int flags = Frame.END_HEADERS | (isLast ? Frame.END_STREAM : 0);

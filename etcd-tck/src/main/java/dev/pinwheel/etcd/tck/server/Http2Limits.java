@@ -4,7 +4,7 @@ import dev.pinwheel.etcd.embedded.wire.http2.Frame;
 import java.util.Map;
 
 /**
- * The limits that a gateway announces on each connection. It refuses no client that exceeds them.
+ * The limits that a gateway announces on each connection. They are not enforced.
  *
  * @param connectionWindow how many bytes all streams together may send; at least 65,535
  * @param first the settings at the start. If their window is 0, the later settings follow the first request at once

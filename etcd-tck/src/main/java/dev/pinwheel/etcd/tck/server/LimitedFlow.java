@@ -9,7 +9,7 @@ import java.util.Map;
 /** Announces limits, and refills a window when half of it is used, as common servers do. Not thread-safe. */
 final class LimitedFlow implements FlowControl {
     private final Http2Limits limits;
-    private final Map<Integer, Integer> usedBytes = new HashMap<>(); // Of the connection and of each open request.
+    private final Map<Integer, Integer> usedBytes = new HashMap<>(); // By stream ID. 0 is the connection.
     private int requestFrames;
     private boolean hasChanged;
 
@@ -40,7 +40,7 @@ final class LimitedFlow implements FlowControl {
             hasChanged = true;
             frames.add(limits.later().frame());
         }
-        // All windows, because the change may have made them smaller.
+        // Check every window, because the new SETTINGS may have shrunk them.
         for (Map.Entry<Integer, Integer> used : usedBytes.entrySet()) {
             if (used.getValue() > window(used.getKey()) / 2) {
                 frames.add(Frame.ofNumbers(Frame.WINDOW_UPDATE, used.getKey(), used.getValue()));

@@ -8,10 +8,7 @@ import java.net.Socket;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
 
-/**
- * Passes HTTP/2 connections on to a server. It can hold the server's frames up once, as a network does that has lost
- * packets. Thread-safe.
- */
+/** Proxies HTTP/2 connections to a server. It can delay the server's frames once, as packet loss would. Thread-safe. */
 public final class PausingLink implements RawScript {
     private final InetSocketAddress server;
     private final AtomicLong bytesUntilPause = new AtomicLong(Long.MAX_VALUE);
@@ -21,7 +18,7 @@ public final class PausingLink implements RawScript {
         this.server = server;
     }
 
-    /** Passes at most so many more bytes of the server on, and then none until {@link #resume}. */
+    /** Forwards at most this many more bytes from the server, and then pauses until {@link #resume}. */
     public void pauseAfter(long bytes) {
         bytesUntilPause.set(bytes);
     }

@@ -9,7 +9,7 @@ import java.util.List;
  *
  * @param line the request line, without its line end
  * @param headers in the order of the wire
- * @param body without its framing, one character a byte
+ * @param body without its framing, one character per byte
  */
 public record ReceivedRequest(String line, Headers headers, String body) {
 
@@ -35,7 +35,7 @@ public record ReceivedRequest(String line, Headers headers, String body) {
         return word(1);
     }
 
-    /** Returns the Host header, which is the authority over HTTP/2, or an empty text. */
+    /** Returns the Host header, which is the authority over HTTP/2, or "". */
     public String host() {
         return Host.normalized(headers.first("Host").orElse(""));
     }

@@ -52,7 +52,7 @@ public final class Scripts {
         };
     }
 
-    /** Returns the head of a response. */
+    /** Returns a response's status line and headers. */
     public static String responseHead(String status, String... fields) {
         return "HTTP/1.1 " + status + "\r\n" + String.join("\r\n", fields) + "\r\n\r\n";
     }

@@ -136,7 +136,7 @@ public final class ServerConnection {
         return new ServerConnection(tls.wrap(socket), Pacing.EVEN, log);
     }
 
-    /** Returns the name that the client has indicated (SNI), or an empty text. */
+    /** Returns the name that the client has indicated (SNI), or "". */
     public String serverName() throws IOException {
         SSLSocket encrypted = (SSLSocket) socket;
         encrypted.startHandshake();
@@ -147,7 +147,7 @@ public final class ServerConnection {
                         .orElse("");
     }
 
-    /** Returns the protocol that ALPN selected, or an empty text. */
+    /** Returns the protocol that ALPN selected, or "". */
     public String negotiated() throws IOException {
         SSLSocket encrypted = (SSLSocket) socket;
         encrypted.startHandshake();

@@ -10,7 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.BlockingDeque;
 import java.util.concurrent.LinkedBlockingDeque;
 
-/** A connection to a script whose bytes travel on HTTP/2 streams, one after the other. */
+/** A socket that presents a sequence of HTTP/2 streams to a script as one HTTP/1.1 connection. */
 final class StreamSocket extends Socket {
     private static final ByteBuffer END = ByteBuffer.allocate(0);
 
@@ -50,7 +50,7 @@ final class StreamSocket extends Socket {
         return isIdle && !isClosed();
     }
 
-    /** Shows the script the end of its connection. */
+    /** Signals the end of input to the script. */
     void endByClient() {
         isIdle = false;
         gateway.forget(this);

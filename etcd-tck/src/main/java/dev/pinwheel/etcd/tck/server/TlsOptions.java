@@ -14,10 +14,10 @@ import javax.net.ssl.SSLSocket;
 /**
  * The TLS options of a server.
  *
- * @param context shows the server's certificate, and trusts the clients' if they are asked for
+ * @param context provides the server's certificate, and verifies client certificates
  * @param needsClientCertificate whether a client without a certificate is turned away
  * @param versions the versions of TLS, such as "TLSv1.3"; none for the context's own choice
- * @param protocols what it agrees to by ALPN, in order of preference; none for no ALPN at all
+ * @param protocols the ALPN protocols, in order of preference; none for no ALPN at all
  */
 public record TlsOptions(
         SSLContext context, boolean needsClientCertificate, List<String> versions, List<String> protocols) {

@@ -1,4 +1,4 @@
-/** Servers whose every byte a test controls. */
+/** Scripted servers that give tests control over every byte. */
 @NullMarked
 package dev.pinwheel.etcd.tck.server;
 

@@ -40,7 +40,7 @@ class PlayedExchangeTest {
                 .orElseThrow();
 
         assertThat(found.rule()).isEqualTo(rule);
-        assertThat(found.what()).startsWith("it has failed before the server saw it");
+        assertThat(found.what()).contains("but the exchange failed before the server received the request");
     }
 
     @Test

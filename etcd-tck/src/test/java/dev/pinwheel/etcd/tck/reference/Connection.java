@@ -77,7 +77,7 @@ final class Connection {
         out.flush();
     }
 
-    /** Sends a request on another thread. Until it has left, {@link #close} is put off. */
+    /** Sends a request on another thread. {@link #close} is deferred until it has been sent. */
     CompletableFuture<Void> sendAside(HttpRequest request, ThreadFactory threads) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         sent = done;
@@ -138,7 +138,7 @@ final class Connection {
                 .anyMatch(option -> option.strip().equalsIgnoreCase("close"));
     }
 
-    /** The next exchange reads what this one has left. */
+    /** Keeps this exchange's unread bytes, so that the next exchange reads them. */
     void keepAsItIs() {
         isKeptAsItIs = true;
     }

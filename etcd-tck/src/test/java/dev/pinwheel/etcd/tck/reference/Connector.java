@@ -196,7 +196,7 @@ final class Connector {
         try {
             channel.close();
         } catch (IOException gone) {
-            // It is closed all the same.
+            // The socket is closed even if close() throws.
         }
     }
 }

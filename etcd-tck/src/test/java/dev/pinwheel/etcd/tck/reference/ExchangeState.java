@@ -96,7 +96,7 @@ final class ExchangeState {
         return phase;
     }
 
-    /** The exchange has come so far. */
+    /** Advances to the next phase, unless the exchange was withdrawn or aborted. */
     synchronized void enter(Phase next) throws EndedEarly {
         if (isWithdrawn) {
             throw new EndedEarly();
@@ -219,7 +219,7 @@ final class ExchangeState {
         }
     }
 
-    /** Decides for completion: from now on nothing can end the exchange early. */
+    /** Commits to completing. After this, the exchange can no longer be aborted. */
     synchronized void finish() throws EndedEarly {
         check();
         over = true;
@@ -228,7 +228,7 @@ final class ExchangeState {
         }
     }
 
-    /** Decides for failure, which an early end may have done before. */
+    /** Commits to failing, and returns the reason if the exchange was already aborted. */
     synchronized Optional<TransportException> fail() {
         over = true;
         notifyAll();

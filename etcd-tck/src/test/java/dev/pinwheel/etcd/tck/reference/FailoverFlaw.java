@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.tck.reference;
 
-/** A flaw of a transport for gRPC that lets the client tell its user something wrong. */
+/** A flaw in a gRPC transport that breaks one of the client's guarantees. */
 enum FailoverFlaw {
     /** Sends a request again if the connection ends before the response. */
     REPEATS_LOST_REQUESTS(FailoverFlaw.WRONG_EFFECT),
@@ -9,12 +9,12 @@ enum FailoverFlaw {
     /** Claims that a cancelled request was not sent. */
     CALLS_CANCELLED_REQUESTS_UNSENT(FailoverFlaw.WRONG_EFFECT),
     /** Loses the third chunk of each watch stream. */
-    LOSES_A_CHUNK_OF_A_STREAM("a watch has"),
+    LOSES_A_CHUNK_OF_A_STREAM("a watch to deliver every change"),
     /** Does nothing in close. */
-    STAYS_OPEN("still open");
+    STAYS_OPEN("release all threads and sockets");
 
     /** Which check first sees the effect of such a write depends on the sample. */
-    private static final String WRONG_EFFECT = "applied|that no other call|a read misses the put";
+    private static final String WRONG_EFFECT = "applied|that no other call|see the last successful put";
 
     /** A regular expression for a part of the property's message. */
     final String symptom;

@@ -18,7 +18,7 @@ class FailureMessageTest {
                 .allSatisfy(message -> assertThat(message)
                         .startsWith("T6.2: ")
                         .contains("\n  check: send Content-Length: 0 ")
-                        .doesNotContain("URI class")
+                        .doesNotContain("normalize the URI")
                         .endsWith("\n  again: mvn test -Dtest='*#emptyPutOrPost_hasLengthZero'"));
     }
 
@@ -32,7 +32,7 @@ class FailureMessageTest {
                 .singleElement()
                 .asString()
                 .startsWith("T5.3: ")
-                .contains("\n  check: set a marker ", "\n  seen: over HTTP/2, closed: ");
+                .contains("\n  check: mark the request ", "\n  seen: over HTTP/2, expected requestNotSent() to be false when close() ");
     }
 
     @Tag("slow")

@@ -18,7 +18,7 @@ enum Flaw {
     /** Also allowed: a stack does not have to read from an idle connection. */
     DELAYS_SETTINGS_ACKS_WHILE_IDLE(),
 
-    /** Only the isolation test finds it, and no test of a rule. */
+    /** Only the isolation test finds this flaw. */
     ENDS_THE_CONNECTION_FOR_A_LATE_FRAME(),
 
     // These show in only one connection state. FlawedMatrixTest lists the cell and the rule for each.

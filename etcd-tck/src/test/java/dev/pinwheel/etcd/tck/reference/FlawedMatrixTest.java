@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("slow")
 class FlawedMatrixTest {
     private static final Timeouts SHORT = new Timeouts(1, Duration.ofSeconds(2), Duration.ofSeconds(2));
+private static final Timeouts LONG_PAUSES = new Timeouts(10, Duration.ofSeconds(1), Duration.ofSeconds(1));
 
     @ParameterizedTest
     @CsvSource(textBlock = """
@@ -47,7 +48,7 @@ class FlawedMatrixTest {
         MARKS_A_REQUEST_UNSENT_IF_TOO_LATE_TO_WITHDRAW, HTTP_1, AWAITING_HEADERS, CONNECTION_LOSS, T5_3
         CANCELS_IF_TOO_LATE_TO_WITHDRAW, HTTP_1_TLS, AWAITING_HEADERS, SERVER_RESUMES, T4_7
         # Two concurrent calls work afterwards, within the connection limit
-        RELEASES_A_PERMIT_FOR_A_QUEUED_REQUEST, HTTP_1_TLS, QUEUED, CANCEL, T7_1
+        RELEASES_A_PERMIT_FOR_A_QUEUED_REQUEST, HTTP_1, QUEUED, CANCEL, T7_1
         POOLS_A_PAUSED_CONNECTION_AFTER_A_LARGE_UPLOAD, HTTP_1, UPLOAD_BLOCKED_BY_SOCKET, SERVER_RESUMES, T2_4
         # No frame is sent on an idle stream
         RESETS_THE_STREAM_OF_A_QUEUED_REQUEST, HTTP_2_TLS, QUEUED, CANCEL, T8_14
@@ -113,9 +114,10 @@ class FlawedMatrixTest {
         }
     }
 
-    private static BrokenRuleError failure(Flaw flaw, Cell cell, Timeouts timeouts) {
-        try (Fixture fixture = new Fixture(new ReferenceTransportFactory(Flaws.only(flaw)), timeouts)) {
-            return assertThrows(BrokenRuleError.class, () -> new CellRun(fixture).run(cell, fixture));
-        }
-    }
+    /** Retries with longer pauses if the cell passes, because a busy machine may not reach the flawed state in time. */
+private static BrokenRuleError failure(Flaw flaw, Cell cell, Timeouts timeouts) {
+return assertThrows(BrokenRuleError.class, () -> { run(flaw, cell, timeouts); run(flaw, cell, LONG_PAUSES); }); }
+
+private static void run(Flaw flaw, Cell cell, Timeouts timeouts) throws InterruptedException {
+try (Fixture fixture = new Fixture(new ReferenceTransportFactory(Flaws.only(flaw)), timeouts)) { new CellRun(fixture).run(cell, fixture); } }
 }

@@ -92,7 +92,7 @@ final class HeadReader {
         }
     }
 
-    /** A line without its end, of a length that is bounded. */
+    /** Reads a line of bounded length, and strips its terminator. */
     String readLine(int limit) throws IOException {
         ByteArrayOutputStream line = new ByteArrayOutputStream();
         for (int b = in.read(); b != '\n'; b = in.read()) {

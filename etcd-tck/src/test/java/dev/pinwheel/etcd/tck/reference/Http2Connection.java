@@ -144,9 +144,7 @@ final class Http2Connection {
         }
     }
 
-    /**
-     * Returns whether further streams must wait. They do so only shortly, because they cannot be cancelled meanwhile.
-     */
+    /** Returns whether new streams must wait for SETTINGS. The wait is short, because it cannot be cancelled. */
     boolean awaitsSettings(Origin wanted) {
         boolean isNew = System.nanoTime() - started < TimeUnit.MILLISECONDS.toNanos(800);
         return accepts(wanted) && !hasSettings && isNew && !flaws.has(Flaw.OPENS_STREAMS_BEFORE_THE_SETTINGS);

@@ -32,7 +32,7 @@ final class Loop implements Executor {
         return () -> scheduled.cancel(false);
     }
 
-    /** Ends the thread after the tasks that it has. */
+    /** Stops the thread once its queued tasks have run. */
     void end() {
         execute(thread::shutdown);
     }

@@ -2,13 +2,13 @@ package dev.pinwheel.etcd.tck.reference;
 
 /** The phase of an exchange. */
 enum Phase {
-    /** Waiting for a place in the pool, if for anything. */
+    /** Not started yet, or waiting for the pool. */
     QUEUED("waiting for a connection"),
     /** Looking up the host, or connecting. */
     CONNECTING("connecting"),
     /** Making the TLS connection, if there is one. */
     SHAKING_HANDS("making a TLS connection"),
-    /** From before the first byte of the request on. */
+    /** Entered just before the request's first byte is written. */
     SENDING("sending the request"),
     /** The request has gone out. */
     WAITING("waiting for the response");

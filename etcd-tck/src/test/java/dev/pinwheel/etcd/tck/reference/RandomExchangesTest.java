@@ -121,7 +121,7 @@ class RandomExchangesTest {
     void executeThatWaitsForThePool_failsWithoutHanging() {
         assertThat(failureOf(play(WaitsInExecute.class)))
                 .hasMessageStartingWith("T2.2: ")
-                .hasMessageContaining("execute does not return");
+                .hasMessageContaining("expected execute() to return immediately");
     }
 
     @Test

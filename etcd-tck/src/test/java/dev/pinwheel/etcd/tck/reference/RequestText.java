@@ -5,11 +5,11 @@ import dev.pinwheel.etcd.spi.HttpRequest;
 import java.net.URI;
 import java.util.Set;
 
-/** What a request is on the wire: everything verbatim, and only Host and Content-Length added (T6.2, T6.3). */
+/** Serializes a request verbatim, adding only Host and Content-Length (T6.2, T6.3). */
 record RequestText(HttpRequest request, Flaws flaws) {
     private static final Set<String> WITH_LENGTH = Set.of("PUT", "POST", "PATCH");
 
-    /** Request line and headers, one character a byte. */
+    /** Request line and headers, one character per byte. */
     String head() {
         StringBuilder head = new StringBuilder();
         head.append(request.method()).append(' ').append(target()).append(" HTTP/1.1\r\n");

@@ -62,8 +62,9 @@ class SkippedMatrixRuleTest {
     @Test
     @Tag("slow")
     void frameRuleIsSkipped_skipsOnlyItsCells() {
-        long own = Cell.sample().stream()
-                .filter(cell -> cell.event() == Event.IGNORABLE_FRAMES)
+        // The CONNECT_TIMEOUT cells are skipped because of T6.5.
+long own = Cell.sample().stream()
+                .filter(cell -> cell.event() == Event.IGNORABLE_FRAMES || cell.event() == Event.CONNECT_TIMEOUT)
                 .count();
         runSample(SkipsFrameRule.class)
                 .testEvents()

@@ -21,7 +21,7 @@ final class StoppableStream extends FilterInputStream {
         this.channel = channel;
     }
 
-    /** From now on reads are given up when this exchange is ended early. */
+    /** From now on, aborting this exchange also aborts reads. */
     void readFor(ExchangeState next) {
         state = next;
     }
