@@ -4,7 +4,7 @@ import dev.pinwheel.etcd.tck.chapter.AddressChapter;
 import dev.pinwheel.etcd.tck.chapter.CancelChapter;
 import dev.pinwheel.etcd.tck.chapter.CancelRaceChapter;
 import dev.pinwheel.etcd.tck.chapter.CloseChapter;
-import dev.pinwheel.etcd.tck.chapter.CrowdChapter;
+import dev.pinwheel.etcd.tck.chapter.ConcurrentFailuresChapter;
 import dev.pinwheel.etcd.tck.chapter.DemandChapter;
 import dev.pinwheel.etcd.tck.chapter.EarlyEndChapter;
 import dev.pinwheel.etcd.tck.chapter.FailureChapter;
@@ -34,7 +34,7 @@ abstract class EachProtocolChapters {
     class Failure extends FailureChapter {}
 
     @Nested
-    class Crowd extends CrowdChapter {}
+    class Crowd extends ConcurrentFailuresChapter {}
 
     @Nested
     class Address extends AddressChapter {}

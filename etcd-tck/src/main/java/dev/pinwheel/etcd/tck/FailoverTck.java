@@ -86,7 +86,7 @@ public abstract class FailoverTck {
     }
 
     @Property(tries = 15)
-    @Reported(RandomTest.FAILOVER_V3)
+    @ReportedProperty(RandomTest.FAILOVER_V3)
     void randomFaultsOnV3_outcomesAreTrueAndWatchesComplete(
             @ForAll(supplier = RandomSteps.V3.class) List<Step> steps, @ForAll long seed) throws InterruptedException {
         new FailoverCheck(factory(), new Timeouts(timeFactor()).forHangs(), checksOpenResources()).runV3(steps, seed);
@@ -94,7 +94,7 @@ public abstract class FailoverTck {
 
     @Property(tries = 15)
     @Tag(RealTime.TAG)
-    @Reported(RandomTest.FAILOVER_V2)
+    @ReportedProperty(RandomTest.FAILOVER_V2)
     void randomFaults_everyCallEndsCorrectly(
             @ForAll(supplier = RandomSteps.V2.class) List<Step> steps, @ForAll long seed) throws InterruptedException {
         new FailoverCheck(factory(), new Timeouts(timeFactor()), checksOpenResources()).runV2(steps, seed);

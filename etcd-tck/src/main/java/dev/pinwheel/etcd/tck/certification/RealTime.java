@@ -7,7 +7,9 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 
-/** Marks a test that checks a time limit, and so can fail on a busy machine. Other tests' timeouts only detect hangs. */
+/**
+ * Marks a test that checks a time limit, and so can fail on a busy machine. Other tests' timeouts only detect hangs.
+ */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)

@@ -26,7 +26,9 @@ public final class Rerun {
         }
     }
 
-    /** Returns a command with a wildcard for the class, because Surefire matches the suite's classes, not the subclass. */
+    /**
+     * Returns a command with a wildcard for the class, because Surefire matches the suite's classes, not the subclass.
+     */
     public static String command(Method test) {
         return "mvn test -Dtest='*#" + test.getName() + "'";
     }

@@ -113,7 +113,8 @@ public final class SilentExchanges implements AutoCloseable {
         } catch (ExecutionException failed) {
             throw failed.getCause() instanceof Exception cause ? cause : failed;
         } catch (TimeoutException late) {
-            throw new AssertionError("expected the exchanges for the idle timeout test to start, but starting them hung", late);
+            throw new AssertionError(
+                    "expected the exchanges for the idle timeout test to start, but starting them hung", late);
         }
     }
 

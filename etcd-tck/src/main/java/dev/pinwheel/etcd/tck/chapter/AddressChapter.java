@@ -1,7 +1,6 @@
 package dev.pinwheel.etcd.tck.chapter;
 
 import static dev.pinwheel.etcd.tck.fixture.Expectations.expectEqual;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.pinwheel.etcd.tck.fixture.Fixture;
 import dev.pinwheel.etcd.tck.rule.Certifies;

@@ -1,7 +1,6 @@
 package dev.pinwheel.etcd.tck.chapter;
 
 import static dev.pinwheel.etcd.tck.fixture.Expectations.expect;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.pinwheel.etcd.embedded.wire.http2.Frame;
 import dev.pinwheel.etcd.spi.HttpRequest;
@@ -30,7 +29,8 @@ public abstract class BusyServerChapter {
     @Test
     @Certifies(
             value = Rule.T8_8,
-            failureHint = "does the stack limit the pings that it accepts?" + " Raise the limit, or delay acknowledging etcd's bandwidth pings (T8.8.1)")
+            failureHint = "does the stack limit the pings that it accepts?"
+                    + " Raise the limit, or delay acknowledging etcd's bandwidth pings (T8.8.1)")
     void pingAfterEachRequest_failsNoExchange(Fixture fixture) throws Exception {
         RawServer server = Grpc.server(fixture, BusyServerChapter::serve);
         Transport transport = Grpc.transport(fixture);
@@ -41,7 +41,10 @@ public abstract class BusyServerChapter {
         for (int i = 0; i < REQUESTS && System.nanoTime() - started < MAX_DURATION.toNanos(); i++) {
             fixture.execute(transport, call).awaitBody();
         }
-        expect(!watch.isEnded(), "expected a watch to stay open while the server sends a PING after each request," + " but the watch ended");
+        expect(
+                !watch.isEnded(),
+                "expected a watch to stay open while the server sends a PING after each request,"
+                        + " but the watch ended");
     }
 
     /** Never waits for a ping's acknowledgement, because the transport may delay it until there is more traffic. */

@@ -5,8 +5,6 @@ import static dev.pinwheel.etcd.tck.fixture.Requests.get;
 import static dev.pinwheel.etcd.tck.server.Scripts.answering;
 import static dev.pinwheel.etcd.tck.server.Scripts.answeringAndStalling;
 import static dev.pinwheel.etcd.tck.server.Scripts.ok;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
@@ -36,8 +34,13 @@ public abstract class CallerChapter {
         RawServer server = fixture.plain(answering(ok("x".repeat(200_000))));
         RecordingListener listener = fixture.unlimited();
         fixture.transport().executeOnCaller(get(server.uri("/")), listener);
-        expect(listener.isEnded(), "expected executeOnCaller() to return only after the terminal signal, but it returned earlier");
-        expect(Set.of(Thread.currentThread()).equals(Set.copyOf(listener.threads())), "expected all signals on the thread that called executeOnCaller(), but they ran on " + Set.copyOf(listener.threads()));
+        expect(
+                listener.isEnded(),
+                "expected executeOnCaller() to return only after the terminal signal, but it returned earlier");
+        expect(
+                Set.of(Thread.currentThread()).equals(Set.copyOf(listener.threads())),
+                "expected all signals on the thread that called executeOnCaller(), but they ran on "
+                        + Set.copyOf(listener.threads()));
     }
 
     @ParameterizedTest
@@ -51,7 +54,10 @@ public abstract class CallerChapter {
         fixture.timeouts().await(() -> !server.requests().isEmpty(), "the server sees the request");
         caller.interrupt();
         assertEndsSoon(listener, caller, fixture);
-        fixture.timeouts().awaitSoon(server.ended(), "the server sees the interrupted exchange's connection close or its stream reset");
+        fixture.timeouts()
+                .awaitSoon(
+                        server.ended(),
+                        "the server sees the interrupted exchange's connection close or its stream reset");
     }
 
     @ParameterizedTest
@@ -71,7 +77,10 @@ public abstract class CallerChapter {
         });
         Transport limited = fixture.transport(options -> options.maxConnectionsPerEndpoint(1));
         RecordingListener holder = fixture.execute(limited, get(server.uri("/holder")));
-        fixture.timeouts().await(() -> server.hasSeen("/holder"), "the server receives the request that occupies the only allowed connection");
+        fixture.timeouts()
+                .await(
+                        () -> server.hasSeen("/holder"),
+                        "the server receives the request that occupies the only allowed connection");
         RecordingListener waiter = fixture.unlimited();
         Thread caller = call(limited, server.uri("/waiter"), waiter);
         fixture.timeouts().await(() -> !waiter.signals().isEmpty(), "executeOnCaller() calls onStart");
@@ -85,7 +94,10 @@ public abstract class CallerChapter {
         mayAnswer.release(2);
         holder.awaitBody("x");
         fixture.execute(limited, get(server.uri("/next"))).awaitBody("x");
-        expect(!server.hasSeen("/waiter"), "expected a call that was cancelled or interrupted while queued never to be sent," + " but the server received it");
+        expect(
+                !server.hasSeen("/waiter"),
+                "expected a call that was cancelled or interrupted while queued never to be sent,"
+                        + " but the server received it");
     }
 
     private static Thread call(Transport transport, URI uri, RecordingListener listener) {
@@ -97,10 +109,14 @@ public abstract class CallerChapter {
     private static void assertEndsSoon(RecordingListener listener, Thread caller, Fixture fixture)
             throws InterruptedException {
         try {
-            expect(listener.endsWithin(fixture.timeouts().shortTimeout()), "expected a terminal signal within 1 s of the cancellation or interrupt, but none arrived");
+            expect(
+                    listener.endsWithin(fixture.timeouts().shortTimeout()),
+                    "expected a terminal signal within 1 s of the cancellation or interrupt, but none arrived");
             listener.awaitFailure(Kind.CANCELLED);
             caller.join(fixture.timeouts().shortTimeout().toMillis());
-            expect(!caller.isAlive(), "expected executeOnCaller() to return after the terminal signal, but it was still blocked");
+            expect(
+                    !caller.isAlive(),
+                    "expected executeOnCaller() to return after the terminal signal, but it was still blocked");
         } catch (AssertionError failed) {
             throw new BrokenRuleError(Set.of(Rule.T2_8), String.valueOf(failed.getMessage()), failed);
         }

@@ -4,7 +4,6 @@ import static dev.pinwheel.etcd.tck.fixture.Expectations.expect;
 import static dev.pinwheel.etcd.tck.fixture.Requests.get;
 import static dev.pinwheel.etcd.tck.server.Scripts.answering;
 import static dev.pinwheel.etcd.tck.server.Scripts.ok;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
@@ -37,7 +36,9 @@ public abstract class CancelRaceChapter {
         if (!listener.endsWithin(fixture.timeouts().shortTimeout())) {
             listener.awaitEnd(); // Keep waiting, to distinguish a lost signal from a late one.
         }
-        expect(listener.signals().stream().filter(Signal::isTerminal).count() == 1, "expected exactly one terminal signal, but the signals were " + listener.signals());
+        expect(
+                listener.signals().stream().filter(Signal::isTerminal).count() == 1,
+                "expected exactly one terminal signal, but the signals were " + listener.signals());
     }
 
     @Test

@@ -1,16 +1,14 @@
 package dev.pinwheel.etcd.tck.chapter;
 
-import static dev.pinwheel.etcd.tck.fixture.Expectations.expectNotSent;
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expect;
 import static dev.pinwheel.etcd.tck.fixture.Expectations.expectEqual;
 import static dev.pinwheel.etcd.tck.fixture.Expectations.expectNone;
-import static dev.pinwheel.etcd.tck.fixture.Expectations.expect;
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expectNotSent;
 import static dev.pinwheel.etcd.tck.fixture.Requests.get;
 import static dev.pinwheel.etcd.tck.server.Scripts.answering;
 import static dev.pinwheel.etcd.tck.server.Scripts.answeringAndStalling;
 import static dev.pinwheel.etcd.tck.server.Scripts.ok;
 import static dev.pinwheel.etcd.tck.server.Scripts.silent;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
@@ -55,7 +53,9 @@ public abstract class CloseChapter {
         stalled.awaitHead();
         transport.close();
         for (RecordingListener listener : List.of(beforeTheHead, waiting, stalled)) {
-            expect(listener.endsWithin(fixture.timeouts().shortTimeout()), "expected a terminal signal within 1 s of close(), but none arrived");
+            expect(
+                    listener.endsWithin(fixture.timeouts().shortTimeout()),
+                    "expected a terminal signal within 1 s of close(), but none arrived");
             listener.awaitFailure(Kind.CLOSED);
         }
         fixture.timeouts().awaitSoon(silent.ended(), "the server sees the connection close after close()");
@@ -149,10 +149,15 @@ public abstract class CloseChapter {
         transport.close();
         RecordingListener late = fixture.execute(transport, get(server.uri("/late")));
         late.awaitFailure(Kind.CLOSED);
-        expectEqual(List.of(Signal.START, Signal.FAILURE), late.signals(), "the signals of an exchange started after close()");
+        expectEqual(
+                List.of(Signal.START, Signal.FAILURE),
+                late.signals(),
+                "the signals of an exchange started after close()");
         expectNotSent(late.awaitFailure(), "for a request started after close()");
         transport.close();
-        expect(!server.hasSeen("/late"), "expected a request started after close() never to be sent, but the server received it");
+        expect(
+                !server.hasSeen("/late"),
+                "expected a request started after close() never to be sent, but the server received it");
     }
 
     @Test
@@ -181,7 +186,9 @@ public abstract class CloseChapter {
                     Thread.onSpinWait();
                 }
                 transport.close();
-                expect(listener.endsWithin(fixture.timeouts().shortTimeout()), "expected a terminal signal within 1 s of close(), but none arrived");
+                expect(
+                        listener.endsWithin(fixture.timeouts().shortTimeout()),
+                        "expected a terminal signal within 1 s of close(), but none arrived");
                 listener.awaitFailure(Kind.CLOSED);
                 if (server.accepted().tryAcquire()) {
                     fixture.timeouts().awaitSoon(server.ended(), "close() aborts the pending connection attempt");

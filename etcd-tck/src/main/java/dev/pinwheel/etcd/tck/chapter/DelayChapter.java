@@ -4,7 +4,6 @@ import static dev.pinwheel.etcd.tck.fixture.Expectations.expect;
 import static dev.pinwheel.etcd.tck.fixture.Requests.put;
 import static dev.pinwheel.etcd.tck.server.Scripts.answering;
 import static dev.pinwheel.etcd.tck.server.Scripts.ok;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.tck.certification.RealTime;
@@ -24,7 +23,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * T6.7: a request is sent immediately, whatever its size.
  *
  * <p>With Nagle's algorithm on, the last segment of a request may wait until the server has acknowledged the one before
- * it, which takes 40 ms or more. The test compares request sizes with each other, so the machine's speed does not matter.
+ * it, which takes 40 ms or more. The test compares request sizes with each other, so the machine's speed does not
+ * matter.
  */
 public abstract class DelayChapter {
     private static final List<Integer> SIZES = List.of(1, 1_024, 9_216, 70_000);
@@ -43,7 +43,10 @@ public abstract class DelayChapter {
         RawServer server = fixture.server(tls, answering(ok("x")));
         Transport transport = fixture.transportTo(server);
         Map<Integer, Long> fastest = fastestMillis(tls ? SIZES_OVER_TLS : SIZES, server, transport, fixture);
-        expect(Collections.max(fastest.values()) - Collections.min(fastest.values()) < DELAYED_MILLIS, "expected requests of all sizes to take about equally long, but they differed by " + DELAYED_MILLIS + " ms or more. Best time for each body size (bytes=ms): " + fastest);
+        expect(
+                Collections.max(fastest.values()) - Collections.min(fastest.values()) < DELAYED_MILLIS,
+                "expected requests of all sizes to take about equally long, but they differed by " + DELAYED_MILLIS
+                        + " ms or more. Best time for each body size (bytes=ms): " + fastest);
     }
 
     /** Uses each size's best time, because Nagle's algorithm delays every exchange, while load only delays some. */

@@ -2,7 +2,6 @@ package dev.pinwheel.etcd.tck.chapter;
 
 import static dev.pinwheel.etcd.tck.fixture.Expectations.expect;
 import static dev.pinwheel.etcd.tck.fixture.Requests.get;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.tck.certification.OverHttp1;
@@ -20,7 +19,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** T4.3 and T4.6: cancelling or closing while a connection is being opened. A socket that connects afterwards must be closed too. */
+/**
+ * T4.3 and T4.6: cancelling or closing while a connection is being opened. A socket that connects afterwards must be
+ * closed too.
+ */
 public abstract class EarlyEndChapter {
     private static final int MOMENTS = 50;
     private static final Duration LATE_CONNECTS = Duration.ofMillis(100);
@@ -61,14 +63,20 @@ public abstract class EarlyEndChapter {
         assertAllClosed(server, fixture);
     }
 
-    /** Flushes the pool by sending and cancelling one request per open connection. A connection that became ready just as its exchange was cancelled may legitimately be pooled. Any socket that is open afterwards has leaked. */
+    /**
+     * Flushes the pool by sending and cancelling one request per open connection. A connection that became ready just
+     * as its exchange was cancelled may legitimately be pooled. Any socket that is open afterwards has leaked.
+     */
     private static List<RecordingListener> useIdleConnections(RawServer server, Transport transport, Fixture fixture)
             throws InterruptedException {
         List<RecordingListener> next = new ArrayList<>();
         for (int i = server.openConnections(); i > 0; i--) {
             String target = "/next/" + i;
             next.add(fixture.execute(transport, get(server.uri(target))));
-            fixture.timeouts().await(() -> server.hasSeen(target), "the server receives a new request after the earlier ones were cancelled");
+            fixture.timeouts()
+                    .await(
+                            () -> server.hasSeen(target),
+                            "the server receives a new request after the earlier ones were cancelled");
         }
         next.forEach(RecordingListener::cancel);
         return next;
@@ -102,7 +110,9 @@ public abstract class EarlyEndChapter {
 
     private static void assertAllEnded(List<RecordingListener> listeners, Fixture fixture) throws InterruptedException {
         for (RecordingListener listener : listeners) {
-            expect(listener.endsWithin(fixture.timeouts().shortTimeout()), "expected a terminal signal within 1 s of cancel() or close(), but none arrived");
+            expect(
+                    listener.endsWithin(fixture.timeouts().shortTimeout()),
+                    "expected a terminal signal within 1 s of cancel() or close(), but none arrived");
         }
         fixture.timeouts().pause(LATE_CONNECTS);
     }
@@ -112,6 +122,7 @@ public abstract class EarlyEndChapter {
                 .await(
                         () -> server.openConnections() == 0,
                         fixture.timeouts().shortTimeout(),
-                        "the transport has closed every socket, including those that connected after" + " cancel() or close()");
+                        "the transport has closed every socket, including those that connected after"
+                                + " cancel() or close()");
     }
 }

@@ -1,14 +1,12 @@
 package dev.pinwheel.etcd.tck.chapter;
 
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expect;
 import static dev.pinwheel.etcd.tck.fixture.Expectations.expectCount;
 import static dev.pinwheel.etcd.tck.fixture.Expectations.expectEqual;
-import static dev.pinwheel.etcd.tck.fixture.Expectations.expect;
 import static dev.pinwheel.etcd.tck.fixture.Requests.get;
 import static dev.pinwheel.etcd.tck.server.Scripts.answering;
 import static dev.pinwheel.etcd.tck.server.Scripts.ok;
 import static dev.pinwheel.etcd.tck.server.Scripts.silent;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinwheel.etcd.spi.Capability;
 import dev.pinwheel.etcd.spi.Http2;
@@ -64,7 +62,9 @@ public abstract class FactoryChapter {
         try {
             transport = fixture.transportOrRefusal(options -> set(option, options, fixture));
         } catch (UnsupportedOptionException refused) {
-            expect(option.equals("timeouts of zero") || option.equals(refused.option()), "expected the UnsupportedOptionException to name the option " + option + ", but got " + refused);
+            expect(
+                    option.equals("timeouts of zero") || option.equals(refused.option()),
+                    "expected the UnsupportedOptionException to name the option " + option + ", but got " + refused);
             return;
         }
         fixture.execute(transport, get(server.uri("/"))).awaitBody("x");
@@ -91,7 +91,11 @@ public abstract class FactoryChapter {
         } catch (UnsupportedOptionException refusal) {
             refused = true;
         }
-        expect(declared != refused, declared ? "expected a factory that declares HTTP2 to accept Http2.NEGOTIATE, but it rejected it" : "expected a factory that does not declare HTTP2 to reject Http2.NEGOTIATE, but it accepted it");
+        expect(
+                declared != refused,
+                declared
+                        ? "expected a factory that declares HTTP2 to accept Http2.NEGOTIATE, but it rejected it"
+                        : "expected a factory that does not declare HTTP2 to reject Http2.NEGOTIATE, but it accepted it");
     }
 
     @Test
@@ -105,7 +109,9 @@ public abstract class FactoryChapter {
         RecordingListener open =
                 fixture.execute(survivor, get(fixture.plain(silent()).uri("/")));
         closed.close();
-        expect(!open.endsWithin(UNHARMED), "expected closing one transport not to affect another, but the other transport's exchange ended");
+        expect(
+                !open.endsWithin(UNHARMED),
+                "expected closing one transport not to affect another, but the other transport's exchange ended");
         fixture.execute(survivor, get(server.uri("/"))).awaitBody("x");
         fixture.get(server).awaitBody("x");
     }
@@ -116,7 +122,8 @@ public abstract class FactoryChapter {
         RawServer server = fixture.plain(answering(ok("x")));
         fixture.get(server).awaitBody();
         fixture.get(server).awaitBody();
-        expectCount(2, server.accepted().availablePermits(), "connections opened by two transports with one request each");
+        expectCount(
+                2, server.accepted().availablePermits(), "connections opened by two transports with one request each");
     }
 
     @Test
@@ -162,8 +169,11 @@ public abstract class FactoryChapter {
             CookieHandler.setDefault(before);
             Authenticator.setDefault(null);
         }
-        expect(server.requests().stream()
+        expect(
+                server.requests().stream()
                         .allMatch(request -> request.headers().first("Cookie").isEmpty()
-                                && request.headers().first("Authorization").isEmpty()), "expected no Cookie or Authorization header from the JVM-wide handlers," + " but the server received " + server.requests());
+                                && request.headers().first("Authorization").isEmpty()),
+                "expected no Cookie or Authorization header from the JVM-wide handlers," + " but the server received "
+                        + server.requests());
     }
 }

@@ -1,9 +1,9 @@
 package dev.pinwheel.etcd.tck.chapter;
 
-import static dev.pinwheel.etcd.tck.fixture.Expectations.expectMaybeSent;
-import static dev.pinwheel.etcd.tck.fixture.Expectations.expectEqual;
-import static dev.pinwheel.etcd.tck.fixture.Expectations.expectNotSent;
 import static dev.pinwheel.etcd.tck.fixture.Expectations.expect;
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expectEqual;
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expectMaybeSent;
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expectNotSent;
 import static dev.pinwheel.etcd.tck.fixture.Requests.get;
 import static dev.pinwheel.etcd.tck.fixture.Requests.put;
 import static dev.pinwheel.etcd.tck.server.Scripts.answering;
@@ -11,9 +11,6 @@ import static dev.pinwheel.etcd.tck.server.Scripts.answeringAndStalling;
 import static dev.pinwheel.etcd.tck.server.Scripts.answeringOnce;
 import static dev.pinwheel.etcd.tck.server.Scripts.ok;
 import static dev.pinwheel.etcd.tck.server.Scripts.silent;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportException;
@@ -40,10 +37,15 @@ public abstract class FailureChapter {
     void failure_hasCauseFromStack(Fixture fixture) throws Exception {
         RawServer server = fixture.plain(answeringOnce(""));
         Transport transport = fixture.transport();
-        expect(fixture.execute(transport, get(fixture.refusingUri("http")))
-                        .awaitFailure()
-                        .getCause() != null, "expected the failure for a refused connection to have a cause, but getCause() returned null");
-        expect(fixture.execute(transport, get(server.uri("/"))).awaitFailure().getCause() != null, "expected the failure for a lost connection to have a cause, but getCause() returned null");
+        expect(
+                fixture.execute(transport, get(fixture.refusingUri("http")))
+                                .awaitFailure()
+                                .getCause()
+                        != null,
+                "expected the failure for a refused connection to have a cause, but getCause() returned null");
+        expect(
+                fixture.execute(transport, get(server.uri("/"))).awaitFailure().getCause() != null,
+                "expected the failure for a lost connection to have a cause, but getCause() returned null");
     }
 
     @Test
@@ -98,7 +100,8 @@ public abstract class FailureChapter {
     @Test
     @Certifies(
             value = Rule.T5_2,
-            hint = "the client never asks for an upgrade, so fail a 101 response with kind PROTOCOL" + " and close its connection")
+            hint = "the client never asks for an upgrade, so fail a 101 response with kind PROTOCOL"
+                    + " and close its connection")
     @OverHttp1
     void switchOfProtocols_failsWithProtocol(Fixture fixture) throws Exception {
         assertFailsWithProtocol(
@@ -122,7 +125,9 @@ public abstract class FailureChapter {
         RawServer server = fixture.plain(
                 answeringAndStalling("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\nzz\r\nabc\r\n0\r\n\r\n"));
         TransportException failure = fixture.get(server).awaitFailure();
-        expect(Set.of(Kind.PROTOCOL, Kind.CONNECTION_LOST).contains(failure.kind()), "expected kind PROTOCOL or CONNECTION_LOST for a malformed chunk size, but got " + failure);
+        expect(
+                Set.of(Kind.PROTOCOL, Kind.CONNECTION_LOST).contains(failure.kind()),
+                "expected kind PROTOCOL or CONNECTION_LOST for a malformed chunk size, but got " + failure);
     }
 
     @Test
@@ -197,7 +202,9 @@ public abstract class FailureChapter {
             RecordingListener second = fixture.execute(transport, put(server.uri("/second"), "value=" + moment));
             second.awaitEnd();
             boolean seen = server.hasSeen("/second");
-            expect(!seen || second.body().equals("x") || !second.awaitFailure().requestNotSent(), "expected requestNotSent() to be false for a request that the server received, but it was true");
+            expect(
+                    !seen || second.body().equals("x") || !second.awaitFailure().requestNotSent(),
+                    "expected requestNotSent() to be false for a request that the server received, but it was true");
             server.close();
         }
     }
@@ -209,7 +216,10 @@ public abstract class FailureChapter {
         RawServer server = fixture.plain(silent());
         Transport limited = fixture.transport(options -> options.maxConnectionsPerEndpoint(1));
         fixture.execute(limited, get(server.uri("/holder")));
-        fixture.timeouts().await(() -> server.hasSeen("/holder"), "the server receives the request that occupies the only allowed connection");
+        fixture.timeouts()
+                .await(
+                        () -> server.hasSeen("/holder"),
+                        "the server receives the request that occupies the only allowed connection");
         RecordingListener waiter = fixture.execute(limited, put(server.uri("/waiter"), "value=1"));
         waiter.cancel();
         expectNotSent(waiter.awaitFailure(), "for a request that was cancelled while waiting for a connection");

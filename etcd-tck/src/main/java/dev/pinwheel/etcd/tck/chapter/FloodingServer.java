@@ -42,7 +42,9 @@ final class FloodingServer {
         while (length.get() == 0) { // Each step has its own timeout, because a window may be large.
             int before = sent.size();
             fixture.timeouts()
-                    .await(() -> sent.size() > before || length.get() > 0, "the server has sent enough data to fill the stream's flow-control window");
+                    .await(
+                            () -> sent.size() > before || length.get() > 0,
+                            "the server has sent enough data to fill the stream's flow-control window");
         }
         return length.get();
     }

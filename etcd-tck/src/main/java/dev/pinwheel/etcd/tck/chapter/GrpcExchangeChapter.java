@@ -1,18 +1,13 @@
 package dev.pinwheel.etcd.tck.chapter;
 
-import java.util.Objects;
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expect;
 import static dev.pinwheel.etcd.tck.fixture.Expectations.expectCount;
 import static dev.pinwheel.etcd.tck.fixture.Expectations.expectEqual;
 import static dev.pinwheel.etcd.tck.fixture.Expectations.expectIntact;
-import static dev.pinwheel.etcd.tck.fixture.Expectations.expect;
 import static dev.pinwheel.etcd.tck.server.Http2Peer.END_STREAM;
 import static dev.pinwheel.etcd.tck.server.Http2Peer.NO_ERROR;
 import static dev.pinwheel.etcd.tck.server.Http2Peer.REFUSED_STREAM;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.pinwheel.etcd.embedded.wire.http2.Frame;
@@ -34,6 +29,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
@@ -70,7 +66,10 @@ public abstract class GrpcExchangeChapter {
                 fixture.execute(Grpc.transport(fixture), Grpc.call(server.uri("/")), fixture.withoutDemand());
         listener.awaitHead();
         fixture.timeouts().pause(Duration.ofMillis(50));
-        expectEqual(List.of(Signal.START, Signal.HEADERS), listener.signals(), "the signals before the listener requested any data");
+        expectEqual(
+                List.of(Signal.START, Signal.HEADERS),
+                listener.signals(),
+                "the signals before the listener requested any data");
         listener.request(Long.MAX_VALUE);
         listener.awaitBody("ab");
         expectEqual(Headers.of("grpc-status", "5", "detail", "1", "detail", "2"), listener.trailers(), "the trailers");
@@ -85,8 +84,14 @@ public abstract class GrpcExchangeChapter {
         });
         RecordingListener listener = fixture.execute(Grpc.transport(fixture), Grpc.call(server.uri("/")));
         listener.awaitBody("");
-        expectEqual(Headers.of("grpc-status", "14"), listener.awaitHead().headers(), "the headers of a headers-only response");
-        expectEqual(List.of(Signal.START, Signal.HEADERS, Signal.COMPLETE), listener.signals(), "the signals for a headers-only response");
+        expectEqual(
+                Headers.of("grpc-status", "14"),
+                listener.awaitHead().headers(),
+                "the headers of a headers-only response");
+        expectEqual(
+                List.of(Signal.START, Signal.HEADERS, Signal.COMPLETE),
+                listener.signals(),
+                "the signals for a headers-only response");
     }
 
     /** Cuts the response into two TCP segments, and its header blocks into two frames. */
@@ -116,7 +121,10 @@ public abstract class GrpcExchangeChapter {
         }
         for (RecordingListener listener : listeners) {
             listener.awaitBody("message");
-            expectEqual(Headers.of("grpc-status", "0", "grpc-message", "fine"), listener.trailers(), "the trailers of a response that was split across frames and TCP segments");
+            expectEqual(
+                    Headers.of("grpc-status", "0", "grpc-message", "fine"),
+                    listener.trailers(),
+                    "the trailers of a response that was split across frames and TCP segments");
         }
     }
 
@@ -198,7 +206,8 @@ public abstract class GrpcExchangeChapter {
                 return;
             }
         }
-        fail("expected send() to transmit immediately, but a message in two parts took " + delay + " ms longer to reach the server than the reply took to return");
+        fail("expected send() to transmit immediately, but a message in two parts took " + delay
+                + " ms longer to reach the server than the reply took to return");
     }
 
     /** Subtracts the reply's latency from the request's, because load delays both equally. */
@@ -210,7 +219,10 @@ public abstract class GrpcExchangeChapter {
             long started = System.nanoTime();
             listener.exchange().send(bytes("head"), false);
             listener.exchange().send(bytes("rest."), false);
-            fixture.timeouts().await(() -> listener.body().length() > answers, "onData delivers the server's reply to data from send(), while the request body is still open");
+            fixture.timeouts()
+                    .await(
+                            () -> listener.body().length() > answers,
+                            "onData delivers the server's reply to data from send(), while the request body is still open");
             long back = System.nanoTime() - arrival.get();
             times.add(Duration.ofNanos(arrival.get() - started - back).toMillis());
         }
@@ -242,7 +254,10 @@ public abstract class GrpcExchangeChapter {
             listener.exchange().send(bytes("late"), true);
             fixture.timeouts().pauseForPool();
         }
-        expectCount(1, server.accepted().availablePermits(), "connections opened for three sequential calls whose responses ended before their requests");
+        expectCount(
+                1,
+                server.accepted().availablePermits(),
+                "connections opened for three sequential calls whose responses ended before their requests");
     }
 
     @Test
@@ -257,7 +272,10 @@ public abstract class GrpcExchangeChapter {
         RecordingListener listener = fixture.execute(Grpc.transport(fixture), Grpc.stream(server.uri("/")));
         listener.exchange().send(new byte[4 * 1024 * 1024], true);
         listener.awaitBody("");
-        expectEqual(Headers.of("grpc-status", "8"), listener.awaitHead().headers(), "the headers of a response that arrived during the upload");
+        expectEqual(
+                Headers.of("grpc-status", "8"),
+                listener.awaitHead().headers(),
+                "the headers of a response that arrived during the upload");
     }
 
     @Test
@@ -272,7 +290,9 @@ public abstract class GrpcExchangeChapter {
         });
         RecordingListener listener = fixture.execute(Grpc.transport(fixture), Grpc.call(server.uri("/")));
         listener.awaitBody("message");
-        expect(!listener.signals().contains(Signal.TRAILERS), "expected no onTrailers for a response without trailers, but it was called");
+        expect(
+                !listener.signals().contains(Signal.TRAILERS),
+                "expected no onTrailers for a response without trailers, but it was called");
     }
 
     @Test
@@ -292,7 +312,10 @@ public abstract class GrpcExchangeChapter {
                 fixture.execute(transport, Grpc.stream(server.uri("/reset"))).awaitFailure(Kind.CONNECTION_LOST);
         TransportException lost =
                 fixture.execute(transport, Grpc.stream(server.uri("/lost"))).awaitFailure(Kind.CONNECTION_LOST);
-        expect(!Objects.equals(lost.getMessage(), reset.getMessage()), "expected different failure messages for a stream reset and a lost connection, but both were: " + reset.getMessage());
+        expect(
+                !Objects.equals(lost.getMessage(), reset.getMessage()),
+                "expected different failure messages for a stream reset and a lost connection, but both were: "
+                        + reset.getMessage());
     }
 
     @ParameterizedTest
@@ -324,6 +347,9 @@ public abstract class GrpcExchangeChapter {
                 wrong.put(code, listener.awaitFailure().toString());
             }
         }
-        expect(wrong.isEmpty(), "expected RST_STREAM to cause kind CONNECTION_LOST, or UNPROCESSED for REFUSED_STREAM (7)," + " but got (error code=result) " + wrong);
+        expect(
+                wrong.isEmpty(),
+                "expected RST_STREAM to cause kind CONNECTION_LOST, or UNPROCESSED for REFUSED_STREAM (7),"
+                        + " but got (error code=result) " + wrong);
     }
 }

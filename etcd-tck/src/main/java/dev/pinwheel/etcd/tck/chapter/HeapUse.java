@@ -3,7 +3,6 @@ package dev.pinwheel.etcd.tck.chapter;
 import static dev.pinwheel.etcd.tck.fixture.Expectations.expect;
 import static dev.pinwheel.etcd.tck.fixture.Requests.get;
 import static java.nio.charset.StandardCharsets.US_ASCII;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.tck.fixture.Fixture;
@@ -18,7 +17,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Measures the heap used per waiting exchange. If that exceeds the limit, it subtracts the baseline for the test server and plain sockets before failing. */
+/**
+ * Measures the heap used per waiting exchange. If that exceeds the limit, it subtracts the baseline for the test server
+ * and plain sockets before failing.
+ */
 final class HeapUse {
     private static final int EXCHANGES = 300;
     private static final long MAX_BYTES = 32 * 1024;
@@ -40,7 +42,9 @@ final class HeapUse {
             total -= bareSockets(fixture);
         }
         long each = total / EXCHANGES;
-        expect(each <= MAX_BYTES, "expected at most " + MAX_BYTES + " bytes of heap per waiting exchange, but measured " + each);
+        expect(
+                each <= MAX_BYTES,
+                "expected at most " + MAX_BYTES + " bytes of heap per waiting exchange, but measured " + each);
     }
 
     private static long bareSockets(Fixture fixture) throws Exception {
@@ -64,7 +68,10 @@ final class HeapUse {
     }
 
     private static void awaitAll(SilentServer server, Timeouts timeouts) throws InterruptedException {
-        timeouts.await(() -> server.silent() == EXCHANGES, timeouts.scaled(CONNECTING), "the server has received all concurrent requests");
+        timeouts.await(
+                () -> server.silent() == EXCHANGES,
+                timeouts.scaled(CONNECTING),
+                "the server has received all concurrent requests");
     }
 
     private static long used(Timeouts timeouts) throws InterruptedException {

@@ -1,12 +1,10 @@
 package dev.pinwheel.etcd.tck.chapter;
 
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expect;
 import static dev.pinwheel.etcd.tck.fixture.Expectations.expectEqual;
 import static dev.pinwheel.etcd.tck.fixture.Expectations.expectNotSent;
-import static dev.pinwheel.etcd.tck.fixture.Expectations.expect;
 import static dev.pinwheel.etcd.tck.fixture.Requests.get;
 import static dev.pinwheel.etcd.tck.server.Scripts.ok;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportException;
@@ -78,7 +76,9 @@ public abstract class IsolationChapter {
             }
         }
         // None fails if the stack sends the waiting exchange on another connection.
-        expect(failures.size() <= 1, "expected one stalled TLS handshake to fail at most one exchange, but several failed: " + failures);
+        expect(
+                failures.size() <= 1,
+                "expected one stalled TLS handshake to fail at most one exchange, but several failed: " + failures);
         failures.forEach(failure -> assertNotSent(Kind.CONNECT_TIMEOUT, failure));
         if (failures.isEmpty()) { // The second connection may fail only now, and must not end the exchange in flight.
             fixture.timeouts().pause(fixture.timeouts().scaled(CONNECT_TIMEOUT));

@@ -13,7 +13,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A gRPC server that makes the client queue requests. It sends nothing, not even its TLS handshake, until {@link #start} is called, and then limits the streams per connection. Thread-safe. */
+/**
+ * A gRPC server that makes the client queue requests. It sends nothing, not even its TLS handshake, until
+ * {@link #start} is called, and then limits the streams per connection. Thread-safe.
+ */
 final class LimitedServer {
     private static final String HELD = "/held/";
 

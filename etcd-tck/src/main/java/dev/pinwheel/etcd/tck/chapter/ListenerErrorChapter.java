@@ -1,15 +1,12 @@
 package dev.pinwheel.etcd.tck.chapter;
 
-import static dev.pinwheel.etcd.tck.fixture.Expectations.expectEqual;
 import static dev.pinwheel.etcd.tck.fixture.Expectations.expect;
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expectEqual;
 import static dev.pinwheel.etcd.tck.fixture.Requests.get;
 import static dev.pinwheel.etcd.tck.server.Scripts.answering;
 import static dev.pinwheel.etcd.tck.server.Scripts.answeringOnce;
 import static dev.pinwheel.etcd.tck.server.Scripts.ok;
 import static dev.pinwheel.etcd.tck.server.Scripts.silent;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertSame;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
@@ -56,13 +53,21 @@ public abstract class ListenerErrorChapter {
         fixture.execute(transport, get(server.uri("/")), listener);
         listener.awaitEnd();
         fixture.timeouts().pause(Duration.ofMillis(100));
-        expectEqual(signal, listener.signals().get(listener.signals().size() - 1), "the last signal, after the listener threw from its terminal callback,");
-        expect(!other.isEnded(), "expected a listener's exception not to affect other exchanges, but an unrelated exchange ended");
+        expectEqual(
+                signal,
+                listener.signals().get(listener.signals().size() - 1),
+                "the last signal, after the listener threw from its terminal callback,");
+        expect(
+                !other.isEnded(),
+                "expected a listener's exception not to affect other exchanges, but an unrelated exchange ended");
         RawServer next = fixture.plain(answering(ok("x")));
         fixture.execute(transport, get(next.uri("/"))).awaitBody("x");
     }
 
-    /** Uses a limit of one connection, so that the next exchange hangs if the failed one leaks its permit. The body spans several chunks, so reusing the connection too early corrupts the next response. */
+    /**
+     * Uses a limit of one connection, so that the next exchange hangs if the failed one leaks its permit. The body
+     * spans several chunks, so reusing the connection too early corrupts the next response.
+     */
     @ParameterizedTest
     @EnumSource
     @Certifies(Rule.T2_7)

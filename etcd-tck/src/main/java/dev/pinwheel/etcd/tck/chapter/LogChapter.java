@@ -5,7 +5,6 @@ import static dev.pinwheel.etcd.tck.fixture.Requests.request;
 import static dev.pinwheel.etcd.tck.server.Scripts.answering;
 import static dev.pinwheel.etcd.tck.server.Scripts.answeringOnce;
 import static dev.pinwheel.etcd.tck.server.Scripts.ok;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.pinwheel.etcd.spi.Headers;
 import dev.pinwheel.etcd.spi.HttpRequest;
@@ -16,7 +15,6 @@ import dev.pinwheel.etcd.tck.rule.Certifies;
 import dev.pinwheel.etcd.tck.rule.Rule;
 import dev.pinwheel.etcd.tck.server.RawServer;
 import java.net.URI;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Assumptions;

@@ -1,11 +1,8 @@
 package dev.pinwheel.etcd.tck.chapter;
 
-import static dev.pinwheel.etcd.tck.fixture.Expectations.expectCount;
 import static dev.pinwheel.etcd.tck.fixture.Expectations.expect;
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expectCount;
 import static dev.pinwheel.etcd.tck.server.Http2Peer.REFUSED_STREAM;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinwheel.etcd.embedded.wire.http2.Frame;
 import dev.pinwheel.etcd.spi.HttpRequest;
@@ -48,8 +45,11 @@ public abstract class RefusalChapter {
             peer.reset(stream, REFUSED_STREAM);
             peer.stall();
         });
-        expect(!refusal(isLarge ? large(server) : Grpc.call(server.uri("/")), fixture)
-                        .provesUnprocessed(), "expected provesUnprocessed() to be false for REFUSED_STREAM after the whole" + " request was sent, but it was true");
+        expect(
+                !refusal(isLarge ? large(server) : Grpc.call(server.uri("/")), fixture)
+                        .provesUnprocessed(),
+                "expected provesUnprocessed() to be false for REFUSED_STREAM after the whole"
+                        + " request was sent, but it was true");
     }
 
     @Test
@@ -62,7 +62,10 @@ public abstract class RefusalChapter {
             peer.reset(stream, REFUSED_STREAM);
             peer.stall();
         });
-        expect(!refusal(Grpc.call(server.uri("/")), fixture).provesUnprocessed(), "expected provesUnprocessed() to be false for REFUSED_STREAM on a fully sent" + " stream that is not above the GOAWAY's last stream ID, but it was true");
+        expect(
+                !refusal(Grpc.call(server.uri("/")), fixture).provesUnprocessed(),
+                "expected provesUnprocessed() to be false for REFUSED_STREAM on a fully sent"
+                        + " stream that is not above the GOAWAY's last stream ID, but it was true");
     }
 
     @Test
@@ -74,7 +77,10 @@ public abstract class RefusalChapter {
         });
         RecordingListener stream = fixture.execute(Grpc.transport(fixture), Grpc.stream(server.uri("/")));
         stream.exchange().send(new byte[] {1}, false);
-        expect(!stream.awaitFailure().provesUnprocessed(), "expected provesUnprocessed() to be false for REFUSED_STREAM after part of an" + " open body was sent, but it was true");
+        expect(
+                !stream.awaitFailure().provesUnprocessed(),
+                "expected provesUnprocessed() to be false for REFUSED_STREAM after part of an"
+                        + " open body was sent, but it was true");
     }
 
     @Test
@@ -86,7 +92,10 @@ public abstract class RefusalChapter {
             peer.goAway(stream);
         });
         RecordingListener exchange = fixture.execute(Grpc.transport(fixture), Grpc.call(server.uri("/")));
-        expect(!exchange.awaitFailure().provesUnprocessed(), "expected provesUnprocessed() to be false when the connection closes and the" + " stream is not above the GOAWAY's last stream ID, but it was true");
+        expect(
+                !exchange.awaitFailure().provesUnprocessed(),
+                "expected provesUnprocessed() to be false when the connection closes and the"
+                        + " stream is not above the GOAWAY's last stream ID, but it was true");
     }
 
     @Test
@@ -103,7 +112,10 @@ public abstract class RefusalChapter {
         RecordingListener exchange = fixture.execute(Grpc.transport(fixture), Grpc.call(server.uri("/")));
         exchange.awaitHead();
         hasHead.release();
-        expect(!exchange.awaitFailure().provesUnprocessed(), "expected provesUnprocessed() to be false for a stream that got response headers" + " before the GOAWAY, but it was true");
+        expect(
+                !exchange.awaitFailure().provesUnprocessed(),
+                "expected provesUnprocessed() to be false for a stream that got response headers"
+                        + " before the GOAWAY, but it was true");
     }
 
     @ParameterizedTest
@@ -117,11 +129,17 @@ public abstract class RefusalChapter {
                 peer.stall();
             }
         });
-        expect(refusal(Grpc.call(server.uri("/")), fixture).followsGoAway(), "expected followsGoAway() to be true for a stream above the GOAWAY's last stream ID," + " but it was false");
+        expect(
+                refusal(Grpc.call(server.uri("/")), fixture).followsGoAway(),
+                "expected followsGoAway() to be true for a stream above the GOAWAY's last stream ID,"
+                        + " but it was false");
     }
 
     @Test
-    @Certifies(value = Rule.T5_9, hint = "a gRPC server sends two GOAWAY frames, and only the second has the real last stream ID." + " Handle both")
+    @Certifies(
+            value = Rule.T5_9,
+            hint = "a gRPC server sends two GOAWAY frames, and only the second has the real last stream ID."
+                    + " Handle both")
     void streamAboveTheLastIdOfSecondGoAway_followsGoAway(Fixture fixture) throws Exception {
         RawServer server = Grpc.server(fixture, peer -> {
             peer.awaitBody(peer.awaitRequest());
@@ -129,7 +147,10 @@ public abstract class RefusalChapter {
             peer.goAway(0);
             peer.stall();
         });
-        expect(refusal(Grpc.call(server.uri("/")), fixture).followsGoAway(), "expected followsGoAway() to be true for a stream above the second GOAWAY's last" + " stream ID, but it was false");
+        expect(
+                refusal(Grpc.call(server.uri("/")), fixture).followsGoAway(),
+                "expected followsGoAway() to be true for a stream above the second GOAWAY's last"
+                        + " stream ID, but it was false");
     }
 
     @Test
@@ -140,8 +161,13 @@ public abstract class RefusalChapter {
             peer.stall();
         });
         TransportException failure = refusal(large(server), fixture);
-        expect(failure.provesUnprocessed(), "expected provesUnprocessed() to be true for REFUSED_STREAM before the body was" + " fully sent, but it was false");
-        expect(!failure.followsGoAway(), "expected followsGoAway() to be false because the server sent no GOAWAY, but it was true");
+        expect(
+                failure.provesUnprocessed(),
+                "expected provesUnprocessed() to be true for REFUSED_STREAM before the body was"
+                        + " fully sent, but it was false");
+        expect(
+                !failure.followsGoAway(),
+                "expected followsGoAway() to be false because the server sent no GOAWAY, but it was true");
     }
 
     /** The server's SETTINGS arrive late, as on a slow link. It counts the excess streams, which nginx would refuse. */
@@ -165,7 +191,12 @@ public abstract class RefusalChapter {
         for (int i = 0; i < 6; i++) {
             fixture.execute(transport, Grpc.call(server.uri("/")));
         }
-        fixture.timeouts().await(arrived, 6, fixture.timeouts().longTimeout(), "the server has received all six requests, with a limit of two streams per connection");
+        fixture.timeouts()
+                .await(
+                        arrived,
+                        6,
+                        fixture.timeouts().longTimeout(),
+                        "the server has received all six requests, with a limit of two streams per connection");
         expectCount(0, surplus.get(), "streams opened beyond the server's MAX_CONCURRENT_STREAMS");
     }
 }

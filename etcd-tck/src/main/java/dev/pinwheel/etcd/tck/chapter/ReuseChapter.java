@@ -4,7 +4,6 @@ import static dev.pinwheel.etcd.tck.fixture.Expectations.expectCount;
 import static dev.pinwheel.etcd.tck.fixture.Requests.get;
 import static dev.pinwheel.etcd.tck.server.Scripts.ok;
 import static dev.pinwheel.etcd.tck.server.Scripts.responseHead;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.tck.certification.OverHttp1;
@@ -89,7 +88,8 @@ public abstract class ReuseChapter {
         for (int round = 0; round < ROUNDS; round++) {
             assertAnswered("/first" + round, server, transport, fixture);
             idle.release();
-            fixture.timeouts().await(surplusSent, "the server has written an unsolicited response to the idle connection");
+            fixture.timeouts()
+                    .await(surplusSent, "the server has written an unsolicited response to the idle connection");
             if (pause) {
                 fixture.timeouts().pause(SHORT_PAUSE);
             }
@@ -114,7 +114,11 @@ public abstract class ReuseChapter {
         Transport transport = fixture.transport();
         assertAnswered("/first", server, transport, fixture);
         assertAnswered("/next", server, transport, fixture);
-        expectCount(2, server.accepted().availablePermits(), "connections opened for two exchanges whose responses had Connection: close");
-        fixture.timeouts().await(server.ended(), "the transport closes the connection after a response with Connection: close");
+        expectCount(
+                2,
+                server.accepted().availablePermits(),
+                "connections opened for two exchanges whose responses had Connection: close");
+        fixture.timeouts()
+                .await(server.ended(), "the transport closes the connection after a response with Connection: close");
     }
 }

@@ -1,15 +1,13 @@
 package dev.pinwheel.etcd.tck.chapter;
 
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expect;
 import static dev.pinwheel.etcd.tck.fixture.Expectations.expectCount;
 import static dev.pinwheel.etcd.tck.fixture.Expectations.expectEqual;
 import static dev.pinwheel.etcd.tck.fixture.Expectations.expectNone;
-import static dev.pinwheel.etcd.tck.fixture.Expectations.expect;
 import static dev.pinwheel.etcd.tck.fixture.Requests.get;
 import static dev.pinwheel.etcd.tck.fixture.Requests.put;
 import static dev.pinwheel.etcd.tck.server.Scripts.answering;
 import static dev.pinwheel.etcd.tck.server.Scripts.ok;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import dev.pinwheel.etcd.spi.Capability;
@@ -64,9 +62,13 @@ public abstract class ScaleChapter {
         for (int i = 0; i < 10; i++) {
             all.add(fixture.execute(limited, get(server.uri("/" + i))));
         }
-        fixture.timeouts().await(() -> server.requests().size() == 2, "the server has received exactly two requests, with maxConnectionsPerEndpoint set to 2");
+        fixture.timeouts()
+                .await(
+                        () -> server.requests().size() == 2,
+                        "the server has received exactly two requests, with maxConnectionsPerEndpoint set to 2");
         fixture.timeouts().pause(Duration.ofMillis(200));
-        expectCount(2, server.accepted().availablePermits(), "connections opened with maxConnectionsPerEndpoint set to 2");
+        expectCount(
+                2, server.accepted().availablePermits(), "connections opened with maxConnectionsPerEndpoint set to 2");
         mayAnswer.release(10);
         for (RecordingListener listener : all) {
             listener.awaitBody("x");
@@ -82,7 +84,10 @@ public abstract class ScaleChapter {
         RawServer server = fixture.plain(answeringWhenAllowed(mayAnswer));
         Transport limited = fixture.transport(options -> options.maxConnectionsPerEndpoint(1));
         RecordingListener holder = fixture.execute(limited, get(server.uri("/holder")));
-        fixture.timeouts().await(() -> server.hasSeen("/holder"), "the server receives the request that occupies the only allowed connection");
+        fixture.timeouts()
+                .await(
+                        () -> server.hasSeen("/holder"),
+                        "the server receives the request that occupies the only allowed connection");
         RecordingListener waiter = fixture.execute(limited, get(server.uri("/waiter")));
         RecordingListener next = fixture.execute(limited, get(server.uri("/next")));
         waiter.cancel();
@@ -92,7 +97,10 @@ public abstract class ScaleChapter {
         next.awaitBody("x");
         RawServer other = fixture.plain(answering(ok("other")));
         fixture.execute(limited, get(server.uri("/again")));
-        expectEqual("other", fixture.execute(limited, get(other.uri("/"))).awaitBody(), "the response body from a second endpoint, while the first is at its connection limit,");
+        expectEqual(
+                "other",
+                fixture.execute(limited, get(other.uri("/"))).awaitBody(),
+                "the response body from a second endpoint, while the first is at its connection limit,");
     }
 
     @Test
@@ -109,7 +117,9 @@ public abstract class ScaleChapter {
         long handles = ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
                 ? unix.getMaxFileDescriptorCount()
                 : Long.MAX_VALUE;
-        Assumptions.assumeTrue(handles > 21_000, () -> "this test needs more than 21,000 file descriptors, but the limit is " + handles);
+        Assumptions.assumeTrue(
+                handles > 21_000,
+                () -> "this test needs more than 21,000 file descriptors, but the limit is " + handles);
         manySilent(10_000, fixture);
     }
 
@@ -127,7 +137,9 @@ public abstract class ScaleChapter {
                         fixture.timeouts().scaled(CONNECTING),
                         "the server has received all concurrent requests");
         fixture.execute(transport, get(server.uri("/quick"))).awaitBody("x");
-        expect(silent.stream().noneMatch(RecordingListener::isEnded), "expected all " + number + " exchanges to keep waiting for their responses, but at least one ended");
+        expect(
+                silent.stream().noneMatch(RecordingListener::isEnded),
+                "expected all " + number + " exchanges to keep waiting for their responses, but at least one ended");
         assertFewThreads(threadsBefore, number, fixture);
         transport.close();
         for (RecordingListener listener : silent) {
@@ -138,7 +150,10 @@ public abstract class ScaleChapter {
     static void assertFewThreads(int threadsBefore, int exchanges, Fixture fixture) {
         int threads = threadCount() - threadsBefore;
         boolean declared = fixture.factory().capabilities().contains(Capability.THREAD_PER_EXCHANGE);
-        expect(declared || threads <= MAX_THREADS, "expected at most " + MAX_THREADS + " new threads for " + exchanges + " exchanges, but found " + threads);
+        expect(
+                declared || threads <= MAX_THREADS,
+                "expected at most " + MAX_THREADS + " new threads for " + exchanges + " exchanges, but found "
+                        + threads);
     }
 
     static int threadCount() {
@@ -162,7 +177,8 @@ public abstract class ScaleChapter {
                 .tls(fixture.certificates().client()));
         for (RawServer server : List.of(plain, encrypted)) {
             fixture.execute(transport, get(server.uri("/"))).awaitBody();
-            fixture.timeouts().await(server.ended(), "the transport closes the idle connection after connectionIdleTimeout");
+            fixture.timeouts()
+                    .await(server.ended(), "the transport closes the idle connection after connectionIdleTimeout");
             fixture.execute(transport, get(server.uri("/"))).awaitBody("x");
         }
     }

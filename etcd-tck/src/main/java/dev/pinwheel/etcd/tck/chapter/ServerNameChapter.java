@@ -1,9 +1,8 @@
 package dev.pinwheel.etcd.tck.chapter;
 
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expect;
 import static dev.pinwheel.etcd.tck.fixture.Expectations.expectEqual;
 import static dev.pinwheel.etcd.tck.fixture.Expectations.expectNone;
-import static dev.pinwheel.etcd.tck.fixture.Expectations.expect;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.pinwheel.etcd.spi.Capability;
 import dev.pinwheel.etcd.spi.Route;
@@ -31,7 +30,7 @@ public abstract class ServerNameChapter {
     void hostWithoutDot_isIndicated(Mode mode, Fixture fixture) throws Exception {
         Transport transport = mode.transport(
                 fixture, options -> options.tls(fixture.certificates().client()));
-        TellingServer server = TellingServer.named("localhost", mode, fixture);
+        ConnectionIdServer server = ConnectionIdServer.named("localhost", mode, fixture);
         mode.execute(fixture, transport, server.get("localhost", "/", Route.DEFAULT))
                 .awaitBody();
         expectEqual(List.of("localhost"), server.serverNames(), "the SNI name that the server received");
@@ -43,13 +42,17 @@ public abstract class ServerNameChapter {
     @Certifies(Rule.T1_8)
     void serverName_replacesHostOnlyInTls(Mode mode, Fixture fixture) throws Exception {
         Transport transport = expecting("etcd", mode, fixture);
-        TellingServer server = TellingServer.named("etcd", mode, fixture);
+        ConnectionIdServer server = ConnectionIdServer.named("etcd", mode, fixture);
         for (String host : List.of("127.0.0.1", "localhost")) {
             mode.execute(fixture, transport, server.get(host, "/", Route.DEFAULT))
                     .awaitBody();
         }
-        expectEqual(List.of("etcd", "etcd"), server.serverNames(), "the SNI names of two connections with serverName set");
-        expectEqual(List.of(server.authority("127.0.0.1"), server.authority("localhost")), server.hosts(), "the Host headers, which serverName must not change,");
+        expectEqual(
+                List.of("etcd", "etcd"), server.serverNames(), "the SNI names of two connections with serverName set");
+        expectEqual(
+                List.of(server.authority("127.0.0.1"), server.authority("localhost")),
+                server.hosts(),
+                "the Host headers, which serverName must not change,");
     }
 
     @ParameterizedTest
@@ -58,10 +61,13 @@ public abstract class ServerNameChapter {
     @Certifies(Rule.T1_8)
     void serverNameThatIsAnAddress_isCheckedButNotSent(Mode mode, Fixture fixture) throws Exception {
         Transport transport = expecting("127.0.0.2", mode, fixture);
-        TellingServer server = TellingServer.named("127.0.0.2", mode, fixture);
+        ConnectionIdServer server = ConnectionIdServer.named("127.0.0.2", mode, fixture);
         mode.execute(fixture, transport, server.get("localhost", "/", Route.DEFAULT))
                 .awaitBody();
-        expect(server.serverNames().equals(List.of("")), "expected one handshake without SNI because serverName is an IP address, but got the SNI names " + server.serverNames());
+        expect(
+                server.serverNames().equals(List.of("")),
+                "expected one handshake without SNI because serverName is an IP address, but got the SNI names "
+                        + server.serverNames());
     }
 
     @ParameterizedTest
@@ -70,7 +76,7 @@ public abstract class ServerNameChapter {
     @Certifies(Rule.T1_8)
     void certificateForHostButNotServerName_isRefused(Mode mode, Fixture fixture) throws Exception {
         Transport transport = expecting("etcd.test", mode, fixture);
-        TellingServer server = TellingServer.named("localhost", mode, fixture);
+        ConnectionIdServer server = ConnectionIdServer.named("localhost", mode, fixture);
         mode.execute(fixture, transport, server.get("localhost", "/", Route.DEFAULT))
                 .awaitFailure(Kind.TLS);
         expectNone(server.hosts(), "request at a server whose certificate does not match serverName");

@@ -1,21 +1,16 @@
 package dev.pinwheel.etcd.tck.chapter;
 
 import static dev.pinwheel.etcd.tck.fixture.Expectations.expect;
-import static dev.pinwheel.etcd.tck.fixture.Expectations.expectEqual;
-import static dev.pinwheel.etcd.tck.fixture.Expectations.expectThrows;
-import static dev.pinwheel.etcd.tck.fixture.Expectations.expectNone;
 import static dev.pinwheel.etcd.tck.fixture.Expectations.expectCount;
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expectEqual;
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expectNone;
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expectThrows;
 import static dev.pinwheel.etcd.tck.fixture.Requests.get;
 import static dev.pinwheel.etcd.tck.server.Scripts.answering;
 import static dev.pinwheel.etcd.tck.server.Scripts.answeringAndStalling;
 import static dev.pinwheel.etcd.tck.server.Scripts.answeringOnce;
 import static dev.pinwheel.etcd.tck.server.Scripts.ok;
 import static dev.pinwheel.etcd.tck.server.Scripts.silent;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotSame;
-import static org.junit.jupiter.api.Assertions.assertSame;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
@@ -49,11 +44,18 @@ public abstract class SignalsChapter {
         RawServer server = fixture.plain(answering(ok("x")));
         RecordingListener listener = fixture.unlimited();
         fixture.transport().execute(get(server.uri("/")), listener);
-        expectCount(1, listener.signals().stream().filter(Signal.START::equals).count(), "onStart calls before execute() returned");
-        expect(Thread.currentThread().equals(listener.threads().get(0)), "expected onStart on the thread that called execute(), but it ran on " + listener.threads().get(0));
+        expectCount(
+                1,
+                listener.signals().stream().filter(Signal.START::equals).count(),
+                "onStart calls before execute() returned");
+        expect(
+                Thread.currentThread().equals(listener.threads().get(0)),
+                "expected onStart on the thread that called execute(), but it ran on "
+                        + listener.threads().get(0));
         listener.awaitBody();
         expectEqual(Signal.START, listener.signals().get(0), "the first signal");
-        expectCount(1, listener.signals().stream().filter(Signal.START::equals).count(), "onStart calls for one exchange");
+        expectCount(
+                1, listener.signals().stream().filter(Signal.START::equals).count(), "onStart calls for one exchange");
     }
 
     @Test
@@ -74,8 +76,12 @@ public abstract class SignalsChapter {
     void executeWithNull_throwsAndSignalsNothing(Fixture fixture) {
         Transport transport = fixture.transport();
         RecordingListener listener = fixture.unlimited();
-        expectThrows(NullPointerException.class, () -> transport.execute(null, listener), "execute() with a null request");
-        expectThrows(NullPointerException.class, () -> transport.execute(get(URI.create("http://127.0.0.1:1/")), null), "execute() with a null listener");
+        expectThrows(
+                NullPointerException.class, () -> transport.execute(null, listener), "execute() with a null request");
+        expectThrows(
+                NullPointerException.class,
+                () -> transport.execute(get(URI.create("http://127.0.0.1:1/")), null),
+                "execute() with a null listener");
         expectNone(listener.signals(), "signals after execute() with a null request");
     }
 
@@ -89,7 +95,10 @@ public abstract class SignalsChapter {
             listeners.add(fixture.execute(limited, get(server.uri("/"))));
         }
         fixture.timeouts().await(() -> !server.requests().isEmpty(), "the server sees a request");
-        expect(listeners.stream().noneMatch(RecordingListener::isEnded), "expected all three exchanges to keep waiting for a response or a connection," + " but at least one ended");
+        expect(
+                listeners.stream().noneMatch(RecordingListener::isEnded),
+                "expected all three exchanges to keep waiting for a response or a connection,"
+                        + " but at least one ended");
     }
 
     @Test
@@ -101,7 +110,9 @@ public abstract class SignalsChapter {
             RecordingListener listener = fixture.unlimited();
             Thread.currentThread().interrupt();
             transport.execute(get(server.uri("/")), listener);
-            expect(Thread.interrupted(), "expected execute() to preserve the thread's interrupt flag, but the flag was cleared");
+            expect(
+                    Thread.interrupted(),
+                    "expected execute() to preserve the thread's interrupt flag, but the flag was cleared");
             listener.awaitBody("x");
         }
     }
@@ -146,7 +157,10 @@ public abstract class SignalsChapter {
         fixture.transport().execute(get(unknown), listener);
         listener.awaitFailure();
         Thread ofTheEnd = listener.threads().get(listener.threads().size() - 1);
-        expect(!Thread.currentThread().equals(ofTheEnd), "expected the DNS lookup to run in the background, but the unknown host was reported" + " on the thread that called execute()");
+        expect(
+                !Thread.currentThread().equals(ofTheEnd),
+                "expected the DNS lookup to run in the background, but the unknown host was reported"
+                        + " on the thread that called execute()");
     }
 
     @Test
@@ -156,7 +170,10 @@ public abstract class SignalsChapter {
         RecordingListener listener = fixture.get(server);
         listener.awaitEnd();
         fixture.timeouts().pause(Duration.ofMillis(100));
-        expectEqual(List.of(Signal.START, Signal.HEADERS, Signal.DATA, Signal.COMPLETE), listener.signals(), "the signals for a one-byte response");
+        expectEqual(
+                List.of(Signal.START, Signal.HEADERS, Signal.DATA, Signal.COMPLETE),
+                listener.signals(),
+                "the signals for a one-byte response");
     }
 
     @ParameterizedTest
@@ -213,7 +230,10 @@ public abstract class SignalsChapter {
             transport.close();
         });
         fixture.execute(transport, get(server.uri("/")), listener).awaitEnd();
-        expectEqual(signal, listener.signals().get(listener.signals().size() - 1), "the last signal, after the listener called the transport from its terminal callback,");
+        expectEqual(
+                signal,
+                listener.signals().get(listener.signals().size() - 1),
+                "the last signal, after the listener called the transport from its terminal callback,");
         next.awaitFailure(Kind.CLOSED);
     }
 

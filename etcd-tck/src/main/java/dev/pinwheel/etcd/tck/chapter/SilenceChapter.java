@@ -1,16 +1,13 @@
 package dev.pinwheel.etcd.tck.chapter;
 
-import static dev.pinwheel.etcd.tck.fixture.Expectations.expectCount;
 import static dev.pinwheel.etcd.tck.fixture.Expectations.expect;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expectCount;
 
 import dev.pinwheel.etcd.spi.Capability;
 import dev.pinwheel.etcd.tck.certification.RequiresCapability;
 import dev.pinwheel.etcd.tck.certification.SilentExchanges;
 import dev.pinwheel.etcd.tck.certification.SilentStream;
 import dev.pinwheel.etcd.tck.fixture.Fixture;
-import dev.pinwheel.etcd.tck.fixture.Plural;
 import dev.pinwheel.etcd.tck.fixture.RecordingListener;
 import dev.pinwheel.etcd.tck.rule.Certifies;
 import dev.pinwheel.etcd.tck.rule.Rule;
@@ -25,7 +22,10 @@ public abstract class SilenceChapter {
     void longSilence_endsNoExchange(Fixture fixture, SilentExchanges silentExchanges) throws Exception {
         for (RecordingListener listener : silentExchanges.awaitAnswers()) {
             fixture.check(listener);
-            expect(List.of("late", "ab").contains(listener.awaitBody()), "expected the body \"late\" or \"ab\" after the server's long silence, but got: " + listener.body());
+            expect(
+                    List.of("late", "ab").contains(listener.awaitBody()),
+                    "expected the body \"late\" or \"ab\" after the server's long silence, but got: "
+                            + listener.body());
         }
     }
 
@@ -36,7 +36,10 @@ public abstract class SilenceChapter {
         SilentStream stream = silentExchanges.awaitStream();
         fixture.check(stream.end()).awaitBody("late");
         long seconds = stream.age().toSeconds();
-        expect(stream.pingsWithStream() <= seconds / 10, "expected at most one PING every 10 s, but the transport sent " + stream.pingsWithStream() + " in " + seconds + " s");
+        expect(
+                stream.pingsWithStream() <= seconds / 10,
+                "expected at most one PING every 10 s, but the transport sent " + stream.pingsWithStream() + " in "
+                        + seconds + " s");
         expectCount(0, stream.pingsWhileIdle(), "PING frames that the transport sent on an idle connection");
     }
 }

@@ -3,7 +3,6 @@ package dev.pinwheel.etcd.tck.chapter;
 import static dev.pinwheel.etcd.tck.fixture.Expectations.expect;
 import static dev.pinwheel.etcd.tck.fixture.Requests.get;
 import static dev.pinwheel.etcd.tck.server.Scripts.ok;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
@@ -115,7 +114,11 @@ public abstract class TruncationChapter {
                 wrong.merge(end, exchange.getKey().toString(), (some, more) -> some + " " + more);
             }
         }
-        expect(wrong.isEmpty(), "expected kind CONNECTION_LOST when the server cuts a response short with " + (reset ? "RST" : "FIN") + ", but got (result=byte offsets of the cuts) " + wrong + ". Response framing: " + response + ", connection: " + type);
+        expect(
+                wrong.isEmpty(),
+                "expected kind CONNECTION_LOST when the server cuts a response short with " + (reset ? "RST" : "FIN")
+                        + ", but got (result=byte offsets of the cuts) " + wrong + ". Response framing: " + response
+                        + ", connection: " + type);
     }
 
     private static String endOf(RecordingListener listener) throws InterruptedException {

@@ -1,18 +1,16 @@
 package dev.pinwheel.etcd.tck.chapter;
 
 import static dev.pinwheel.etcd.tck.fixture.Expectations.expect;
-import static dev.pinwheel.etcd.tck.fixture.Expectations.expectEqual;
-import static dev.pinwheel.etcd.tck.fixture.Expectations.expectNotSent;
-import static dev.pinwheel.etcd.tck.fixture.Expectations.expectNone;
 import static dev.pinwheel.etcd.tck.fixture.Expectations.expectCount;
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expectEqual;
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expectNone;
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expectNotSent;
 import static dev.pinwheel.etcd.tck.fixture.Requests.get;
 import static dev.pinwheel.etcd.tck.fixture.Requests.put;
 import static dev.pinwheel.etcd.tck.fixture.Requests.request;
 import static dev.pinwheel.etcd.tck.server.Scripts.answering;
 import static dev.pinwheel.etcd.tck.server.Scripts.ok;
 import static dev.pinwheel.etcd.tck.server.Scripts.warmThen;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinwheel.etcd.spi.Headers;
 import dev.pinwheel.etcd.spi.Transport;
@@ -64,7 +62,10 @@ public abstract class WireChapter {
             fixture.execute(transport, request(method, server.uri("/"), method.equals("GET") ? null : "a=b"))
                     .awaitEnd();
         }
-        expectCount(3, server.requests().size(), "requests that the server received for three exchanges with status " + status);
+        expectCount(
+                3,
+                server.requests().size(),
+                "requests that the server received for three exchanges with status " + status);
     }
 
     @ParameterizedTest
@@ -88,9 +89,12 @@ public abstract class WireChapter {
         fixture.execute(transport, request(method, server.uri("/once"), method.startsWith("P") ? "value=1" : null))
                 .awaitFailure();
         fixture.timeouts().pause(Duration.ofMillis(20));
-        expectCount(1, server.requests().stream()
+        expectCount(
+                1,
+                server.requests().stream()
                         .filter(request -> request.target().equals("/once"))
-                        .count(), "times that the server received a request whose response was lost");
+                        .count(),
+                "times that the server received a request whose response was lost");
     }
 
     @Test
@@ -109,10 +113,13 @@ public abstract class WireChapter {
             RecordingListener second = fixture.execute(transport, put(server.uri("/second"), "value=1"));
             die.release(2);
             second.awaitEnd();
-            expect(server.requests().stream()
+            expect(
+                    server.requests().stream()
                                     .filter(request -> request.method().equals("PUT"))
                                     .count()
-                            <= 1, "expected a PUT on a dead pooled connection to be sent at most once," + " but the server received it again");
+                            <= 1,
+                    "expected a PUT on a dead pooled connection to be sent at most once,"
+                            + " but the server received it again");
             transport.close();
         }
     }
@@ -128,7 +135,10 @@ public abstract class WireChapter {
             })
     @Certifies(Rule.T6_2)
     void pathAndQuery_areSentVerbatim(String target, Fixture fixture) throws Exception {
-        expectEqual("GET " + target + " HTTP/1.1", sent("GET", target, Headers.none(), Optional.empty(), fixture).line(), "the request line");
+        expectEqual(
+                "GET " + target + " HTTP/1.1",
+                sent("GET", target, Headers.none(), Optional.empty(), fixture).line(),
+                "the request line");
     }
 
     /**
@@ -145,9 +155,15 @@ public abstract class WireChapter {
         if (server.requests().isEmpty()) {
             TransportException refusal = listener.awaitFailure(Kind.OTHER);
             expectNotSent(refusal, "for a URI that the transport refused to send");
-            expect(String.valueOf(refusal.getMessage()).contains(target), "expected the failure message to include the rejected path and query " + target + ", but got " + refusal);
+            expect(
+                    String.valueOf(refusal.getMessage()).contains(target),
+                    "expected the failure message to include the rejected path and query " + target + ", but got "
+                            + refusal);
         } else {
-            expectEqual(List.of("GET " + target + " HTTP/1.1"), server.requests().stream().map(ReceivedRequest::line).toList(), "the request line");
+            expectEqual(
+                    List.of("GET " + target + " HTTP/1.1"),
+                    server.requests().stream().map(ReceivedRequest::line).toList(),
+                    "the request line");
         }
     }
 
@@ -155,7 +171,10 @@ public abstract class WireChapter {
     @CsvSource({"'', /", "?q=1, /?q=1"})
     @Certifies(Rule.T6_2)
     void emptyPath_isSentAsSlash(String given, String wanted, Fixture fixture) throws Exception {
-        expectEqual(wanted, sent("GET", given, Headers.none(), Optional.empty(), fixture).target(), "the request target for a URI with an empty path");
+        expectEqual(
+                wanted,
+                sent("GET", given, Headers.none(), Optional.empty(), fixture).target(),
+                "the request target for a URI with an empty path");
     }
 
     @ParameterizedTest
@@ -185,15 +204,18 @@ public abstract class WireChapter {
         Optional<String> body = emptyBody ? Optional.of("") : Optional.empty();
         ReceivedRequest sent = sent(method, "/k", Headers.none(), body, fixture);
         expectEqual(method, sent.method(), "the request method that the server received");
-        expectEqual(List.of("0"), sent.headers().all("Content-Length"), "the Content-Length header of an empty " + method);
+        expectEqual(
+                List.of("0"), sent.headers().all("Content-Length"), "the Content-Length header of an empty " + method);
     }
 
     @Test
     @Certifies(Rule.T6_2)
     void largeBody_isSentWhole(Fixture fixture) throws Exception {
         String body = "0123456789".repeat(300_000);
-        expect(body.equals(sent("PUT", "/k", Headers.none(), Optional.of(body), fixture)
-                        .body()), "expected a 3 MB request body to arrive intact, but the server received different bytes");
+        expect(
+                body.equals(sent("PUT", "/k", Headers.none(), Optional.of(body), fixture)
+                        .body()),
+                "expected a 3 MB request body to arrive intact, but the server received different bytes");
     }
 
     @Test
@@ -203,9 +225,15 @@ public abstract class WireChapter {
                 "User-Agent", "me", "Accept-Encoding", "identity", "X-A", "1", "X-A", "2", "Content-Type", "text/x");
         ReceivedRequest sent = sent("PUT", "/", given, Optional.of("a"), fixture);
         expectEqual(List.of("me"), sent.headers().all("User-Agent"), "the User-Agent header that the server received");
-        expectEqual(List.of("identity"), sent.headers().all("Accept-Encoding"), "the Accept-Encoding header that the server received");
+        expectEqual(
+                List.of("identity"),
+                sent.headers().all("Accept-Encoding"),
+                "the Accept-Encoding header that the server received");
         expectEqual(List.of("1", "2"), sent.headers().all("X-A"), "the values of the repeated request header X-A");
-        expectEqual(List.of("text/x"), sent.headers().all("Content-Type"), "the Content-Type header that the server received");
+        expectEqual(
+                List.of("text/x"),
+                sent.headers().all("Content-Type"),
+                "the Content-Type header that the server received");
     }
 
     @ParameterizedTest

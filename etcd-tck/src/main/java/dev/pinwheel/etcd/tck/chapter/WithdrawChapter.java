@@ -1,8 +1,6 @@
 package dev.pinwheel.etcd.tck.chapter;
 
 import static dev.pinwheel.etcd.tck.fixture.Expectations.expect;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinwheel.etcd.spi.Headers;
 import dev.pinwheel.etcd.spi.HttpRequest;
@@ -67,7 +65,10 @@ public abstract class WithdrawChapter {
                 fixture.timeouts().pause(round % 3 == 0 ? Duration.ZERO : TIME_TO_SEND);
                 subject.cancel();
                 TransportException failure = subject.awaitFailure();
-                expect(failure.provesUnprocessed(), "expected provesUnprocessed() to be true after withdraw() returned true, but it was false: " + failure);
+                expect(
+                        failure.provesUnprocessed(),
+                        "expected provesUnprocessed() to be true after withdraw() returned true, but it was false: "
+                                + failure);
                 delay = Math.min(delay * 3 / 2, MAX_DELAY_NANOS);
             } else {
                 subject.awaitBody("x");
@@ -78,7 +79,10 @@ public abstract class WithdrawChapter {
             }
         }
         mode.execute(fixture, transport, put(server, "/last")).awaitBody("x");
-        List<String> sent = withdrawn.stream().filter(arrived::contains).toList(); expect(sent.isEmpty(), "expected no request to be sent if withdraw() returned true, but the server received " + sent);
+        List<String> sent = withdrawn.stream().filter(arrived::contains).toList();
+        expect(
+                sent.isEmpty(),
+                "expected no request to be sent if withdraw() returned true, but the server received " + sent);
     }
 
     /** Records each request as soon as its headers arrive. */

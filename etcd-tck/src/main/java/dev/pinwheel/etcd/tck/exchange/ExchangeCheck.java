@@ -16,7 +16,10 @@ import java.util.concurrent.ExecutionException;
 import net.jqwik.api.Arbitrary;
 import org.opentest4j.TestAbortedException;
 
-/** Runs random exchanges on a transport. Every byte must arrive once, unchanged and in order, and the transport must keep its full capacity. */
+/**
+ * Runs random exchanges on a transport. Every byte must arrive once, unchanged and in order, and the transport must
+ * keep its full capacity.
+ */
 public final class ExchangeCheck {
     /** The rules that all exchanges test or rely on. */
     public static final Set<Rule> RULES = Set.of(

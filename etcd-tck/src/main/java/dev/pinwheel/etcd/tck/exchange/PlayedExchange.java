@@ -69,7 +69,10 @@ record PlayedExchange(int number, URI uri, ExchangeScript script, ClientSide cli
 
     private Optional<Violation> wrongRequest() {
         if (server.requests() > 1) {
-            return broken(Rule.T6_1, "expected the request to be sent at most once, but the server received it " + server.requests() + " times");
+            return broken(
+                    Rule.T6_1,
+                    "expected the request to be sent at most once, but the server received it " + server.requests()
+                            + " times");
         }
         Optional<String> wrongHost = server.host().filter(host -> !host.equals(uri.getRawAuthority()));
         // A transport that skips T6.3 gets only the IPv4 address, so only the other forms test that rule.
@@ -83,7 +86,9 @@ record PlayedExchange(int number, URI uri, ExchangeScript script, ClientSide cli
         }
         if (server.body().isPresent() && isComplete() && body.length() < client.sentBytes()) {
             return broken(
-                    rule, "expected the whole request body, but the server received only " + body.length() + " of " + client.sentBytes() + " bytes");
+                    rule,
+                    "expected the whole request body, but the server received only " + body.length() + " of "
+                            + client.sentBytes() + " bytes");
         }
         return Optional.empty();
     }
@@ -91,7 +96,9 @@ record PlayedExchange(int number, URI uri, ExchangeScript script, ClientSide cli
     private Optional<Violation> wrongResponse() {
         return Content.ofResponse(number).startsWith(client.listener().body(), script.length())
                 ? Optional.empty()
-                : broken(Rule.T3_7, "expected the response body to arrive intact, but its bytes were changed or reordered");
+                : broken(
+                        Rule.T3_7,
+                        "expected the response body to arrive intact, but its bytes were changed or reordered");
     }
 
     /** Names the rule of the phase in which the exchange hangs. */
@@ -101,29 +108,39 @@ record PlayedExchange(int number, URI uri, ExchangeScript script, ClientSide cli
             return new Violation(Rule.T2_4, "expected a terminal signal after close(), but none arrived");
         }
         if (script.isRefused()) {
-            return new Violation(Rule.T2_4, "expected onFailure after the connection was refused, but it was never called");
+            return new Violation(
+                    Rule.T2_4, "expected onFailure after the connection was refused, but it was never called");
         }
         if (server.requests() == 0) {
-            return new Violation(Rule.T7_1, "expected the request to be sent because no limit was reached, but the server never received it");
+            return new Violation(
+                    Rule.T7_1,
+                    "expected the request to be sent because no limit was reached, but the server never received it");
         }
         if (server.awaitsBody() && !script.hasOpenBody()) {
-            return new Violation(Rule.T6_7, "expected the whole request body, but the server is still waiting for part of it");
+            return new Violation(
+                    Rule.T6_7, "expected the whole request body, but the server is still waiting for part of it");
         }
         if (!listener.signals().contains(Signal.HEADERS)) {
-            return new Violation(Rule.T3_1, "expected onHeaders after the server sent the headers, but it was never called");
+            return new Violation(
+                    Rule.T3_1, "expected onHeaders after the server sent the headers, but it was never called");
         }
         if (server.awaitsBody()) {
-            return new Violation(Rule.T8_3, "expected everything passed to send() to arrive, but the server is still waiting for part of it");
+            return new Violation(
+                    Rule.T8_3,
+                    "expected everything passed to send() to arrive, but the server is still waiting for part of it");
         }
         if (listener.bodyLength() < script.length()) {
             return new Violation(
                     Rule.T3_9,
-                    "expected the whole response body, but delivery stalled after " + listener.bodyLength() + " of " + script.length() + " bytes");
+                    "expected the whole response body, but delivery stalled after " + listener.bodyLength() + " of "
+                            + script.length() + " bytes");
         }
         return new Violation(Rule.T2_4, "expected a terminal signal after the last response byte, but none arrived");
     }
 
-    /** A body that ends with the connection may complete even after RST, because some stacks cannot tell it from FIN. */
+    /**
+     * A body that ends with the connection may complete even after RST, because some stacks cannot tell it from FIN.
+     */
     private boolean mayComplete() {
         if (script.isRefused()) {
             return false;
@@ -134,11 +151,15 @@ record PlayedExchange(int number, URI uri, ExchangeScript script, ClientSide cli
 
     private Optional<Violation> wrongCompletion() {
         if (!mayComplete()) {
-            return broken(Rule.T3_11, "expected onFailure because the server sent no complete response, but got onComplete");
+            return broken(
+                    Rule.T3_11, "expected onFailure because the server sent no complete response, but got onComplete");
         }
         int length = client.listener().bodyLength();
         if (length != script.length() && !script.endsWith(End.TRUNCATED_BY_RST)) {
-            return broken(Rule.T3_11, "expected the whole response body, but got onComplete after " + length + " of " + script.length() + " bytes");
+            return broken(
+                    Rule.T3_11,
+                    "expected the whole response body, but got onComplete after " + length + " of " + script.length()
+                            + " bytes");
         }
         return Optional.empty();
     }
@@ -166,7 +187,8 @@ record PlayedExchange(int number, URI uri, ExchangeScript script, ClientSide cli
         String phase = server.requests() == 0 ? "before" : "after";
         return broken(
                 ruleOf(failure.kind(), expected),
-                "expected " + allowed + ", but the exchange failed " + phase + " the server received the request: " + failure);
+                "expected " + allowed + ", but the exchange failed " + phase + " the server received the request: "
+                        + failure);
     }
 
     /** Chooses the rule from the failure's kind and phase. Ignores a cancellation that came after the failure. */

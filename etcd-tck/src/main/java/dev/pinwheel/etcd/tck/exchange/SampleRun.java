@@ -152,13 +152,16 @@ final class SampleRun {
                 task.get(MAX_LONG_TIMEOUTS * fixture.timeouts().longTimeout().toNanos(), TimeUnit.NANOSECONDS);
             }
         } catch (TimeoutException hung) {
-            throw broken(Rule.T4_1, "expected cancel(), request(), send() and close() to return, but one of them blocked");
+            throw broken(
+                    Rule.T4_1, "expected cancel(), request(), send() and close() to return, but one of them blocked");
         } finally {
             running.forEach(task -> task.cancel(true));
         }
     }
 
-    /** Checks failed exchanges first, and then those that reached the server. The rest may just be queued behind them. */
+    /**
+     * Checks failed exchanges first, and then those that reached the server. The rest may just be queued behind them.
+     */
     private void check(List<PlayedExchange> exchanges, boolean isClosed, String when) throws InterruptedException {
         List<PlayedExchange> ordered = new ArrayList<>(exchanges);
         ordered.sort(Comparator.comparing((PlayedExchange exchange) -> !exchange.hasFailedUnexpectedly(isClosed))

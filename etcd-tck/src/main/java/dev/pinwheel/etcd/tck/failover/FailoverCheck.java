@@ -107,7 +107,8 @@ public record FailoverCheck(TransportFactory factory, Timeouts timeouts, boolean
             try {
                 results.add(task.get(timeouts.longTimeout().toNanos(), TimeUnit.NANOSECONDS));
             } catch (TimeoutException hung) {
-                throw new AssertionError("F12: expected every call to finish, but this one hung: " + calls.get(results.size()), hung);
+                throw new AssertionError(
+                        "F12: expected every call to finish, but this one hung: " + calls.get(results.size()), hung);
             } catch (ExecutionException impossible) {
                 throw new IllegalStateException(impossible);
             }
@@ -124,7 +125,8 @@ public record FailoverCheck(TransportFactory factory, Timeouts timeouts, boolean
         List<String> open = resources.find(endpoints);
         while (!open.isEmpty()) {
             if (System.nanoTime() - started > timeout.toNanos()) {
-                throw new AssertionError("expected closing the client to release all threads and sockets, but these remain: " + open);
+                throw new AssertionError(
+                        "expected closing the client to release all threads and sockets, but these remain: " + open);
             }
             timeouts.pause(Duration.ofMillis(5));
             open = resources.find(endpoints);

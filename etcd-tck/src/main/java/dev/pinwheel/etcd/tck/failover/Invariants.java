@@ -28,7 +28,10 @@ final class Invariants {
                 !result.hasOutcome(Outcome.NOT_APPLIED) || applied == 0,
                 "F8: expected a write reported as NOT_APPLIED to have no effect, but it was applied",
                 result);
-        check(applied <= 1, "F6: expected a write to be applied at most once, but it was applied " + applied + " times", result);
+        check(
+                applied <= 1,
+                "F6: expected a write to be applied at most once, but it was applied " + applied + " times",
+                result);
     }
 
     static void check(boolean holds, String violation, Object subject) {

@@ -36,7 +36,11 @@ final class V2Workload implements Workload {
     private final EtcdV2Client client;
     private boolean anyTimeout;
 
-    /** Creates the keys that the calls need. The seed determines the order of the client's endpoints, and whether it sends probes. The pin, which is the endpoint that the next call starts at, is checked only without probes, because a probe can move it at any time. */
+    /**
+     * Creates the keys that the calls need. The seed determines the order of the client's endpoints, and whether it
+     * sends probes. The pin, which is the endpoint that the next call starts at, is checked only without probes,
+     * because a probe can move it at any time.
+     */
     V2Workload(
             EmbeddedEtcd cluster,
             TransportFactory factory,
@@ -83,7 +87,10 @@ final class V2Workload implements Workload {
         }
         for (CallResult result : results) {
             anyTimeout |= result.duration().compareTo(RESPONSE_TIMEOUT) >= 0;
-            check(result.duration().compareTo(callTimeout) <= 0, "F12: expected the call to finish by its deadline, but it took longer", result);
+            check(
+                    result.duration().compareTo(callTimeout) <= 0,
+                    "F12: expected the call to finish by its deadline, but it took longer",
+                    result);
         }
         if (!hasProbes && results.size() == 1) { // After concurrent calls, any of them may have moved the pin last.
             checkPin(results.get(0), client.endpoints());
@@ -96,14 +103,18 @@ final class V2Workload implements Workload {
             Optional<URI> answered = answeredBy(result.call());
             check(
                     answered.isEmpty() || answered.get().equals(pin),
-                    "F7: expected the next call to start at the endpoint that responded, " + answered + ", but the endpoint order is " + endpoints,
+                    "F7: expected the next call to start at the endpoint that responded, " + answered
+                            + ", but the endpoint order is " + endpoints,
                     result);
         } else if (result.call().operation().isWrite()
                 && result.hasOutcome(Outcome.UNKNOWN)
                 && result.failure().get() instanceof ClusterException stopped
                 && !anyTimeout) { // After a timeout, all other endpoints may be suspect (F14).
             URI failed = stopped.failures().get(stopped.failures().size() - 1).endpoint();
-            check(!failed.equals(pin), "F5: expected the next call to avoid the failed endpoint, but it is still first in " + endpoints, result);
+            check(
+                    !failed.equals(pin),
+                    "F5: expected the next call to avoid the failed endpoint, but it is still first in " + endpoints,
+                    result);
         }
     }
 
@@ -126,7 +137,10 @@ final class V2Workload implements Workload {
                 Invariants.checkOutcome(
                         result, cluster.journal().applied(requests).size());
                 int received = cluster.journal().entries(requests).size();
-                check(received <= 1, "F6: expected a write to be sent at most once, but it was received " + received + " times", result);
+                check(
+                        received <= 1,
+                        "F6: expected a write to be sent at most once, but it was received " + received + " times",
+                        result);
             }
         }
     }

@@ -100,8 +100,16 @@ final class V3Workload implements Workload {
             case GET -> readLatestKey(call);
             case SET -> acknowledge(call, kv.put(put));
             case SET_EXACTLY_ONCE -> acknowledge(call, kv.exactlyOnce().put(put));
-            case CREATE -> check(kv.putIfAbsent(put), "expected putIfAbsent to return true for a key that no other call wrote, but it returned false", call);
-            case DELETE -> check(kv.delete(call.ownKey()), "expected delete to return true for a key that no other call deleted, but it returned false", call);
+            case CREATE ->
+                check(
+                        kv.putIfAbsent(put),
+                        "expected putIfAbsent to return true for a key that no other call wrote, but it returned false",
+                        call);
+            case DELETE ->
+                check(
+                        kv.delete(call.ownKey()),
+                        "expected delete to return true for a key that no other call deleted, but it returned false",
+                        call);
             case WATCH -> watch();
             case SET_WITH_LEASE -> {
                 Lease lease = client.leases().grant(TTL);
@@ -122,7 +130,10 @@ final class V3Workload implements Workload {
     private void readLatestKey(Call call) {
         String key = latestKey;
         Optional<Long> read = client.kv().get(key).map(KeyValue::modRevision);
-        check(read.equals(Optional.ofNullable(acknowledged.get(key))), "expected a read to see the last successful put, but it did not for the key " + key, call);
+        check(
+                read.equals(Optional.ofNullable(acknowledged.get(key))),
+                "expected a read to see the last successful put, but it did not for the key " + key,
+                call);
     }
 
     private void watch() {
@@ -146,7 +157,10 @@ final class V3Workload implements Workload {
         }
         for (Watcher watcher : watchers) {
             Map<String, KeyValue> watched = replay(watcher, end);
-            check(watched.equals(stored), "expected a watch to deliver every change, but its events do not add up to the stored data", "keys according to the watch: " + watched.keySet() + ", stored keys: " + stored.keySet());
+            check(
+                    watched.equals(stored),
+                    "expected a watch to deliver every change, but its events do not add up to the stored data",
+                    "keys according to the watch: " + watched.keySet() + ", stored keys: " + stored.keySet());
         }
     }
 
@@ -159,7 +173,10 @@ final class V3Workload implements Workload {
         } else if (call.operation() == Operation.RENEW) {
             boolean isRefused =
                     result.failure().filter(RefusedException.class::isInstance).isPresent();
-            check(stored.isPresent() && !isRefused, "expected the lease to last for the whole test, but it ended early", result);
+            check(
+                    stored.isPresent() && !isRefused,
+                    "expected the lease to last for the whole test, but it ended early",
+                    result);
         }
         Long revision = acknowledged.get(call.ownKey());
         check(
@@ -168,8 +185,14 @@ final class V3Workload implements Workload {
                 result);
         Lease lease = keptLeases.get(call);
         if (lease != null) {
-            check(lease.isAlive(), "expected the client to keep the lease alive, but it reported the lease as lost", result);
-            check(stored.stream().allMatch(key -> key.leaseId() == lease.id()), "expected the key to have the lease that it was written with, but it has another", result);
+            check(
+                    lease.isAlive(),
+                    "expected the client to keep the lease alive, but it reported the lease as lost",
+                    result);
+            check(
+                    stored.stream().allMatch(key -> key.leaseId() == lease.id()),
+                    "expected the key to have the lease that it was written with, but it has another",
+                    result);
         }
     }
 
@@ -179,7 +202,8 @@ final class V3Workload implements Workload {
         long revision = start.header().revision();
         while (revision < end) {
             WatchEvent event = watcher.next(timeouts.longTimeout())
-                    .orElseThrow(() -> new AssertionError("expected a watch to deliver every change, but it stalled before revision " + end));
+                    .orElseThrow(() -> new AssertionError(
+                            "expected a watch to deliver every change, but it stalled before revision " + end));
             long previous = revision;
             if (event instanceof WatchEvent.Put put) {
                 keys.put(put.entry().key(), put.entry());
@@ -188,7 +212,10 @@ final class V3Workload implements Workload {
                 keys.remove(delete.keyBytes().utf8());
                 revision = delete.revision();
             }
-            check(revision > previous, "expected a watch to deliver increasing revisions, but it repeated or reordered an event", event);
+            check(
+                    revision > previous,
+                    "expected a watch to deliver increasing revisions, but it repeated or reordered an event",
+                    event);
         }
         return keys;
     }
@@ -207,7 +234,9 @@ final class V3Workload implements Workload {
                 return call.get();
             } catch (EtcdException failure) {
                 if (System.nanoTime() - started > timeouts.longTimeout().toNanos()) {
-                    throw new AssertionError("expected the client to recover after the faults ended, but its calls kept failing", failure);
+                    throw new AssertionError(
+                            "expected the client to recover after the faults ended, but its calls kept failing",
+                            failure);
                 }
                 timeouts.pause(Duration.ofMillis(20));
             }

@@ -25,9 +25,11 @@ final class Invariants {
         Optional<Violation> found = call.listener().violations().stream() // These include a second terminal signal.
                 .findFirst()
                 .or(() -> require(
-                        call.expected() != Ending.WITHDRAWN || !call.served().hasArrived(),
+                        call.expected() != ExpectedEnd.WITHDRAWN
+                                || !call.served().hasArrived(),
                         Rule.T4_7,
-                        "expected the request never to be sent because withdraw() returned true," + " but the server received it"))
+                        "expected the request never to be sent because withdraw() returned true,"
+                                + " but the server received it"))
                 .or(() -> checkAtMostOnce(call))
                 .or(() -> checkEnding(call, isolationRule))
                 .or(() -> checkBodies(call));
@@ -38,11 +40,16 @@ final class Invariants {
         int arrivals = call.served().arrivals();
         Optional<TransportException> unprocessed =
                 call.listener().failure().filter(TransportException::provesUnprocessed);
-        return require(arrivals <= 1, Rule.T6_1, "expected the request to be sent at most once, but the server received it " + arrivals + " times")
+        return require(
+                        arrivals <= 1,
+                        Rule.T6_1,
+                        "expected the request to be sent at most once, but the server received it " + arrivals
+                                + " times")
                 .or(() -> unprocessed.flatMap(failure -> require(
                         !call.served().isFullyReceived(),
                         Rule.T5_3,
-                        "expected provesUnprocessed() to be false because the server received the whole request," + " but it was true: " + failure)));
+                        "expected provesUnprocessed() to be false because the server received the whole request,"
+                                + " but it was true: " + failure)));
     }
 
     private static Optional<Violation> checkEnding(Call call, Rule isolationRule) {
@@ -78,7 +85,11 @@ final class Invariants {
     private static Optional<Violation> compare(byte[] sent, byte[] received, boolean isWhole, Rule rule, String name) {
         int mismatch = Arrays.mismatch(sent, received);
         boolean isIntact = mismatch < 0 || (!isWhole && mismatch == received.length);
-        return require(isIntact, rule, "expected the " + name + " body to arrive intact, but it differs at byte " + mismatch + " of " + sent.length);
+        return require(
+                isIntact,
+                rule,
+                "expected the " + name + " body to arrive intact, but it differs at byte " + mismatch + " of "
+                        + sent.length);
     }
 
     /** Wrong headers mean that the stack has skipped another stream's header block, or mixed up two responses. */
@@ -88,7 +99,9 @@ final class Invariants {
                 .allMatch(field -> received.all(field.name()).equals(List.of(field.value())));
         // A call that the client has aborted may still see the server's late headers.
         return require(
-                isIntact || call.expected() != Ending.COMPLETED, isolationRule, "expected the response headers " + call.served().responseHeaders() + ", but got " + received);
+                isIntact || call.expected() != ExpectedEnd.COMPLETED,
+                isolationRule,
+                "expected the response headers " + call.served().responseHeaders() + ", but got " + received);
     }
 
     private static Optional<Violation> require(boolean condition, Rule rule, String seen) {

@@ -2,7 +2,6 @@ package dev.pinwheel.etcd.tck.neighbour;
 
 import static dev.pinwheel.etcd.tck.fixture.Expectations.expect;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.Transport;
@@ -37,7 +36,7 @@ final class Bystander {
 
     /** Sends a part on the stream, and does not wait for its echo. */
     void sendPart() {
-        String part = Noise.of(1 + parts++ % MAX_PART);
+        String part = RandomBodies.of(1 + parts++ % MAX_PART);
         sent.append(part);
         stream.exchange().send(part.getBytes(ISO_8859_1), false);
     }
@@ -49,13 +48,21 @@ final class Bystander {
         EchoCall call = EchoCall.of(server, size, size);
         RecordingListener listener =
                 Caller.start(call.request(), Long.MAX_VALUE, transport, fixture).listener();
-        expect(listener.awaitBody().equals(call.response()), "expected a response to arrive intact while other callers cancel their exchanges," + " but its bytes differ");
-        stream.awaitUntil(() -> stream.bodyLength() >= sent.length(), "an open stream receives its echo while other callers cancel their exchanges");
+        expect(
+                listener.awaitBody().equals(call.response()),
+                "expected a response to arrive intact while other callers cancel their exchanges,"
+                        + " but its bytes differ");
+        stream.awaitUntil(
+                () -> stream.bodyLength() >= sent.length(),
+                "an open stream receives its echo while other callers cancel their exchanges");
     }
 
     /** Ends the stream, and checks all its bytes. */
     void finish() throws InterruptedException {
         stream.exchange().send(new byte[0], true);
-        expect(stream.awaitBody().contentEquals(sent), "expected a stream's response to arrive intact while other callers cancel their" + " exchanges, but its bytes differ");
+        expect(
+                stream.awaitBody().contentEquals(sent),
+                "expected a stream's response to arrive intact while other callers cancel their"
+                        + " exchanges, but its bytes differ");
     }
 }

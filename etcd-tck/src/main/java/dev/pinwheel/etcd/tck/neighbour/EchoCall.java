@@ -10,8 +10,9 @@ record EchoCall(HttpRequest request, String response) {
     static final Headers HEADERS = Headers.of("content-type", "application/grpc", "te", "trailers");
 
     static EchoCall of(RawServer server, int requestBytes, int addedBytes) {
-        String body = Noise.of(requestBytes);
+        String body = RandomBodies.of(requestBytes);
         return new EchoCall(
-                Requests.request("POST", server.uri("/" + addedBytes), HEADERS, body), body + Noise.of(addedBytes));
+                Requests.request("POST", server.uri("/" + addedBytes), HEADERS, body),
+                body + RandomBodies.of(addedBytes));
     }
 }

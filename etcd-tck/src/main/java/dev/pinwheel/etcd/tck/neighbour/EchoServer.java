@@ -20,7 +20,7 @@ import java.util.List;
 
 /**
  * An HTTP/2 server that sends the body of each request back. On the path {@link #STREAM} it does so part by part. On a
- * path such as "/500" it waits for the whole request, and adds that many bytes of {@link Noise}.
+ * path such as "/500" it waits for the whole request, and adds that many bytes of {@link RandomBodies}.
  */
 final class EchoServer implements AutoCloseable {
     static final String STREAM = "/stream";
@@ -65,7 +65,7 @@ final class EchoServer implements AutoCloseable {
         @Override
         public void endInput() {
             if (!path.equals(STREAM)) {
-                unsent.add(Noise.of(Integer.parseInt(path.substring(1))).getBytes(ISO_8859_1));
+                unsent.add(RandomBodies.of(Integer.parseInt(path.substring(1))).getBytes(ISO_8859_1));
             }
             send();
             stream.end(HpackEncoder.encode(List.of(new Header("grpc-status", "0"))));

@@ -1,13 +1,12 @@
 package dev.pinwheel.etcd.tck.neighbour;
 
 import static dev.pinwheel.etcd.tck.fixture.Expectations.expect;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinwheel.etcd.spi.Http2;
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.tck.fixture.DaemonThread;
 import dev.pinwheel.etcd.tck.fixture.Fixture;
-import dev.pinwheel.etcd.tck.neighbour.Neighbour.Habit;
+import dev.pinwheel.etcd.tck.neighbour.Neighbour.AbandonMode;
 import dev.pinwheel.etcd.tck.rule.BrokenRuleError;
 import dev.pinwheel.etcd.tck.rule.Rule;
 import dev.pinwheel.etcd.tck.server.PausingLink;
@@ -23,7 +22,9 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Has neighbours abandon their exchanges while a bystander uses the same transport. Finally, delays part of a large response, so that it arrives long after its exchange was cancelled.
+/**
+ * Has neighbours abandon their exchanges while a bystander uses the same transport. Finally, delays part of a large
+ * response, so that it arrives long after its exchange was cancelled.
  *
  * <p>Only a hang reaches a timeout here, and the transport may use as many connections as it likes.
  */
@@ -32,7 +33,8 @@ public final class NeighbourCheck {
     public static final Set<Rule> RULES =
             Set.of(Rule.T2_4, Rule.T3_7, Rule.T4_4, Rule.T8_3, Rule.T8_4, Rule.T8_6, Rule.T8_9);
 
-    private static final String HINT = "can an interrupt stop a write in the middle of a frame?" + " Does a late frame for a cancelled stream close the connection?";
+    private static final String HINT = "can an interrupt stop a write in the middle of a frame?"
+            + " Does a late frame for a cancelled stream close the connection?";
 
     private static final int MOMENTS = 25;
     private static final int LARGE = 1_000_000;
@@ -87,7 +89,7 @@ public final class NeighbourCheck {
         Bystander bystander = new Bystander(server, transport, fixture);
         bystander.work();
         workBeside(neighbours, bystander);
-        giveUpDuringPause(neighbours.get(0).habit(), bystander);
+        giveUpDuringPause(neighbours.get(0).abandonMode(), bystander);
         bystander.work();
         bystander.finish();
     }
@@ -119,20 +121,23 @@ public final class NeighbourCheck {
     private void play(Neighbour neighbour) throws InterruptedException {
         EchoCall call = EchoCall.of(server, neighbour.requestBytes(), neighbour.responseBytes());
         for (int moment = 0; moment < MOMENTS; moment++) {
-            Caller caller = start(call, neighbour.habit());
+            Caller caller = start(call, neighbour.abandonMode());
             // Up to 6 ms, but mostly much less, because a small exchange on loopback is that quick.
             fixture.timeouts().pause(Duration.ofNanos(10_000L * moment * moment));
-            giveUp(caller, neighbour.habit());
+            giveUp(caller, neighbour.abandonMode());
             caller.listener().awaitEnd();
-            expect(call.response().startsWith(caller.listener().body()), "expected a cancelled exchange to deliver a prefix of its response," + " but it delivered different bytes");
+            expect(
+                    call.response().startsWith(caller.listener().body()),
+                    "expected a cancelled exchange to deliver a prefix of its response,"
+                            + " but it delivered different bytes");
         }
     }
 
-    private void giveUpDuringPause(Habit habit, Bystander bystander) throws InterruptedException {
+    private void giveUpDuringPause(AbandonMode abandonMode, Bystander bystander) throws InterruptedException {
         link.pauseAfter(LARGE / 10);
-        Caller caller = start(EchoCall.of(server, 0, LARGE), habit);
+        Caller caller = start(EchoCall.of(server, 0, LARGE), abandonMode);
         caller.listener().awaitUntil(link::hasPaused, "the server sends a large response");
-        giveUp(caller, habit);
+        giveUp(caller, abandonMode);
         for (int i = 0; i < PARTS_IN_PAUSE; i++) {
             fixture.timeouts().pause(PAUSE.dividedBy(PARTS_IN_PAUSE));
             bystander.sendPart();
@@ -141,12 +146,13 @@ public final class NeighbourCheck {
         caller.listener().awaitEnd();
     }
 
-    private Caller start(EchoCall call, Habit habit) throws InterruptedException {
-        return Caller.start(call.request(), habit == Habit.STOPS_READING ? 1 : Long.MAX_VALUE, transport, fixture);
+    private Caller start(EchoCall call, AbandonMode abandonMode) throws InterruptedException {
+        return Caller.start(
+                call.request(), abandonMode == AbandonMode.STOPS_READING ? 1 : Long.MAX_VALUE, transport, fixture);
     }
 
-    private void giveUp(Caller caller, Habit habit) throws InterruptedException {
-        switch (habit) {
+    private void giveUp(Caller caller, AbandonMode abandonMode) throws InterruptedException {
+        switch (abandonMode) {
             case CANCELS -> caller.listener().cancel();
             case IS_INTERRUPTED -> caller.thread().interrupt();
             case STOPS_READING -> {

@@ -12,7 +12,7 @@ public final class RandomNeighbours implements ArbitrarySupplier<List<Neighbour>
     @Override
     public Arbitrary<List<Neighbour>> get() {
         Arbitrary<Integer> sizes = Arbitraries.of(0, 1, 900, 8_193, 16_385, 20_000, 65_536, 200_000, 1_000_000);
-        return Combinators.combine(Arbitraries.of(Neighbour.Habit.class), sizes, sizes)
+        return Combinators.combine(Arbitraries.of(Neighbour.AbandonMode.class), sizes, sizes)
                 .as(Neighbour::new)
                 .list()
                 .ofMinSize(6)

@@ -30,7 +30,8 @@ public enum Rule {
             REQUIRED,
             "verifyHostname is enforced with any trust manager, and a common name is no substitute for"
                     + " a subject alternative name",
-            "does the stack rely on the trust manager to verify the hostname?" + " Verify it after the handshake, for example with CertificateNames"),
+            "does the stack rely on the trust manager to verify the hostname?"
+                    + " Verify it after the handshake, for example with CertificateNames"),
     T1_6(
             REQUIRED,
             "authorization headers and message bodies never appear in the stack's logs",
@@ -76,11 +77,13 @@ public enum Rule {
     T2_7(
             REQUIRED,
             "if a listener throws, its exchange fails with kind LISTENER and nothing else is affected",
-            "catch Throwable around each listener call, then abort the stack's exchange and" + " release or close its connection"),
+            "catch Throwable around each listener call, then abort the stack's exchange and"
+                    + " release or close its connection"),
     T2_8(
             REQUIRED,
             "executeOnCaller signals on the calling thread, and ends within 1 s of a cancellation or an interrupt",
-            "do cancel() and Thread.interrupt() wake a caller that is blocked reading or" + " waiting for a connection?"),
+            "do cancel() and Thread.interrupt() wake a caller that is blocked reading or"
+                    + " waiting for a connection?"),
     T2_9(
             OPTIONAL,
             "the transport keeps no reference to the listener after the exchange has ended",
@@ -101,7 +104,8 @@ public enum Rule {
     T3_4(
             REQUIRED,
             "onData is never signalled without demand, not even for the last chunk",
-            "add up the demand from request() without overflowing, and subtract one before" + " every onData, including the last"),
+            "add up the demand from request() without overflowing, and subtract one before"
+                    + " every onData, including the last"),
     T3_5(
             REQUIRED,
             "calling request with zero or a negative number fails the exchange with kind LISTENER",
@@ -113,7 +117,8 @@ public enum Rule {
     T3_7(
             REQUIRED,
             "the body is delivered exactly as sent, without decompression or other content decoding",
-            "disable content decoding, keep trailers and chunk extensions out of the body," + " and deliver buffered bytes in order"),
+            "disable content decoding, keep trailers and chunk extensions out of the body,"
+                    + " and deliver buffered bytes in order"),
     T3_8(
             REQUIRED,
             "without demand, the transport buffers at most 128 KiB beyond the kernel's buffers and the HTTP/2 windows",
@@ -121,7 +126,8 @@ public enum Rule {
     T3_9(
             REQUIRED,
             "if there is demand, bytes are delivered as soon as they arrive",
-            "does a read wait for a full buffer instead of delivering what has arrived?" + " Does a paused stream resume, and send WINDOW_UPDATE again?"),
+            "does a read wait for a full buffer instead of delivering what has arrived?"
+                    + " Does a paused stream resume, and send WINDOW_UPDATE again?"),
     T3_10(
             REQUIRED,
             "after the last chunk, the end of the response is signalled without additional demand",
@@ -138,7 +144,8 @@ public enum Rule {
     T4_1(
             REQUIRED,
             "cancel is thread-safe and idempotent, and does not block",
-            "does cancel() wait for a callback? Does it close a pooled connection if the" + " exchange has already ended?"),
+            "does cancel() wait for a callback? Does it close a pooled connection if the"
+                    + " exchange has already ended?"),
     T4_2(
             REQUIRED,
             "the terminal signal follows a cancellation within 1 s",
@@ -146,7 +153,8 @@ public enum Rule {
     T4_3(
             REQUIRED,
             "the server sees the exchange end within 1 s of a cancellation, in every phase",
-            "does the stack's cancellation close the socket or reset the stream, or only" + " complete a future? If a socket connects after cancel(), is it closed?"),
+            "does the stack's cancellation close the socket or reset the stream, or only"
+                    + " complete a future? If a socket connects after cancel(), is it closed?"),
     T4_4(
             REQUIRED,
             "cancelling an exchange does not affect any other exchange",
@@ -159,23 +167,29 @@ public enum Rule {
             REQUIRED,
             "within 1 s, close fails all exchanges with kind CLOSED and closes all sockets, and"
                     + " within 5 s it stops all threads",
-            "in close(), fail every open exchange, close idle and still-connecting sockets," + " and shut down thread pools and timers"),
+            "in close(), fail every open exchange, close idle and still-connecting sockets,"
+                    + " and shut down thread pools and timers"),
 
     T4_7(
             REQUIRED,
             "withdraw returns true only if no byte of the request has been sent, and none ever will be",
             "decide between sending and withdrawing in one atomic step; when in doubt, return false and change nothing"),
 
-    T5_1(REQUIRED, "a failure has the stack's exception as its cause", "pass the stack's exception to TransportException as its cause"),
+    T5_1(
+            REQUIRED,
+            "a failure has the stack's exception as its cause",
+            "pass the stack's exception to TransportException as its cause"),
     T5_2(
             REQUIRED,
             "each failure has the right kind, and REFUSED_STREAM never proves that a fully sent"
                     + " request was unprocessed",
-            "choose the kind from the exception's type and the exchange's phase, as listed" + " in T5.2.1 and T5.2.2. Does the stack confuse GOAWAY with REFUSED_STREAM?"),
+            "choose the kind from the exception's type and the exchange's phase, as listed"
+                    + " in T5.2.1 and T5.2.2. Does the stack confuse GOAWAY with REFUSED_STREAM?"),
     T5_3(
             REQUIRED,
             "requestNotSent is true only if the server certainly did not receive the whole request",
-            "mark the request as possibly sent before writing its first byte, instead of" + " guessing from the exception"),
+            "mark the request as possibly sent before writing its first byte, instead of"
+                    + " guessing from the exception"),
     T5_4(
             REQUIRED,
             "a response is never reported as a failure because of its HTTP status code",
@@ -192,7 +206,8 @@ public enum Rule {
     T5_7(
             REQUIRED,
             "if the connection closes or breaks in the middle of the response headers, the kind is CONNECTION_LOST",
-            "does the parser treat truncated headers as complete, or as malformed, instead" + " of as a lost connection?"),
+            "does the parser treat truncated headers as complete, or as malformed, instead"
+                    + " of as a lost connection?"),
     T5_8(
             REQUIRED,
             "a timeout or failure on one connection does not fail exchanges on other connections",
@@ -200,21 +215,26 @@ public enum Rule {
     T5_9(
             RECOMMENDED,
             "a request that went unprocessed because of a GOAWAY fails with an exception from afterGoAway",
-            "compare the stream's ID with the GOAWAY's last stream ID, even if the" + " connection closes right after the GOAWAY"),
+            "compare the stream's ID with the GOAWAY's last stream ID, even if the"
+                    + " connection closes right after the GOAWAY"),
     T5_10(
             RECOMMENDED,
             "a request whose stream is refused before its last byte is sent fails with an exception"
                     + " from refusedWhileSending",
-            "track whether the body's last byte has been handed to the stack." + " If not, report REFUSED_STREAM with refusedWhileSending"),
+            "track whether the body's last byte has been handed to the stack."
+                    + " If not, report REFUSED_STREAM with refusedWhileSending"),
 
     T6_1(
             REQUIRED,
             "each execute sends at most one request",
-            "disable redirects, automatic authentication and all retries, including those on" + " a dead pooled connection"),
+            "disable redirects, automatic authentication and all retries, including those on"
+                    + " a dead pooled connection"),
     T6_2(
             REQUIRED,
             "the method, path, query and body are sent verbatim, or else the exchange fails without sending anything",
-            "does the stack decode or normalize the URI?" + " If it would change the request, fail with kind OTHER, report the request as" + " not sent, and say why"),
+            "does the stack decode or normalize the URI?"
+                    + " If it would change the request, fail with kind OTHER, report the request as"
+                    + " not sent, and say why"),
     T6_3(
             REQUIRED,
             "the transport adds only the Host, Connection and framing headers, plus User-Agent and"
@@ -231,7 +251,8 @@ public enum Rule {
     T6_6(
             REQUIRED,
             "the transport uses HTTP/2 only if its configuration asks for it",
-            "which protocols does the stack offer in ALPN?" + " Does it try HTTP/2 on plaintext connections without being asked?"),
+            "which protocols does the stack offer in ALPN?"
+                    + " Does it try HTTP/2 on plaintext connections without being asked?"),
     T6_7(
             REQUIRED,
             "a request is sent immediately, whatever its size",
@@ -245,12 +266,14 @@ public enum Rule {
     T7_2(
             REQUIRED,
             "the transport supports 1,000 concurrent silent exchanges on at most 256 threads",
-            "does the stack limit requests per host? Does it use a thread per exchange" + " without declaring THREAD_PER_EXCHANGE?"),
+            "does the stack limit requests per host? Does it use a thread per exchange"
+                    + " without declaring THREAD_PER_EXCHANGE?"),
     T7_3(OPTIONAL, "a silent exchange uses at most 32 KiB of heap", "do silent connections hold buffers?"),
     T7_4(
             OPTIONAL,
             "idle connections are closed on time, and dead connections are detected before reuse",
-            "does the stack need a background task to close idle connections?" + " Does it check a pooled connection before reuse?"),
+            "does the stack need a background task to close idle connections?"
+                    + " Does it check a pooled connection before reuse?"),
     T7_5(
             OPTIONAL,
             "the transport creates its threads with the configured thread factory",
@@ -282,18 +305,24 @@ public enum Rule {
     T8_6(
             REQUIRED,
             "a slow consumer of one stream does not stall other streams",
-            "can one paused stream use up the connection's flow-control window?" + " Enlarge that window, or refill it as soon as data arrives"),
+            "can one paused stream use up the connection's flow-control window?"
+                    + " Enlarge that window, or refill it as soon as data arrives"),
     T8_7(
             REQUIRED,
             "after a GOAWAY, streams above its last stream ID fail with kind UNPROCESSED, and the"
                     + " others run to completion",
-            "on GOAWAY, does the stack fail the accepted streams too, or keep waiting for" + " those above the last stream ID?"),
+            "on GOAWAY, does the stack fail the accepted streams too, or keep waiting for"
+                    + " those above the last stream ID?"),
     T8_8(
             REQUIRED,
             "the transport acknowledges pings, and sends its own at most once every 10 s and only"
                     + " while an exchange is open",
             "does the stack acknowledge PING frames? Is one of its own ping or keep-alive options enabled?"),
-    T8_9(REQUIRED, "each stream's flow-control window is at least 1 MiB", "does the stack announce an INITIAL_WINDOW_SIZE of at least 1 MiB, and enlarge" + " the connection's window too?"),
+    T8_9(
+            REQUIRED,
+            "each stream's flow-control window is at least 1 MiB",
+            "does the stack announce an INITIAL_WINDOW_SIZE of at least 1 MiB, and enlarge"
+                    + " the connection's window too?"),
     T8_10(
             REQUIRED,
             "a stream stays open even if it is silent for hours",
@@ -325,11 +354,13 @@ public enum Rule {
     T9_2(
             REQUIRED,
             "a route's address replaces the DNS lookup and nothing else",
-            "does the stack still resolve the hostname?" + " Does it use the route's address for Host, SNI or certificate verification?"),
+            "does the stack still resolve the hostname?"
+                    + " Does it use the route's address for Host, SNI or certificate verification?"),
     T9_3(
             REQUIRED,
             "exchanges from older generations continue, and their connections are closed as soon as they are idle",
-            "count each route's open exchanges, and close an old generation's connections" + " once they are idle, for example with RoutePools");
+            "count each route's open exchanges, and close an old generation's connections"
+                    + " once they are idle, for example with RoutePools");
 
     private final Level level;
     private final String sentence;
@@ -371,7 +402,11 @@ public enum Rule {
                 : Optional.empty();
     }
 
-    /** Returns whether the rule was added in the same release as {@link Capability#ROUTES}, but also applies without that capability. A transport without ROUTES may predate the rule, so a violation appears in its report without failing a test. */
+    /**
+     * Returns whether the rule was added in the same release as {@link Capability#ROUTES}, but also applies without
+     * that capability. A transport without ROUTES may predate the rule, so a violation appears in its report without
+     * failing a test.
+     */
     public boolean isAddedWithRoutes() {
         return this == T1_7 || this == T5_9 || this == T5_10 || this == T8_13;
     }

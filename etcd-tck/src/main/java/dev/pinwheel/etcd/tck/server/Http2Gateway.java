@@ -22,7 +22,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Lets HTTP/1.1 scripts serve an HTTP/2 client. Each concurrent request gets its own {@link StreamSocket}, which looks like a separate connection to the script. Thread-safe. */
+/**
+ * Lets HTTP/1.1 scripts serve an HTTP/2 client. Each concurrent request gets its own {@link StreamSocket}, which looks
+ * like a separate connection to the script. Thread-safe.
+ */
 final class Http2Gateway {
     private final InputStream in;
     private final OutputStream out;

@@ -122,7 +122,10 @@ final class ResponseTranslator {
         gateway.end(stream, Http2Peer.NO_ERROR);
     }
 
-    /** Handles the script closing its connection. An orderly close completes a body of unknown length. Any other unfinished response is reset. */
+    /**
+     * Handles the script closing its connection. An orderly close completes a body of unknown length. Any other
+     * unfinished response is reset.
+     */
     void close(int open, boolean isReset) throws IOException {
         if (part == Part.BODY && left > UNKNOWN / 2 && !isReset) {
             gateway.data(open, new byte[0], true);

@@ -28,7 +28,8 @@ class TestRunTest {
     @Test
     void timeoutAfterFailure_saysFailureFirstAndNoHint() {
         assertThatThrownBy(this::runTestThatTimesOut)
-                .hasMessageContaining("\n  seen: an exchange failed unexpectedly: " + lost + "\n  then the test failed: late")
+                .hasMessageContaining(
+                        "\n  seen: an exchange failed unexpectedly: " + lost + "\n  then the test failed: late")
                 .hasMessageNotContaining("check:");
     }
 

@@ -65,7 +65,7 @@ final class Connector {
      * @param state learns of each channel before it is used, so that another thread can close it
      */
     SocketChannel connect(Origin origin, List<InetAddress> addresses, ExchangeState state)
-            throws IOException, EndedEarly {
+            throws IOException, ExchangeAbortedException {
         IOException failure = new IOException("no address");
         for (InetAddress address : addresses) {
             SocketChannel channel = SocketChannel.open();
@@ -74,7 +74,7 @@ final class Connector {
                 channel.connect(via(origin, new InetSocketAddress(address, origin.port())));
                 channel.socket().setTcpNoDelay(!flaws.has(Flaw.DELAYS_SEGMENTS));
                 return channel;
-            } catch (EndedEarly ended) {
+            } catch (ExchangeAbortedException ended) {
                 closeQuietly(channel);
                 throw ended;
             } catch (IOException refused) {
@@ -95,7 +95,7 @@ final class Connector {
                         SocketChannel channel = connect(origin, addresses, new ExchangeState(flaws));
                         LockSupport.parkNanos(LATE_NANOS);
                         connected.complete(channel);
-                    } catch (IOException | EndedEarly failed) {
+                    } catch (IOException | ExchangeAbortedException failed) {
                         connected.completeExceptionally(failed);
                     }
                 })

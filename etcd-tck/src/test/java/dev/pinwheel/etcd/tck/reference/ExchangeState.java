@@ -47,7 +47,7 @@ final class ExchangeState {
     }
 
     /** Waits for demand. */
-    synchronized void awaitDemand() throws EndedEarly, InterruptedException {
+    synchronized void awaitDemand() throws ExchangeAbortedException, InterruptedException {
         while (demand <= 0 && early == null) {
             wait();
         }
@@ -55,7 +55,7 @@ final class ExchangeState {
     }
 
     /** Waits for demand, and takes one off it. */
-    synchronized void takeDemand() throws EndedEarly, InterruptedException {
+    synchronized void takeDemand() throws ExchangeAbortedException, InterruptedException {
         awaitDemand();
         if (demand != Long.MAX_VALUE) {
             demand--;
@@ -64,7 +64,7 @@ final class ExchangeState {
 
     /** Waits for something that another thread does. */
     @SuppressWarnings("FutureReturnValueIgnored") // It only wakes this thread, which asks the future itself.
-    <T> T await(CompletableFuture<T> future) throws EndedEarly, InterruptedException, ExecutionException {
+    <T> T await(CompletableFuture<T> future) throws ExchangeAbortedException, InterruptedException, ExecutionException {
         future.whenComplete((value, failure) -> wake());
         synchronized (this) {
             while (!future.isDone() && early == null) {
@@ -76,7 +76,8 @@ final class ExchangeState {
     }
 
     /** The same, but an interruption takes effect only after the future is done. */
-    <T> T awaitUninterrupted(CompletableFuture<T> future) throws EndedEarly, InterruptedException, ExecutionException {
+    <T> T awaitUninterrupted(CompletableFuture<T> future)
+            throws ExchangeAbortedException, InterruptedException, ExecutionException {
         try {
             return await(future);
         } catch (InterruptedException later) {
@@ -97,9 +98,9 @@ final class ExchangeState {
     }
 
     /** Advances to the next phase, unless the exchange was withdrawn or aborted. */
-    synchronized void enter(Phase next) throws EndedEarly {
+    synchronized void enter(Phase next) throws ExchangeAbortedException {
         if (isWithdrawn) {
-            throw new EndedEarly();
+            throw new ExchangeAbortedException();
         }
         phase = next;
         check();
@@ -117,7 +118,7 @@ final class ExchangeState {
     }
 
     /** From now on an early end closes this connection. */
-    synchronized void use(SocketChannel channel) throws EndedEarly {
+    synchronized void use(SocketChannel channel) throws ExchangeAbortedException {
         inUse = channel;
         check();
     }
@@ -126,9 +127,9 @@ final class ExchangeState {
         return early != null;
     }
 
-    synchronized void check() throws EndedEarly {
+    synchronized void check() throws ExchangeAbortedException {
         if (early != null) {
-            throw new EndedEarly();
+            throw new ExchangeAbortedException();
         }
     }
 
@@ -220,7 +221,7 @@ final class ExchangeState {
     }
 
     /** Commits to completing. After this, the exchange can no longer be aborted. */
-    synchronized void finish() throws EndedEarly {
+    synchronized void finish() throws ExchangeAbortedException {
         check();
         over = true;
         if (!flaws.has(Flaw.CANCELS_AFTER_THE_END)) {

@@ -32,7 +32,9 @@ class FailureMessageTest {
                 .singleElement()
                 .asString()
                 .startsWith("T5.3: ")
-                .contains("\n  check: mark the request ", "\n  seen: over HTTP/2, expected requestNotSent() to be false when close() ");
+                .contains(
+                        "\n  check: mark the request ",
+                        "\n  seen: over HTTP/2, expected requestNotSent() to be false when close() ");
     }
 
     @Tag("slow")

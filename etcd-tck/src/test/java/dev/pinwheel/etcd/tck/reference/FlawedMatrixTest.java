@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("slow")
 class FlawedMatrixTest {
     private static final Timeouts SHORT = new Timeouts(1, Duration.ofSeconds(2), Duration.ofSeconds(2));
-private static final Timeouts LONG_PAUSES = new Timeouts(10, Duration.ofSeconds(1), Duration.ofSeconds(1));
+    private static final Timeouts LONG_PAUSES = new Timeouts(10, Duration.ofSeconds(1), Duration.ofSeconds(1));
 
     @ParameterizedTest
     @CsvSource(textBlock = """
@@ -115,9 +115,16 @@ private static final Timeouts LONG_PAUSES = new Timeouts(10, Duration.ofSeconds(
     }
 
     /** Retries with longer pauses if the cell passes, because a busy machine may not reach the flawed state in time. */
-private static BrokenRuleError failure(Flaw flaw, Cell cell, Timeouts timeouts) {
-return assertThrows(BrokenRuleError.class, () -> { run(flaw, cell, timeouts); run(flaw, cell, LONG_PAUSES); }); }
+    private static BrokenRuleError failure(Flaw flaw, Cell cell, Timeouts timeouts) {
+        return assertThrows(BrokenRuleError.class, () -> {
+            run(flaw, cell, timeouts);
+            run(flaw, cell, LONG_PAUSES);
+        });
+    }
 
-private static void run(Flaw flaw, Cell cell, Timeouts timeouts) throws InterruptedException {
-try (Fixture fixture = new Fixture(new ReferenceTransportFactory(Flaws.only(flaw)), timeouts)) { new CellRun(fixture).run(cell, fixture); } }
+    private static void run(Flaw flaw, Cell cell, Timeouts timeouts) throws InterruptedException {
+        try (Fixture fixture = new Fixture(new ReferenceTransportFactory(Flaws.only(flaw)), timeouts)) {
+            new CellRun(fixture).run(cell, fixture);
+        }
+    }
 }

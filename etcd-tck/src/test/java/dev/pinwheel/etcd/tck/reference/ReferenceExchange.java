@@ -213,7 +213,7 @@ final class ReferenceExchange implements Exchange {
             return flaws.has(Flaw.IGNORES_INTERRUPTION_WHILE_IT_WAITS)
                     ? state.awaitUninterrupted(asked)
                     : state.await(asked);
-        } catch (EndedEarly | InterruptedException ended) {
+        } catch (ExchangeAbortedException | InterruptedException ended) {
             if (!asked.cancel(false)) {
                 parts.pool().giveBack(origin, asked.join());
             } else if (flaws.has(Flaw.RELEASES_A_PERMIT_FOR_A_QUEUED_REQUEST)) {
@@ -306,7 +306,7 @@ final class ReferenceExchange implements Exchange {
         return encoded && flaws.has(Flaw.DECODES_CONTENT) ? new DecodedBody(body) : body;
     }
 
-    private @Nullable ByteBuffer next(Body body) throws IOException, EndedEarly, InterruptedException {
+    private @Nullable ByteBuffer next(Body body) throws IOException, ExchangeAbortedException, InterruptedException {
         try {
             return body.next();
         } catch (IOException failed) {
@@ -318,7 +318,7 @@ final class ReferenceExchange implements Exchange {
         }
     }
 
-    private void deliver(ByteBuffer chunk) throws EndedEarly, InterruptedException {
+    private void deliver(ByteBuffer chunk) throws ExchangeAbortedException, InterruptedException {
         readAhead = (state.hasDemand() ? readAhead : MAX_READ_AHEAD) - chunk.remaining();
         boolean free = flaws.has(Flaw.DELIVERS_WITHOUT_DEMAND)
                 || (allRead && flaws.has(Flaw.DELIVERS_THE_LAST_CHUNK_WITHOUT_DEMAND));
@@ -332,7 +332,7 @@ final class ReferenceExchange implements Exchange {
         signal(to -> to.onData(chunk));
     }
 
-    private void signal(Consumer<ResponseListener> signal) throws EndedEarly {
+    private void signal(Consumer<ResponseListener> signal) throws ExchangeAbortedException {
         tell(signal);
         state.check();
     }

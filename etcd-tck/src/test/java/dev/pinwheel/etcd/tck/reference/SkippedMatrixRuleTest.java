@@ -63,7 +63,7 @@ class SkippedMatrixRuleTest {
     @Tag("slow")
     void frameRuleIsSkipped_skipsOnlyItsCells() {
         // The CONNECT_TIMEOUT cells are skipped because of T6.5.
-long own = Cell.sample().stream()
+        long own = Cell.sample().stream()
                 .filter(cell -> cell.event() == Event.IGNORABLE_FRAMES || cell.event() == Event.CONNECT_TIMEOUT)
                 .count();
         runSample(SkipsFrameRule.class)

@@ -26,11 +26,14 @@ import net.jqwik.api.lifecycle.TryExecutor;
 import net.jqwik.api.lifecycle.TryLifecycleContext;
 import org.opentest4j.TestAbortedException;
 
-/** Configures a jqwik property's seed and number of samples, and adds its result to the report. Skips the property if it does not apply to the transport. */
+/**
+ * Configures a jqwik property's seed and number of samples, and adds its result to the report. Skips the property if it
+ * does not apply to the transport.
+ */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)
-@AddLifecycleHook(Reported.Hook.class)
-@interface Reported {
+@AddLifecycleHook(ReportedProperty.Hook.class)
+@interface ReportedProperty {
     RandomTest value();
 
     final class Hook implements SkipExecutionHook, AroundPropertyHook, AroundTryHook {
@@ -75,7 +78,10 @@ import org.opentest4j.TestAbortedException;
             return result;
         }
 
-        /** Stops a property that does not apply. This cannot be decided earlier, because the factory may be created in a {@code BeforeProperty} method. */
+        /**
+         * Stops a property that does not apply. This cannot be decided earlier, because the factory may be created in a
+         * {@code BeforeProperty} method.
+         */
         @Override
         public TryExecutionResult aroundTry(TryLifecycleContext context, TryExecutor sample, List<Object> parameters) {
             return whyNotApplicable(context, context.testInstance()).isPresent()
@@ -88,7 +94,7 @@ import org.opentest4j.TestAbortedException;
         }
 
         private static RandomTest test(LifecycleContext context) {
-            return context.findAnnotation(Reported.class).orElseThrow().value();
+            return context.findAnnotation(ReportedProperty.class).orElseThrow().value();
         }
 
         private static TransportFactory factory(Object suite) {

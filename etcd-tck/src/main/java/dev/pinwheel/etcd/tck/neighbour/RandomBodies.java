@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import java.util.SplittableRandom;
 
 /** Creates random bodies seeded by their length, to expose lost, repeated or misrouted bytes. */
-final class Noise {
-    private Noise() {}
+final class RandomBodies {
+    private RandomBodies() {}
 
     /** Returns a body with one character for each byte. */
     static String of(int length) {

@@ -16,14 +16,21 @@ import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 
-/** Runs batches of failing exchanges next to two healthy ones. One stays open throughout, like a watch. The other is started during each batch, so it may get a connection that the batch has used. */
-final class Waves {
+/**
+ * Runs batches of failing exchanges next to two healthy ones. One stays open throughout, like a watch. The other is
+ * started during each batch, so it may get a connection that the batch has used.
+ */
+final class FailureBatches {
     private static final int AT_ONCE = 8;
 
-    /** The batch size if T7.1 is skipped. With the two healthy exchanges, it needs no more concurrency than other tests. */
+    /**
+     * The batch size if T7.1 is skipped. With the two healthy exchanges, it needs no more concurrency than other tests.
+     */
     private static final int AT_ONCE_IF_LIMITED = 3;
 
-    /** The number of batches if each failure ends its connection, and so cannot trigger per-connection flood protection. */
+    /**
+     * The number of batches if each failure ends its connection, and so cannot trigger per-connection flood protection.
+     */
     private static final int FEW = 4;
 
     /** Enough batches to exceed the 200 resets per connection that flood protection typically allows. */
@@ -32,13 +39,13 @@ final class Waves {
     /** An action on all exchanges of a batch. */
     @FunctionalInterface
     interface Step {
-        void run(List<RecordingListener> crowd) throws InterruptedException;
+        void run(List<RecordingListener> exchanges) throws InterruptedException;
     }
 
     private final Fixture fixture;
     private final int atOnce;
     private final Transport transport;
-    private final CrowdServer server;
+    private final PathDrivenServer server;
     private final Rule isolation;
     private final String hint;
     private final List<RecordingListener> bystanders = new ArrayList<>();
@@ -49,48 +56,48 @@ final class Waves {
      * @param isolation the rule that is broken if a healthy exchange fails
      * @param hint what to check then; empty for the hint of the rule
      */
-    Waves(Fixture fixture, Settings settings, Transport transport, Rule isolation, String hint) {
+    FailureBatches(Fixture fixture, Settings settings, Transport transport, Rule isolation, String hint) {
         this.fixture = fixture;
         this.atOnce = settings.skips().containsKey(Rule.T7_1) ? AT_ONCE_IF_LIMITED : AT_ONCE;
         this.transport = transport;
-        this.server = new CrowdServer(fixture);
+        this.server = new PathDrivenServer(fixture);
         this.isolation = isolation;
         this.hint = hint;
     }
 
-    CrowdServer server() {
+    PathDrivenServer server() {
         return server;
     }
 
     /** Runs batches of requests that get the given response. */
-    void play(CrowdServer.Response response, Supplier<RecordingListener> listeners, Step prepare, Step end)
+    void play(PathDrivenServer.Response response, Supplier<RecordingListener> listeners, Step prepare, Step end)
             throws InterruptedException {
         play(fixture.isOverHttp2() ? MANY : FEW, server.uri(response), listeners, prepare, end);
     }
 
     /** Runs batches of requests whose connection attempts fail. */
     void playConnects(URI target, Step end) throws InterruptedException {
-        play(FEW, target, fixture::unlimited, crowd -> {}, end);
+        play(FEW, target, fixture::unlimited, exchanges -> {}, end);
     }
 
-    private void play(int waves, URI target, Supplier<RecordingListener> listeners, Step prepare, Step end)
+    private void play(int batches, URI target, Supplier<RecordingListener> listeners, Step prepare, Step end)
             throws InterruptedException {
         Bystander watch = startBystander();
-        for (int wave = 1; wave <= waves; wave++) {
-            List<RecordingListener> crowd = new ArrayList<>();
-            while (crowd.size() < atOnce) {
-                crowd.add(fixture.execute(transport, Requests.put(target, "value=x"), listeners.get()));
+        for (int batch = 1; batch <= batches; batch++) {
+            List<RecordingListener> exchanges = new ArrayList<>();
+            while (exchanges.size() < atOnce) {
+                exchanges.add(fixture.execute(transport, Requests.put(target, "value=x"), listeners.get()));
             }
             try {
-                prepare.run(crowd);
+                prepare.run(exchanges);
                 Bystander call = startBystander();
-                end.run(crowd);
+                end.run(exchanges);
                 call.finish();
-                if (wave == waves || watch.listener().isEnded()) {
+                if (batch == batches || watch.listener().isEnded()) {
                     watch.finish();
                 }
             } catch (AssertionError failed) {
-                throw explain(failed, wave);
+                throw explain(failed, batch);
             }
         }
     }
@@ -111,14 +118,15 @@ final class Waves {
     }
 
     /** Blames a failed bystander first, unless a listener has seen a violation, which names its own rule. */
-    private AssertionError explain(AssertionError failed, int wave) {
+    private AssertionError explain(AssertionError failed, int batch) {
         Optional<TransportException> failure = bystanders.stream()
                 .flatMap(listener -> listener.failure().stream())
                 .findFirst();
         if (failure.isEmpty() || !fixture.violations().isEmpty()) {
             return failed;
         }
-        String seen = "expected a healthy exchange to be unaffected when up to " + wave * atOnce + " others failed or were cancelled, but it failed too: " + failure.get();
+        String seen = "expected a healthy exchange to be unaffected when up to " + batch * atOnce
+                + " others failed or were cancelled, but it failed too: " + failure.get();
         return new BrokenRuleError(Set.of(isolation), hint, seen, failed);
     }
 }

@@ -23,7 +23,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** A server that responds with the connection's sequence number, and records SNI names and Host headers. */
-final class TellingServer {
+final class ConnectionIdServer {
     /** A request for this path blocks its connection until {@link #finish} is called. */
     static final String HELD = "/held";
 
@@ -35,21 +35,21 @@ final class TellingServer {
     private final Fixture fixture;
     private final RawServer server;
 
-    private TellingServer(Mode mode, Fixture fixture, Optional<TlsOptions> tls) {
+    private ConnectionIdServer(Mode mode, Fixture fixture, Optional<TlsOptions> tls) {
         this.fixture = fixture;
         Script script = connection -> serve(mode, tls.isPresent(), connection);
         server = fixture.closing(
                 tls.map(options -> RawServer.tls(options, script)).orElseGet(() -> RawServer.plain(script)));
     }
 
-    static TellingServer plain(Mode mode, Fixture fixture) {
-        return new TellingServer(mode, fixture, Optional.empty());
+    static ConnectionIdServer plain(Mode mode, Fixture fixture) {
+        return new ConnectionIdServer(mode, fixture, Optional.empty());
     }
 
     /** Starts a server whose certificate is valid only for one name. */
-    static TellingServer named(String name, Mode mode, Fixture fixture) {
+    static ConnectionIdServer named(String name, Mode mode, Fixture fixture) {
         TlsOptions tls = fixture.certificates().server(CertificateSpec.server(name));
-        return new TellingServer(mode, fixture, Optional.of(mode.isHttp2() ? tls.agreeingTo("h2") : tls));
+        return new ConnectionIdServer(mode, fixture, Optional.of(mode.isHttp2() ? tls.agreeingTo("h2") : tls));
     }
 
     private void serve(Mode mode, boolean isSecure, ServerConnection connection)
@@ -116,6 +116,7 @@ final class TellingServer {
         fixture.timeouts()
                 .await(
                         () -> server.openConnections() == count,
-                        "the transport has closed the idle connections of older route generations, leaving " + Plural.of(count, "open connection"));
+                        "the transport has closed the idle connections of older route generations, leaving "
+                                + Plural.of(count, "open connection"));
     }
 }

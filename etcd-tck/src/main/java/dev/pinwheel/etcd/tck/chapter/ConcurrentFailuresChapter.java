@@ -4,7 +4,7 @@ import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportException;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
 import dev.pinwheel.etcd.tck.certification.Settings;
-import dev.pinwheel.etcd.tck.chapter.CrowdServer.Response;
+import dev.pinwheel.etcd.tck.chapter.PathDrivenServer.Response;
 import dev.pinwheel.etcd.tck.fixture.Fixture;
 import dev.pinwheel.etcd.tck.fixture.RecordingListener;
 import dev.pinwheel.etcd.tck.fixture.Signal;
@@ -25,22 +25,26 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Repeatedly fails or cancels batches of concurrent exchanges, next to healthy exchanges that must succeed. */
-public abstract class CrowdChapter {
-    private static final String ONLY_ONE_WAITER = "does a failed connection attempt fail every exchange that is waiting for it?";
+public abstract class ConcurrentFailuresChapter {
+    private static final String ONLY_ONE_WAITER =
+            "does a failed connection attempt fail every exchange that is waiting for it?";
     private static final String RESET_GUARD =
             "does the stack's flood protection close a connection after many resets? Raise that limit";
 
     @Test
     @Certifies({Rule.T2_4, Rule.T5_2, Rule.T5_8})
     void manyRefusedConnects_endAllTheirWaiters(Fixture fixture, Settings settings) throws Exception {
-        new Waves(fixture, settings, fixture.transport(), Rule.T5_8, "")
-                .playConnects(fixture.refusingUri("http"), crowd -> {
-                    awaitEnds(crowd, ONLY_ONE_WAITER);
-                    assertKind(Kind.CONNECT_FAILED, crowd);
+        new FailureBatches(fixture, settings, fixture.transport(), Rule.T5_8, "")
+                .playConnects(fixture.refusingUri("http"), exchanges -> {
+                    awaitEnds(exchanges, ONLY_ONE_WAITER);
+                    assertKind(Kind.CONNECT_FAILED, exchanges);
                 });
     }
 
-    /** A refused connection can fail before a second exchange is waiting for it. This server instead holds its connections until the whole batch has started, and then closes them. */
+    /**
+     * A refused connection can fail before a second exchange is waiting for it. This server instead holds its
+     * connections until the whole batch has started, and then closes them.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"http", "https"})
     @Certifies({Rule.T2_4, Rule.T5_8})
@@ -52,9 +56,9 @@ public abstract class CrowdChapter {
         });
         URI target = URI.create(scheme + "://" + dropping.authority() + "/");
         Transport transport = scheme.equals("https") ? fixture.tlsTransport() : fixture.transport();
-        new Waves(fixture, settings, transport, Rule.T5_8, "").playConnects(target, crowd -> {
+        new FailureBatches(fixture, settings, transport, Rule.T5_8, "").playConnects(target, exchanges -> {
             mayClose.release();
-            awaitEnds(crowd, ONLY_ONE_WAITER);
+            awaitEnds(exchanges, ONLY_ONE_WAITER);
             mayClose.acquire();
         });
     }
@@ -64,17 +68,19 @@ public abstract class CrowdChapter {
     @Certifies({Rule.T2_4, Rule.T5_2, Rule.T5_8})
     void manyLostResponses_endOnlyTheirOwnExchanges(Response response, Fixture fixture, Settings settings)
             throws Exception {
-        Waves waves = fixture.isOverHttp2()
-                ? new Waves(fixture, settings, fixture.transport(), Rule.T5_2, RESET_GUARD)
-                : new Waves(
+        FailureBatches batches = fixture.isOverHttp2()
+                ? new FailureBatches(fixture, settings, fixture.transport(), Rule.T5_2, RESET_GUARD)
+                : new FailureBatches(
                         fixture,
                         settings,
                         fixture.transport(),
                         Rule.T5_8,
                         "does one lost connection close the whole pool?");
-        waves.play(response, fixture::unlimited, crowd -> {}, crowd -> {
-            awaitEnds(crowd, "does a failed exchange release its connection or stream, so that queued exchanges can start?");
-            assertKind(Kind.CONNECTION_LOST, crowd);
+        batches.play(response, fixture::unlimited, exchanges -> {}, exchanges -> {
+            awaitEnds(
+                    exchanges,
+                    "does a failed exchange release its connection or stream, so that queued exchanges can start?");
+            assertKind(Kind.CONNECTION_LOST, exchanges);
         });
     }
 
@@ -86,21 +92,21 @@ public abstract class CrowdChapter {
         String hint = fixture.isOverHttp2()
                 ? "does cancel close the shared connection, at once or after many resets?"
                 : "can cancel close a connection that has gone back to the pool?";
-        Waves waves = new Waves(fixture, settings, fixture.transport(), Rule.T4_4, hint);
+        FailureBatches batches = new FailureBatches(fixture, settings, fixture.transport(), Rule.T4_4, hint);
         Timeouts timeouts = fixture.timeouts();
-        Waves.Step awaitServer = crowd -> {
-            for (RecordingListener member : crowd) {
+        FailureBatches.Step awaitServer = exchanges -> {
+            for (RecordingListener exchange : exchanges) {
                 if (sent == Response.NOTHING) {
-                    timeouts.await(waves.server().unanswered(), "the server sees all requests");
+                    timeouts.await(batches.server().unanswered(), "the server sees all requests");
                 } else {
-                    member.awaitHead();
+                    exchange.awaitHead();
                 }
             }
         };
-        waves.play(sent, fixture::withoutDemand, awaitServer, crowd -> {
-            crowd.forEach(RecordingListener::cancel);
-            for (RecordingListener member : crowd) {
-                member.awaitEnd();
+        batches.play(sent, fixture::withoutDemand, awaitServer, exchanges -> {
+            exchanges.forEach(RecordingListener::cancel);
+            for (RecordingListener exchange : exchanges) {
+                exchange.awaitEnd();
             }
         });
     }
@@ -111,38 +117,42 @@ public abstract class CrowdChapter {
         Supplier<RecordingListener> throwing = () -> fixture.unlimited().on(Signal.HEADERS, () -> {
             throw new IllegalStateException("thrown by the test");
         });
-        new Waves(fixture, settings, fixture.transport(), Rule.T2_7, "")
-                .play(Response.WHOLE, throwing, crowd -> {}, crowd -> {
-                    for (RecordingListener member : crowd) {
-                        member.awaitFailure(Kind.LISTENER);
+        new FailureBatches(fixture, settings, fixture.transport(), Rule.T2_7, "")
+                .play(Response.WHOLE, throwing, exchanges -> {}, exchanges -> {
+                    for (RecordingListener exchange : exchanges) {
+                        exchange.awaitFailure(Kind.LISTENER);
                     }
                 });
     }
 
-    private static void awaitEnds(List<RecordingListener> crowd, String hint) throws InterruptedException {
+    private static void awaitEnds(List<RecordingListener> exchanges, String hint) throws InterruptedException {
         try {
-            for (RecordingListener member : crowd) {
-                member.awaitEnd();
+            for (RecordingListener exchange : exchanges) {
+                exchange.awaitEnd();
             }
         } catch (AssertionError hung) {
-            List<TransportException> failures = failuresOf(crowd);
+            List<TransportException> failures = failuresOf(exchanges);
             String seen = failures.isEmpty()
                     ? String.valueOf(hung.getMessage())
-                    : "expected all " + crowd.size() + " exchanges to fail, but only " + failures.size() + " did, and another got no terminal signal. First failure: " + failures.get(0);
+                    : "expected all " + exchanges.size() + " exchanges to fail, but only " + failures.size()
+                            + " did, and another got no terminal signal. First failure: " + failures.get(0);
             throw new BrokenRuleError(Set.of(Rule.T2_4), hint, seen, hung);
         }
     }
 
     /** Ignores exchanges that wrongly complete. Those violate T3.11, which the transport may have skipped. */
-    private static void assertKind(Kind expected, List<RecordingListener> crowd) {
-        for (TransportException failure : failuresOf(crowd)) {
+    private static void assertKind(Kind expected, List<RecordingListener> exchanges) {
+        for (TransportException failure : failuresOf(exchanges)) {
             if (failure.kind() != expected) {
-                throw new BrokenRuleError(Set.of(Rule.T5_2), "expected a failure of kind " + expected + ", but got " + failure, failure);
+                throw new BrokenRuleError(
+                        Set.of(Rule.T5_2), "expected a failure of kind " + expected + ", but got " + failure, failure);
             }
         }
     }
 
-    private static List<TransportException> failuresOf(List<RecordingListener> crowd) {
-        return crowd.stream().flatMap(member -> member.failure().stream()).toList();
+    private static List<TransportException> failuresOf(List<RecordingListener> exchanges) {
+        return exchanges.stream()
+                .flatMap(exchange -> exchange.failure().stream())
+                .toList();
     }
 }

@@ -10,8 +10,10 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 
-/** A server whose response is selected by the request's path. Over HTTP/2, it drops a response by resetting the stream. */
-final class CrowdServer {
+/**
+ * A server whose response is selected by the request's path. Over HTTP/2, it drops a response by resetting the stream.
+ */
+final class PathDrivenServer {
     private static final String HEAD = Scripts.responseHead("200 OK", "Content-Length: 1");
 
     enum Response {
@@ -26,7 +28,7 @@ final class CrowdServer {
     private final Semaphore unanswered = new Semaphore(0);
     private final RawServer server;
 
-    CrowdServer(Fixture fixture) {
+    PathDrivenServer(Fixture fixture) {
         this.server = fixture.plain(this::serve);
     }
 

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * A cell's transport, server and calls, with the steps that states and events are made of. Each wait names the rule
  * that is broken if it times out. Used only by the test's thread.
  */
-final class Scene {
+final class CellFixture {
     private static final Duration TIME_TO_SETTLE = Duration.ofMillis(20);
     private static final Duration TIME_TO_ACKNOWLEDGE = Duration.ofSeconds(2);
     private static final int MAX_SHOWN_CALLS = 8;
@@ -46,7 +46,7 @@ final class Scene {
     private boolean hasEventStarted;
     private boolean isClosed;
 
-    Scene(Cell cell, Fixture fixture, MatrixServer server, Transport transport, Duration connectTimeout) {
+    CellFixture(Cell cell, Fixture fixture, MatrixServer server, Transport transport, Duration connectTimeout) {
         this.cell = cell;
         this.fixture = fixture;
         this.server = server;
@@ -83,7 +83,7 @@ final class Scene {
         for (Call call : calls) {
             if (call.served().hasArrived()) {
                 invoke(call::withdraw, Rule.T4_7, "withdraw");
-                if (call.expected() == Ending.WITHDRAWN) {
+                if (call.expected() == ExpectedEnd.WITHDRAWN) {
                     checkInvariants(); // Report it now, because the event may replace the expected end.
                 }
             }
