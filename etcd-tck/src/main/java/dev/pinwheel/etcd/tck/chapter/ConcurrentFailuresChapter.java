@@ -1,5 +1,7 @@
 package dev.pinwheel.etcd.tck.chapter;
 
+import static dev.pinwheel.etcd.tck.fixture.Expectations.describe;
+
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportException;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
@@ -145,7 +147,9 @@ public abstract class ConcurrentFailuresChapter {
         for (TransportException failure : failuresOf(exchanges)) {
             if (failure.kind() != expected) {
                 throw new BrokenRuleError(
-                        Set.of(Rule.T5_2), "expected a failure of kind " + expected + ", but got " + failure, failure);
+                        Set.of(Rule.T5_2),
+                        "expected a failure of kind " + expected + ", but got " + describe(failure),
+                        failure);
             }
         }
     }

@@ -95,7 +95,8 @@ public abstract class FactoryChapter {
                 declared != refused,
                 declared
                         ? "expected a factory that declares HTTP2 to accept Http2.NEGOTIATE, but it rejected it"
-                        : "expected a factory that does not declare HTTP2 to reject Http2.NEGOTIATE, but it accepted it");
+                        : "expected a factory that does not declare HTTP2 to reject Http2.NEGOTIATE,"
+                                + " but it accepted it");
     }
 
     @Test

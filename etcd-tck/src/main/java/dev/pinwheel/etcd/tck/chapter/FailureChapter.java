@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.tck.chapter;
 
+import static dev.pinwheel.etcd.tck.fixture.Expectations.describe;
 import static dev.pinwheel.etcd.tck.fixture.Expectations.expect;
 import static dev.pinwheel.etcd.tck.fixture.Expectations.expectEqual;
 import static dev.pinwheel.etcd.tck.fixture.Expectations.expectMaybeSent;
@@ -127,7 +128,7 @@ public abstract class FailureChapter {
         TransportException failure = fixture.get(server).awaitFailure();
         expect(
                 Set.of(Kind.PROTOCOL, Kind.CONNECTION_LOST).contains(failure.kind()),
-                "expected kind PROTOCOL or CONNECTION_LOST for a malformed chunk size, but got " + failure);
+                "expected kind PROTOCOL or CONNECTION_LOST for a malformed chunk size, but got " + describe(failure));
     }
 
     @Test

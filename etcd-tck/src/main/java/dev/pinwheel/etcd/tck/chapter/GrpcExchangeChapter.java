@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.tck.chapter;
 
+import static dev.pinwheel.etcd.tck.fixture.Expectations.describe;
 import static dev.pinwheel.etcd.tck.fixture.Expectations.expect;
 import static dev.pinwheel.etcd.tck.fixture.Expectations.expectCount;
 import static dev.pinwheel.etcd.tck.fixture.Expectations.expectEqual;
@@ -222,7 +223,8 @@ public abstract class GrpcExchangeChapter {
             fixture.timeouts()
                     .await(
                             () -> listener.body().length() > answers,
-                            "onData delivers the server's reply to data from send(), while the request body is still open");
+                            "onData delivers the server's reply to data from send(),"
+                                    + " while the request body is still open");
             long back = System.nanoTime() - arrival.get();
             times.add(Duration.ofNanos(arrival.get() - started - back).toMillis());
         }
@@ -344,7 +346,7 @@ public abstract class GrpcExchangeChapter {
             if (listener.signals().contains(Signal.COMPLETE)) {
                 wrong.put(code, "onComplete");
             } else if (listener.awaitFailure().kind() != expected) {
-                wrong.put(code, listener.awaitFailure().toString());
+                wrong.put(code, describe(listener.awaitFailure()));
             }
         }
         expect(

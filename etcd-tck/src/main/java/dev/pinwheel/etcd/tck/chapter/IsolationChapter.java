@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.tck.chapter;
 
+import static dev.pinwheel.etcd.tck.fixture.Expectations.describe;
 import static dev.pinwheel.etcd.tck.fixture.Expectations.expect;
 import static dev.pinwheel.etcd.tck.fixture.Expectations.expectEqual;
 import static dev.pinwheel.etcd.tck.fixture.Expectations.expectNotSent;
@@ -88,7 +89,7 @@ public abstract class IsolationChapter {
     }
 
     private static void assertNotSent(Kind kind, TransportException failure) {
-        expect(failure.kind() == kind, "expected a failure of kind " + kind + ", but got " + failure);
+        expect(failure.kind() == kind, "expected a failure of kind " + kind + ", but got " + describe(failure));
         expectNotSent(failure, "after a connect timeout");
     }
 

@@ -1,5 +1,7 @@
 package dev.pinwheel.etcd.tck.exchange;
 
+import static dev.pinwheel.etcd.tck.fixture.Expectations.describe;
+
 import dev.pinwheel.etcd.spi.TransportException;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
 import dev.pinwheel.etcd.tck.exchange.ExchangeScript.End;
@@ -187,8 +189,8 @@ record PlayedExchange(int number, URI uri, ExchangeScript script, ClientSide cli
         String phase = server.requests() == 0 ? "before" : "after";
         return broken(
                 ruleOf(failure.kind(), expected),
-                "expected " + allowed + ", but the exchange failed " + phase + " the server received the request: "
-                        + failure);
+                "expected " + allowed + ", but the exchange failed " + phase + " the server received the request, with "
+                        + describe(failure));
     }
 
     /** Chooses the rule from the failure's kind and phase. Ignores a cancellation that came after the failure. */

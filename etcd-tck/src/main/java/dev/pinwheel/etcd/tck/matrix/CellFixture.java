@@ -317,6 +317,7 @@ final class CellFixture {
         List<String> lines = new ArrayList<>();
         lines.add("in cell [" + cell + "], " + (hasEventStarted ? "" : "before the event, ") + seen);
         server.protocolErrors().stream().distinct().forEach(lines::add);
+        lines.add("calls so far (the subject is the call under test, and the bystander runs next to it):");
         calls.stream().limit(MAX_SHOWN_CALLS).map(Call::progress).forEach(lines::add);
         return new BrokenRuleError(Set.of(rule), String.join("\n    ", lines), hints, "", cause);
     }

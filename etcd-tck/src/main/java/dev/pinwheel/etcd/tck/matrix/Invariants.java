@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.tck.matrix;
 
+import static dev.pinwheel.etcd.tck.fixture.Expectations.describe;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.pinwheel.etcd.spi.Headers;
@@ -59,7 +60,7 @@ final class Invariants {
         Optional<TransportException> failure = call.listener().failure();
         Optional<Kind> kind = failure.map(TransportException::kind);
         String seen = "expected " + call.expected().description() + ", but got "
-                + failure.map(String::valueOf).orElse("onComplete");
+                + failure.map(why -> "onFailure with " + describe(why)).orElse("onComplete");
         return switch (call.expected()) {
             case COMPLETED -> require(failure.isEmpty(), isolationRule, seen);
             case FAILED -> require(failure.isPresent(), Rule.T3_11, seen);

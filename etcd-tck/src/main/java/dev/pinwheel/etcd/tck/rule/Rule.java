@@ -173,7 +173,8 @@ public enum Rule {
     T4_7(
             REQUIRED,
             "withdraw returns true only if no byte of the request has been sent, and none ever will be",
-            "decide between sending and withdrawing in one atomic step; when in doubt, return false and change nothing"),
+            "decide between sending and withdrawing in one atomic step."
+                    + " When in doubt, return false and change nothing"),
 
     T5_1(
             REQUIRED,
