@@ -162,6 +162,8 @@ final class Http2Stream implements SerialExchange.Stack {
                 || (!request.hasOpenBody() && flaws.has(Flaw.FAILS_A_FIXED_BODY_ON_AN_EARLY_RESPONSE));
         if (!isRequestComplete && needsWholeRequest) {
             fail(Kind.CONNECTION_LOST, new IOException("the request is not complete"));
+        } else if (!isRequestComplete && flaws.has(Flaw.CANCELS_ON_AN_EARLY_RESPONSE)) {
+            fail(Kind.CANCELLED, new IOException("the upload was cancelled"));
         } else if (trailers == null && isGrpcMessage() && flaws.has(Flaw.FAILS_WITHOUT_TRAILERS)) {
             fail(Kind.CONNECTION_LOST, new IOException("the response has no trailers"));
         }
