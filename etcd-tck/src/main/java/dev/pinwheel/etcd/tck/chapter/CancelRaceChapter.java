@@ -1,9 +1,9 @@
 package dev.pinwheel.etcd.tck.chapter;
 
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expect;
 import static dev.pinwheel.etcd.tck.fixture.Requests.get;
 import static dev.pinwheel.etcd.tck.server.Scripts.answering;
 import static dev.pinwheel.etcd.tck.server.Scripts.ok;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
@@ -34,12 +34,11 @@ public abstract class CancelRaceChapter {
 
     private static void assertOneEnd(RecordingListener listener, Fixture fixture) throws InterruptedException {
         if (!listener.endsWithin(fixture.timeouts().shortTimeout())) {
-            listener.awaitEnd(); // Tells a lost signal from a late one.
+            listener.awaitEnd(); // Keep waiting, to distinguish a lost signal from a late one.
         }
-        assertEquals(
-                1,
-                listener.signals().stream().filter(Signal::isTerminal).count(),
-                () -> "terminal signals in " + listener.signals());
+        expect(
+                listener.signals().stream().filter(Signal::isTerminal).count() == 1,
+                "expected exactly one terminal signal, but the signals were " + listener.signals());
     }
 
     @Test

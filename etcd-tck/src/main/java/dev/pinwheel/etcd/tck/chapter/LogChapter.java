@@ -1,10 +1,10 @@
 package dev.pinwheel.etcd.tck.chapter;
 
+import static dev.pinwheel.etcd.tck.fixture.Expectations.expectNone;
 import static dev.pinwheel.etcd.tck.fixture.Requests.request;
 import static dev.pinwheel.etcd.tck.server.Scripts.answering;
 import static dev.pinwheel.etcd.tck.server.Scripts.answeringOnce;
 import static dev.pinwheel.etcd.tck.server.Scripts.ok;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.pinwheel.etcd.spi.Headers;
 import dev.pinwheel.etcd.spi.HttpRequest;
@@ -15,7 +15,6 @@ import dev.pinwheel.etcd.tck.rule.Certifies;
 import dev.pinwheel.etcd.tck.rule.Rule;
 import dev.pinwheel.etcd.tck.server.RawServer;
 import java.net.URI;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Assumptions;
@@ -24,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** T1.6: what a stack logs, at any level, contains neither authorization headers nor bodies. */
 public abstract class LogChapter {
-    // Repeats the secret, so that a log that shows only part of a buffer, or 16 bytes a line, contains it as well.
+    // Repeat the secret, so that it also shows up in truncated buffers and in hex dumps with 16 bytes per line.
     private static final int TIMES = 16;
 
     @ParameterizedTest
@@ -64,7 +63,7 @@ public abstract class LogChapter {
                         .awaitEnd();
             }
             transport.close();
-            assertEquals(List.of(), search.found(), "loggers that show the authorization header or a body");
+            expectNone(search.found(), "logger to print the Authorization header or a message body");
         }
         Optional<String> invisibleLibrary = LogSearch.invisibleLibrary();
         Assumptions.assumeTrue(

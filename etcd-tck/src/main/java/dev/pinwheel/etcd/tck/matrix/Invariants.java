@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.tck.matrix;
 
+import static dev.pinwheel.etcd.tck.fixture.Expectations.describe;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.pinwheel.etcd.spi.Headers;
@@ -25,9 +26,11 @@ final class Invariants {
         Optional<Violation> found = call.listener().violations().stream() // These include a second terminal signal.
                 .findFirst()
                 .or(() -> require(
-                        call.expected() != Ending.WITHDRAWN || !call.served().hasArrived(),
+                        call.expected() != ExpectedEnd.WITHDRAWN
+                                || !call.served().hasArrived(),
                         Rule.T4_7,
-                        "withdraw returned true, but the server received the request"))
+                        "expected the request never to be sent because withdraw() returned true,"
+                                + " but the server received it"))
                 .or(() -> checkAtMostOnce(call))
                 .or(() -> checkEnding(call, isolationRule))
                 .or(() -> checkBodies(call));
@@ -38,11 +41,16 @@ final class Invariants {
         int arrivals = call.served().arrivals();
         Optional<TransportException> unprocessed =
                 call.listener().failure().filter(TransportException::provesUnprocessed);
-        return require(arrivals <= 1, Rule.T6_1, "the server received the request " + arrivals + " times")
+        return require(
+                        arrivals <= 1,
+                        Rule.T6_1,
+                        "expected the request to be sent at most once, but the server received it " + arrivals
+                                + " times")
                 .or(() -> unprocessed.flatMap(failure -> require(
                         !call.served().isFullyReceived(),
                         Rule.T5_3,
-                        "the server received the request, but it was reported as unprocessed: " + failure)));
+                        "expected provesUnprocessed() to be false because the server received the whole request,"
+                                + " but it was true: " + failure)));
     }
 
     private static Optional<Violation> checkEnding(Call call, Rule isolationRule) {
@@ -51,8 +59,8 @@ final class Invariants {
         }
         Optional<TransportException> failure = call.listener().failure();
         Optional<Kind> kind = failure.map(TransportException::kind);
-        String seen = "expected " + call.expected() + ", but got "
-                + failure.map(String::valueOf).orElse("onComplete");
+        String seen = "expected " + call.expected().description() + ", but got "
+                + failure.map(why -> "onFailure with " + describe(why)).orElse("onComplete");
         return switch (call.expected()) {
             case COMPLETED -> require(failure.isEmpty(), isolationRule, seen);
             case FAILED -> require(failure.isPresent(), Rule.T3_11, seen);
@@ -78,7 +86,11 @@ final class Invariants {
     private static Optional<Violation> compare(byte[] sent, byte[] received, boolean isWhole, Rule rule, String name) {
         int mismatch = Arrays.mismatch(sent, received);
         boolean isIntact = mismatch < 0 || (!isWhole && mismatch == received.length);
-        return require(isIntact, rule, "the " + name + " body differs at byte " + mismatch + " of " + sent.length);
+        return require(
+                isIntact,
+                rule,
+                "expected the " + name + " body to arrive intact, but it differs at byte " + mismatch + " of "
+                        + sent.length);
     }
 
     /** Wrong headers mean that the stack has skipped another stream's header block, or mixed up two responses. */
@@ -88,7 +100,9 @@ final class Invariants {
                 .allMatch(field -> received.all(field.name()).equals(List.of(field.value())));
         // A call that the client has aborted may still see the server's late headers.
         return require(
-                isIntact || call.expected() != Ending.COMPLETED, isolationRule, "wrong response headers: " + received);
+                isIntact || call.expected() != ExpectedEnd.COMPLETED,
+                isolationRule,
+                "expected the response headers " + call.served().responseHeaders() + ", but got " + received);
     }
 
     private static Optional<Violation> require(boolean condition, Rule rule, String seen) {

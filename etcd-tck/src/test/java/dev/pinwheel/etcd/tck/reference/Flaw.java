@@ -18,7 +18,7 @@ enum Flaw {
     /** Also allowed: a stack does not have to read from an idle connection. */
     DELAYS_SETTINGS_ACKS_WHILE_IDLE(),
 
-    /** Only the isolation test finds it, and no test of a rule. */
+    /** Only the isolation test finds this flaw. */
     ENDS_THE_CONNECTION_FOR_A_LATE_FRAME(),
 
     // These show in only one connection state. FlawedMatrixTest lists the cell and the rule for each.
@@ -29,6 +29,7 @@ enum Flaw {
     DROPS_THE_RESET_OF_A_BLOCKED_UPLOAD(),
     KEEPS_THE_CONNECT_TIMEOUT_FOR_READS(),
     FAILS_A_FIXED_BODY_ON_AN_EARLY_RESPONSE(),
+    CANCELS_ON_AN_EARLY_RESPONSE(),
     IGNORES_A_LOWER_WINDOW(),
     IGNORES_A_LOWER_FRAME_SIZE(),
     IGNORES_THE_HPACK_TABLE_SIZE(),
@@ -39,6 +40,12 @@ enum Flaw {
     DELIVERS_PADDING(),
     KEEPS_REQUESTS_QUEUED_AFTER_GOAWAY(),
     FORGETS_A_BLOCKED_UPLOAD_AT_END_OF_INPUT(),
+    MARKS_A_REQUEST_UNSENT_IF_TOO_LATE_TO_WITHDRAW(),
+    RELEASES_A_PERMIT_FOR_A_QUEUED_REQUEST(),
+    POOLS_A_PAUSED_CONNECTION_AFTER_A_LARGE_UPLOAD(),
+    FAILS_A_PAUSED_STREAM_ON_AN_EARLY_RESPONSE(),
+    RESETS_THE_STREAM_OF_A_QUEUED_REQUEST(),
+    STOPS_READING_WHILE_A_WRITE_IS_BLOCKED(),
     LEAKS_A_DRAINING_CONNECTION(),
 
     IGNORES_AN_OPTION(T1_2),
@@ -77,6 +84,7 @@ enum Flaw {
     HOLDS_THE_HEAD_BACK(T3_1),
     SIGNALS_INTERIM_HEADS(T3_2),
     LOSES_DUPLICATE_HEADERS(T3_3),
+    SORTS_HEADERS_OVER_HTTP2(T3_3),
     DELIVERS_WITHOUT_DEMAND(T3_4),
     DELIVERS_THE_LAST_CHUNK_WITHOUT_DEMAND(T3_4),
     FORGETS_EARLIER_DEMAND(T3_4),
@@ -86,6 +94,7 @@ enum Flaw {
     SIGNALS_EMPTY_CHUNKS(T3_6),
     HANDS_OVER_LARGE_CHUNKS(T3_6),
     REUSES_ITS_BUFFER(T3_6),
+    REUSES_ITS_BUFFER_OVER_HTTP2(T3_6),
     DECODES_CONTENT(T3_7),
     READS_AHEAD_WITHOUT_BOUND(T3_8),
     FILLS_A_BUFFER_FIRST(T3_9),
@@ -136,6 +145,7 @@ enum Flaw {
     DECODES_QUERIES(T6_2),
     SENDS_EMPTY_WITHOUT_LENGTH(T6_2),
     ADDS_AN_ACCEPT_HEADER(T6_3),
+    ADDS_AN_ACCEPT_HEADER_OVER_HTTP2(T6_3),
     NEVER_REUSES(T6_4),
     HAS_A_READ_TIMEOUT(T6_5),
     OFFERS_HTTP2(T6_6),
@@ -234,6 +244,9 @@ enum Flaw {
                 || this == CANCELS_A_SHARED_CONNECT
                 || this == ENDS_ONE_WAITER_OF_A_FAILED_CONNECT
                 || this == LIMITS_RESETS
+                || this == REUSES_ITS_BUFFER_OVER_HTTP2
+                || this == SORTS_HEADERS_OVER_HTTP2
+                || this == ADDS_AN_ACCEPT_HEADER_OVER_HTTP2
                 || this == DELAYS_SETTINGS_ACKS_WHILE_IDLE
                 || EnumSet.range(FORGETS_A_BLOCKED_UPLOAD_ON_CONNECTION_LOSS, LEAKS_A_DRAINING_CONNECTION)
                         .contains(this)

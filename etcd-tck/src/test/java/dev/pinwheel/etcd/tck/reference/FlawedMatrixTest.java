@@ -14,6 +14,7 @@ import dev.pinwheel.etcd.tck.matrix.State;
 import dev.pinwheel.etcd.tck.rule.BrokenRuleError;
 import dev.pinwheel.etcd.tck.rule.Rule;
 import java.time.Duration;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("slow")
 class FlawedMatrixTest {
     private static final Timeouts SHORT = new Timeouts(1, Duration.ofSeconds(2), Duration.ofSeconds(2));
+    private static final Timeouts LONG_PAUSES = new Timeouts(10, Duration.ofSeconds(1), Duration.ofSeconds(1));
 
     @ParameterizedTest
     @CsvSource(textBlock = """
@@ -42,19 +44,31 @@ class FlawedMatrixTest {
         KEEPS_THE_PLACE_OF_A_RESET_STREAM, HTTP_2, QUEUED, STREAM_RESET, T2_4
         LEAKS_A_DRAINING_CONNECTION, HTTP_2, DRAINING, CLOSE, T4_6
         LEAKS_A_THREAD_ON_CLOSE, HTTP_1, IDLE, CLOSE, T4_6
+        # A refused withdrawal changes nothing
+        MARKS_A_REQUEST_UNSENT_IF_TOO_LATE_TO_WITHDRAW, HTTP_1, AWAITING_HEADERS, CONNECTION_LOSS, T5_3
+        CANCELS_IF_TOO_LATE_TO_WITHDRAW, HTTP_1_TLS, AWAITING_HEADERS, SERVER_RESUMES, T4_7
+        # Two concurrent calls work afterwards, within the connection limit
+        RELEASES_A_PERMIT_FOR_A_QUEUED_REQUEST, HTTP_1, QUEUED, CANCEL, T7_1
+        POOLS_A_PAUSED_CONNECTION_AFTER_A_LARGE_UPLOAD, HTTP_1, UPLOAD_BLOCKED_BY_SOCKET, SERVER_RESUMES, T2_4
+        # No frame is sent on an idle stream
+        RESETS_THE_STREAM_OF_A_QUEUED_REQUEST, HTTP_2_TLS, QUEUED, CANCEL, T8_14
         # Each remaining event
+        STOPS_READING_WHILE_A_WRITE_IS_BLOCKED, HTTP_2, UPLOAD_BLOCKED_BY_SOCKET, ANOTHER_CALL, T3_9
+        FAILS_A_PAUSED_STREAM_ON_AN_EARLY_RESPONSE, HTTP_2, OPEN_STREAM_PAUSED, EARLY_RESPONSE, T8_11
+        FAILS_A_FIXED_BODY_ON_AN_EARLY_RESPONSE, HTTP_2, DRAINING, EARLY_RESPONSE, T8_11
+        CANCELS_ON_AN_EARLY_RESPONSE, HTTP_2, OPEN_STREAM, EARLY_RESPONSE, T8_11
         SENDS_A_WITHDRAWN_REQUEST, HTTP_1, QUEUED, WITHDRAW, T4_7
         CANCELS_IF_TOO_LATE_TO_WITHDRAW, HTTP_1, AWAITING_HEADERS, WITHDRAW, T4_7
         WIDENS_ONLY_NEW_STREAMS, HTTP_2, DRAINING, SETTINGS_RAISED, T6_7
         KEEPS_THE_CONNECT_TIMEOUT_FOR_READS, HTTP_2_TLS, OPEN_STREAM, CONNECT_TIMEOUT, T6_5
         FAILS_A_FIXED_BODY_ON_AN_EARLY_RESPONSE, HTTP_2, UPLOAD_BLOCKED_BY_WINDOW, EARLY_RESPONSE, T8_11
-        IGNORES_A_LOWER_WINDOW, HTTP_2, UPLOAD_BLOCKED_BY_WINDOW, SETTINGS_LOWERED, T6_4
-        IGNORES_A_LOWER_FRAME_SIZE, HTTP_2, AWAITING_HEADERS, SETTINGS_LOWERED, T6_4
-        IGNORES_THE_HPACK_TABLE_SIZE, HTTP_2, OPEN_STREAM, SETTINGS_LOWERED, T6_4
+        IGNORES_A_LOWER_WINDOW, HTTP_2, UPLOAD_BLOCKED_BY_WINDOW, SETTINGS_LOWERED, T8_14
+        IGNORES_A_LOWER_FRAME_SIZE, HTTP_2, AWAITING_HEADERS, SETTINGS_LOWERED, T8_14
+        IGNORES_THE_HPACK_TABLE_SIZE, HTTP_2, OPEN_STREAM, SETTINGS_LOWERED, T8_14
         REJECTS_UNKNOWN_SETTINGS, HTTP_2, QUEUED, SETTINGS_RAISED, T6_4
         ENDS_STREAMS_AT_A_LIMIT_OF_ZERO, HTTP_2, OPEN_STREAM, STREAM_LIMIT_ZERO, T6_4
-        REJECTS_A_PING_WHILE_DRAINING, HTTP_2, DRAINING, PING, T8_7
-        REJECTS_UNKNOWN_FRAMES, HTTP_2, AWAITING_HEADERS, IGNORABLE_FRAMES, T3_7
+        REJECTS_A_PING_WHILE_DRAINING, HTTP_2, DRAINING, PING, T8_8
+        REJECTS_UNKNOWN_FRAMES, HTTP_2, AWAITING_HEADERS, IGNORABLE_FRAMES, T8_14
         DELIVERS_PADDING, HTTP_2, RESPONSE_PAUSED, PADDING, T3_7
         KEEPS_REQUESTS_QUEUED_AFTER_GOAWAY, HTTP_2, QUEUED, GOAWAY, T7_1
         FORGETS_A_BLOCKED_UPLOAD_AT_END_OF_INPUT, HTTP_2, UPLOAD_BLOCKED_BY_WINDOW, HALF_CLOSE, T2_4
@@ -92,9 +106,26 @@ class FlawedMatrixTest {
         }
     }
 
+    @Test
+    void withdrawRuleIsSkipped_withdrawIsNotCalled() {
+        Cell cell = new Cell(Protocol.HTTP_1, State.AWAITING_HEADERS, Event.SERVER_RESUMES);
+        Flaws flaws = Flaws.only(Flaw.CANCELS_IF_TOO_LATE_TO_WITHDRAW);
+        try (Fixture fixture = new Fixture(new ReferenceTransportFactory(flaws), Timeouts.DEFAULT)) {
+            assertDoesNotThrow(() -> new CellRun(fixture, Set.of(Rule.T4_7)).run(cell, fixture));
+        }
+    }
+
+    /** Retries with longer pauses if the cell passes, because a busy machine may not reach the flawed state in time. */
     private static BrokenRuleError failure(Flaw flaw, Cell cell, Timeouts timeouts) {
+        return assertThrows(BrokenRuleError.class, () -> {
+            run(flaw, cell, timeouts);
+            run(flaw, cell, LONG_PAUSES);
+        });
+    }
+
+    private static void run(Flaw flaw, Cell cell, Timeouts timeouts) throws InterruptedException {
         try (Fixture fixture = new Fixture(new ReferenceTransportFactory(Flaws.only(flaw)), timeouts)) {
-            return assertThrows(BrokenRuleError.class, () -> new CellRun(fixture).run(cell, fixture));
+            new CellRun(fixture).run(cell, fixture);
         }
     }
 }

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.util.SplittableRandom;
 
-/** Creates bodies whose length decides their bytes, so that lost, repeated and foreign bytes are noticed. */
-final class Noise {
-    private Noise() {}
+/** Creates random bodies seeded by their length, to expose lost, repeated or misrouted bytes. */
+final class RandomBodies {
+    private RandomBodies() {}
 
     /** Returns a body with one character for each byte. */
     static String of(int length) {

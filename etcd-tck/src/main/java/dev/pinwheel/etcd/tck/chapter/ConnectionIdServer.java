@@ -22,9 +22,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A server that responds with the number of the connection, and notes the names that the client has sent. */
-final class TellingServer {
-    /** The response to this path waits for {@link #finish}, and so does its connection. */
+/** A server that responds with the connection's sequence number, and records SNI names and Host headers. */
+final class ConnectionIdServer {
+    /** A request for this path blocks its connection until {@link #finish} is called. */
     static final String HELD = "/held";
 
     private final List<String> serverNames = new CopyOnWriteArrayList<>();
@@ -35,21 +35,21 @@ final class TellingServer {
     private final Fixture fixture;
     private final RawServer server;
 
-    private TellingServer(Mode mode, Fixture fixture, Optional<TlsOptions> tls) {
+    private ConnectionIdServer(Mode mode, Fixture fixture, Optional<TlsOptions> tls) {
         this.fixture = fixture;
         Script script = connection -> serve(mode, tls.isPresent(), connection);
         server = fixture.closing(
                 tls.map(options -> RawServer.tls(options, script)).orElseGet(() -> RawServer.plain(script)));
     }
 
-    static TellingServer plain(Mode mode, Fixture fixture) {
-        return new TellingServer(mode, fixture, Optional.empty());
+    static ConnectionIdServer plain(Mode mode, Fixture fixture) {
+        return new ConnectionIdServer(mode, fixture, Optional.empty());
     }
 
     /** Starts a server whose certificate is valid only for one name. */
-    static TellingServer named(String name, Mode mode, Fixture fixture) {
+    static ConnectionIdServer named(String name, Mode mode, Fixture fixture) {
         TlsOptions tls = fixture.certificates().server(CertificateSpec.server(name));
-        return new TellingServer(mode, fixture, Optional.of(mode.isHttp2() ? tls.agreeingTo("h2") : tls));
+        return new ConnectionIdServer(mode, fixture, Optional.of(mode.isHttp2() ? tls.agreeingTo("h2") : tls));
     }
 
     private void serve(Mode mode, boolean isSecure, ServerConnection connection)
@@ -94,7 +94,7 @@ final class TellingServer {
         return host + ":" + server.uri("/").getPort();
     }
 
-    /** The SNI of each connection, or an empty text. */
+    /** The SNI of each connection, or "". */
     List<String> serverNames() {
         return serverNames;
     }
@@ -105,7 +105,7 @@ final class TellingServer {
     }
 
     void awaitHeld() throws InterruptedException {
-        fixture.timeouts().await(held, "the server has the request");
+        fixture.timeouts().await(held, "the server receives the request");
     }
 
     void finish() {
@@ -116,6 +116,7 @@ final class TellingServer {
         fixture.timeouts()
                 .await(
                         () -> server.openConnections() == count,
-                        "the server has " + Plural.of(count, "open connection"));
+                        "the transport has closed the idle connections of older route generations, leaving "
+                                + Plural.of(count, "open connection"));
     }
 }

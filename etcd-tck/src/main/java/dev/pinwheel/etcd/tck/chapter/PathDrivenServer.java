@@ -10,8 +10,10 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 
-/** A server that answers each request as its path says. Over HTTP/2, it loses a response by a reset of its stream. */
-final class CrowdServer {
+/**
+ * A server whose response is selected by the request's path. Over HTTP/2, it drops a response by resetting the stream.
+ */
+final class PathDrivenServer {
     private static final String HEAD = Scripts.responseHead("200 OK", "Content-Length: 1");
 
     enum Response {
@@ -26,7 +28,7 @@ final class CrowdServer {
     private final Semaphore unanswered = new Semaphore(0);
     private final RawServer server;
 
-    CrowdServer(Fixture fixture) {
+    PathDrivenServer(Fixture fixture) {
         this.server = fixture.plain(this::serve);
     }
 
@@ -34,7 +36,7 @@ final class CrowdServer {
         return server.uri("/" + response);
     }
 
-    /** Returns a URI whose response has its head at once, and the body "x" after a permit. */
+    /** Returns a URI that responds with headers immediately, and with the body "x" once the semaphore is released. */
     URI heldUntil(Semaphore mayEnd) {
         String path = "/held/" + held.size();
         held.put(path, mayEnd);
