@@ -67,7 +67,7 @@ import java.util.Optional;
  *       for the member's confirmation that nothing has changed.
  *   <li>The cluster was restored from a backup and has kept its id. If it passes the watch's index before the watch
  *       polls again, the watch cannot tell that the history is different.
- *   <li>An etcd 3.4.23 follower has caught up from a snapshot. That corrupts its event history until it restarts or
+ *   <li>An etcd 3.4 or 3.5 follower has caught up from a snapshot. That corrupts its event history until it restarts or
  *       1,000 more changes have happened. The watch switches to another member only if an event reveals the corruption.
  *   <li>The network delays the change twice. Two polls in a row, on different connections, each receive the change only
  *       after the client has stopped waiting for that poll.

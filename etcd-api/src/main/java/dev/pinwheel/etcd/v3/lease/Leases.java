@@ -134,6 +134,9 @@ public interface Leases {
     /**
      * Returns the IDs of all leases in the cluster. Recent etcd releases reject this call if any lease has a key that
      * the user cannot access.
+     *
+     * <p>The member first catches up with the cluster, which takes one more round trip. The list can still miss recent
+     * changes if a proxy or a failover sends the two requests to different members.
      */
     List<Long> list();
 

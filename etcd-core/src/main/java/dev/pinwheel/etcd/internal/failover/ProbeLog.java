@@ -30,8 +30,17 @@ public final class ProbeLog {
     /**
      * Starts the wait for a response, unless an earlier probe is still unanswered. A quorum probe starts the wait in
      * the liveness log too, because a running member has to respond to any probe.
+     *
+     * <p>Does nothing while data such as watch events is arriving. A slow link delivers that data with pauses, which
+     * must not make the member look dead just because a quorum probe is due.
      */
     public void expectAnswer(long now) {
+        if (now - stats.of(Probe.QUORUM).unprovenAt() >= FailoverPolicy.MAX_QUIET_TIME) {
+            startWait(now);
+        }
+    }
+
+    private void startWait(long now) {
         if (!isUnanswered()) {
             isAsked = true;
             askedAt = now;
@@ -45,7 +54,7 @@ public final class ProbeLog {
      * @param delaysNext whether the next probe has to wait for the end of this probe
      */
     public void sent(long now, boolean delaysNext) {
-        expectAnswer(now);
+        startWait(now);
         sentAt = now;
         isOpen = delaysNext;
     }
@@ -93,7 +102,7 @@ public final class ProbeLog {
 
     /**
      * Whether a probe is still unanswered. Any response to a call or stream since {@link #askedAt} also satisfies the
-     * probe, although for a quorum probe it must be a response that needed a leader.
+     * probe, although for a quorum probe it must be a response that proves a quorum.
      */
     boolean isUnanswered() {
         return isAsked && answeredAt() - askedAt <= 0;
@@ -101,10 +110,11 @@ public final class ProbeLog {
 
     /**
      * Returns the time from which a probe's delay is measured. This is {@link #askedAt}, or a later time if the probe
-     * waits behind an upload or the process was paused.
+     * waits behind an upload or incoming data, or if the process was paused.
      */
     long countsFrom() {
-        return countsFrom;
+        long congestedUntil = responseStats().congestedUntil();
+        return congestedUntil - countsFrom > 0 ? congestedUntil : countsFrom;
     }
 
     boolean isOpen() {

@@ -4,7 +4,7 @@ import java.time.Duration;
 
 /**
  * Records when one connection last delivered a response, and how quickly it answers. A connection has two instances:
- * one counts all responses, and one counts only responses that need a leader. Times are readings of one monotonic
+ * one counts all responses, and one counts only responses that prove a quorum. Times are readings of one monotonic
  * clock, in nanoseconds. Thread-safe, but concurrent updates can lose a measurement.
  *
  * <p>Every call updates these stats, and a volatile read costs less than a write when many threads share a field.
@@ -19,6 +19,12 @@ public final class ResponseStats {
     private volatile long lastAt;
     private volatile long took;
     private volatile long overtakenUntil;
+    private volatile long unprovenAt;
+    private volatile long busyUntil;
+    private volatile StuckProbe stuck;
+
+    /** A quorum probe whose delay from {@code since} onward is not caused by congestion. */
+    private record StuckProbe(long sentAt, long since) {}
 
     /**
      * Creates the response stats of a new connection.
@@ -29,6 +35,10 @@ public final class ResponseStats {
         this.predecessors = predecessors;
         this.lastAt = now;
         this.overtakenUntil = now - RESOLUTION;
+        long longAgo = now - Duration.ofDays(1).toNanos();
+        this.unprovenAt = longAgo;
+        this.busyUntil = longAgo;
+        this.stuck = new StuckProbe(longAgo, longAgo);
     }
 
     /** Returns the response stats for the connection that replaces this one. */
@@ -44,6 +54,53 @@ public final class ResponseStats {
             lastAt = now;
             hasResponded = true;
         }
+    }
+
+    /**
+     * Records data that needs a leader but does not prove a quorum, such as a watch event. It never replaces a quorum
+     * probe, but the probe's response may be queued behind it (F13.13).
+     */
+    public void arrivedWithoutProof(long now, ProbeSettings settings) {
+        if (now - unprovenAt > RESOLUTION) {
+            unprovenAt = now;
+            busyUntil = now + FailoverPolicy.congestionTime(settings);
+            hasResponded = true;
+        }
+    }
+
+    /**
+     * Records that congestion does not explain a probe's delay from {@code since} onward. Data then stops extending the
+     * wait for probes, until the member proves a quorum again.
+     */
+    public void ruleOutCongestion(long probeSentAt, long since) {
+        if (!isCongestionRuledOut()) {
+            stuck = new StuckProbe(probeSentAt, since);
+        }
+    }
+
+    private boolean isCongestionRuledOut() {
+        return stuck.sentAt() - lastAt >= 0;
+    }
+
+    /** Returns whether a probe's response may be queued behind other data. */
+    public boolean mayBeCongested(long now) {
+        return congestedUntil() - now > 0;
+    }
+
+    /** Returns the time until which other data can explain a probe's delay. */
+    long congestedUntil() {
+        long since = stuck.since();
+        return isCongestionRuledOut() && since - busyUntil < 0 ? since : busyUntil;
+    }
+
+    /** Returns when data last {@linkplain #arrivedWithoutProof arrived without proof}. */
+    long unprovenAt() {
+        return unprovenAt;
+    }
+
+    /** Like {@link #lastAt}, but also counts data that {@linkplain #arrivedWithoutProof arrived without proof}. */
+    public long activeAt() {
+        return unprovenAt - lastAt > 0 ? unprovenAt : lastAt;
     }
 
     /**
@@ -99,7 +156,7 @@ public final class ResponseStats {
     /** Returns whether the connection has responded recently, and its response time is far below {@code time}. */
     public boolean isMuchFasterThan(long time, long now) {
         return hasResponded
-                && now - lastAt < FailoverPolicy.PROBE_MEMORY
+                && now - activeAt() < FailoverPolicy.PROBE_MEMORY
                 && FailoverPolicy.OVERTAKE_FACTOR * took < time;
     }
 

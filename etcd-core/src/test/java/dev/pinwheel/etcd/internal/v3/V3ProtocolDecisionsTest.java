@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pinwheel.etcd.internal.protocol.Evidence;
 import dev.pinwheel.etcd.Credentials;
 import dev.pinwheel.etcd.EndpointFailure;
 import dev.pinwheel.etcd.MemberAddress;
@@ -44,17 +45,20 @@ class V3ProtocolDecisionsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "KV/Range, READ, true, true",
-        "KV/Range, LOCAL_READ, false, false",
-        "Lease/LeaseGrant, WRITE, true, true",
-        "Lease/LeaseKeepAlive, READ, false, false",
-        "Maintenance/Status, READ, true, false",
-        "Maintenance/Defragment, LOCAL_WRITE, false, false"
+        "KV/Range, READ, QUORUM",
+        "KV/Range, LOCAL_READ, LOCAL_DATA",
+        "KV/NewMethod, WRITE, LEADER",
+        "Lease/LeaseGrant, WRITE, QUORUM",
+        "Lease/LeaseKeepAlive, READ, NONE",
+        "Watch/Watch, READ, LEADER",
+        "Maintenance/Status, READ, LEADER",
+        "Maintenance/MoveLeader, RETRY_SAFE_WRITE, LEADER",
+        "Maintenance/Defragment, LOCAL_WRITE, NONE"
     })
-    void request_needsLeaderAndQuorum_dependingOnMethodAndKind(
-            String method, CallKind kind, boolean leader, boolean quorum) {
-        assertThat(protocol.needsLeader(request(method, kind))).isEqualTo(leader);
-        assertThat(protocol.needsQuorum(request(method, kind))).isEqualTo(quorum);
+    void response_provesQuorum_onlyIfAllowlisted(String method, CallKind kind, Evidence expected) {
+        assertThat(protocol.evidence(request(method, kind), 200)).isEqualTo(expected);
+        assertThat(protocol.evidence(request(method, kind), 503)).isNotEqualTo(Evidence.QUORUM);
+        assertThat(protocol.needsQuorum(request(method, kind))).isEqualTo(expected == Evidence.QUORUM);
     }
 
     @ParameterizedTest

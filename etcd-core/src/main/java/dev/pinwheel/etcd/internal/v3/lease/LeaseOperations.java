@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.lease;
 
+import dev.pinwheel.etcd.internal.protocol.Request;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.RefusedException.Reason;
 import dev.pinwheel.etcd.internal.engine.ApiCall;
@@ -136,9 +137,15 @@ public final class LeaseOperations {
                 message -> LeaseMessages.timeToLive(namespace, message));
     }
 
-    public static ApiCall<List<Long>> list() {
-        return GrpcCalls.of(
-                V3Names.LEASE_RPC_LEASES, LeaseMessages.list(), CallKind.READ, "list leases", LeaseMessages::ids);
+    /**
+     * Lists the leases. A member lists them from its local data, so a linearizable read first makes it catch up. The
+     * read's response is ignored, because etcd catches up before it checks permissions.
+     */
+    public static Steps<List<Long>> list(Request quorumProbe, String subject) {
+        Request read = new Request(quorumProbe.method(), quorumProbe.path(), "", quorumProbe.body(), CallKind.READ, subject, 0);
+        ApiCall<Boolean> catchUp = new ApiCall<>(read, (sent, response) -> true);
+        return catchUp.then(done -> GrpcCalls.of(
+                V3Names.LEASE_RPC_LEASES, LeaseMessages.list(), CallKind.READ, subject, LeaseMessages::ids));
     }
 
     public static RefusedException missing(long id) {

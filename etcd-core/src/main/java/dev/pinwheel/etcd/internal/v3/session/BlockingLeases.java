@@ -1,5 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.session;
 
+import dev.pinwheel.etcd.internal.failover.Probe;
+import dev.pinwheel.etcd.internal.protocol.Request;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.internal.engine.BackgroundWork;
@@ -112,7 +114,9 @@ public record BlockingLeases(LeaseServices services, Calls calls, String namespa
 
     @Override
     public List<Long> list() {
-        return calls.observe(V3Names.LEASE_LIST, LeaseOperations.list());
+        String subject = "list leases";
+        Request probe = calls.options().protocol().probe(Probe.QUORUM);
+        return calls.observe(V3Names.LEASE_LIST, subject, on -> on.await(LeaseOperations.list(probe, subject)));
     }
 
     @Override

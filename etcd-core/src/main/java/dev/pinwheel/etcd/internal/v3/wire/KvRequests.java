@@ -11,7 +11,7 @@ import dev.pinwheel.etcd.v3.kv.Txn;
 public record KvRequests(Namespace namespace) {
     /** Encodes a {@code Range} request. */
     public byte[] get(Get get) {
-        return message(get).toGrpcMessage();
+        return message(get, true).toGrpcMessage();
     }
 
     /** Encodes a {@code Put} request. */
@@ -53,7 +53,7 @@ public record KvRequests(Namespace namespace) {
         }
     }
 
-    private ProtoWriter message(Get get) {
+    private ProtoWriter message(Get get, boolean mayBeLocal) {
         boolean isSorted = get.sortKey() != Get.SortKey.KEY || get.sortOrder() != Get.SortOrder.ASCENDING;
         return namespace
                 .range(new ProtoWriter(), 1, 2, get.range())
@@ -61,7 +61,7 @@ public record KvRequests(Namespace namespace) {
                 .number(4, get.revision())
                 .number(5, isSorted ? number(get.sortOrder()) : 0)
                 .number(6, number(get.sortKey()))
-                .flag(7, get.isSerializable())
+                .flag(7, mayBeLocal && get.isSerializable())
                 .flag(8, get.isKeysOnly())
                 .flag(9, get.isCountOnly())
                 .number(10, get.minModRevision())
@@ -91,15 +91,17 @@ public record KvRequests(Namespace namespace) {
     /** Appends the conditions and operations of {@code txn} to any that {@code writer} already contains. */
     ProtoWriter add(ProtoWriter writer, Txn txn) {
         txn.conditions().forEach(condition -> writer.message(1, message(condition)));
-        txn.thenBranch().forEach(operation -> writer.message(2, message(operation)));
-        txn.otherwiseBranch().forEach(operation -> writer.message(3, message(operation)));
+        // If all operations were serializable gets, etcd would also evaluate the conditions on local data (K3.6).
+        boolean mayBeLocal = txn.conditions().isEmpty();
+        txn.thenBranch().forEach(operation -> writer.message(2, message(operation, mayBeLocal)));
+        txn.otherwiseBranch().forEach(operation -> writer.message(3, message(operation, mayBeLocal)));
         return writer;
     }
 
-    private ProtoWriter message(Operation operation) {
+    private ProtoWriter message(Operation operation, boolean mayBeLocal) {
         ProtoWriter writer = new ProtoWriter();
         if (operation instanceof Get get) {
-            return writer.message(1, message(get));
+            return writer.message(1, message(get, mayBeLocal));
         } else if (operation instanceof Put put) {
             return writer.message(2, message(put));
         } else if (operation instanceof Delete delete) {

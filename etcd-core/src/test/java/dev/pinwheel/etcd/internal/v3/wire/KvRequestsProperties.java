@@ -28,7 +28,7 @@ class KvRequestsProperties {
     @Property
     void get_isReadAsItWasWritten(@ForAll Random random) throws InvalidProtocolBufferException {
         Get get = RandomRequests.get(random);
-        assertThat(Reference.request("RangeRequest", REQUESTS.get(get))).isEqualTo(expected(get));
+        assertThat(Reference.request("RangeRequest", REQUESTS.get(get))).isEqualTo(expected(get, true));
     }
 
     @Property
@@ -57,7 +57,7 @@ class KvRequestsProperties {
                 .isEqualTo(message("CompactionRequest", Map.of("revision", revision, "physical", waits)));
     }
 
-    private static DynamicMessage expected(Get get) {
+    private static DynamicMessage expected(Get get, boolean mayBeLocal) {
         boolean isDefaultOrder = get.sortKey() == Get.SortKey.KEY && get.sortOrder() == Get.SortOrder.ASCENDING;
         return message(
                 "RangeRequest",
@@ -68,7 +68,7 @@ class KvRequestsProperties {
                         Map.entry("revision", get.revision()),
                         Map.entry("sort_order", isDefaultOrder ? "NONE" : start(get.sortOrder(), "ING")),
                         Map.entry("sort_target", start(get.sortKey(), "_REVISION")),
-                        Map.entry("serializable", get.isSerializable()),
+                        Map.entry("serializable", mayBeLocal && get.isSerializable()),
                         Map.entry("keys_only", get.isKeysOnly()),
                         Map.entry("count_only", get.isCountOnly()),
                         Map.entry("min_mod_revision", get.minModRevision()),
@@ -106,17 +106,17 @@ class KvRequestsProperties {
                                 txn.conditions().stream()
                                         .map(KvRequestsProperties::expected)
                                         .toList(),
-                        "success", operations(txn.thenBranch()),
-                        "failure", operations(txn.otherwiseBranch())));
+                        "success", operations(txn.thenBranch(), txn.conditions().isEmpty()),
+                        "failure", operations(txn.otherwiseBranch(), txn.conditions().isEmpty())));
     }
 
-    private static List<DynamicMessage> operations(List<Operation> branch) {
-        return branch.stream().map(KvRequestsProperties::expected).toList();
+    private static List<DynamicMessage> operations(List<Operation> branch, boolean mayBeLocal) {
+        return branch.stream().map(operation -> expected(operation, mayBeLocal)).toList();
     }
 
-    private static DynamicMessage expected(Operation operation) {
+    private static DynamicMessage expected(Operation operation, boolean mayBeLocal) {
         if (operation instanceof Get get) {
-            return message("RequestOp", Map.of("request_range", expected(get)));
+            return message("RequestOp", Map.of("request_range", expected(get, mayBeLocal)));
         } else if (operation instanceof Put put) {
             return message("RequestOp", Map.of("request_put", expected(put)));
         } else if (operation instanceof Delete delete) {

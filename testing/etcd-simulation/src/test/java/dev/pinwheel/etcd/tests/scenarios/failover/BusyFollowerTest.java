@@ -92,7 +92,7 @@ class BusyFollowerTest {
     }
 
     /** Returns a client that uses member 0, which is not the leader. */
-    private static EtcdClient atFollower(World world) {
+    static EtcdClient atFollower(World world) {
         while (world.cluster().leader().orElseThrow() == 0) {
             world.cluster().newTerm();
             world.settle();

@@ -1,0 +1,81 @@
+package dev.pinwheel.etcd.internal.engine;
+
+import dev.pinwheel.etcd.internal.failover.FailoverPolicy;
+import dev.pinwheel.etcd.internal.failover.Probe;
+import dev.pinwheel.etcd.internal.failover.ResponseStats;
+import dev.pinwheel.etcd.internal.runtime.Futures;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Finds out whether an overdue quorum probe is only queued behind other data, such as watch events (F13.13).
+ *
+ * <p>The check sends a later request over the same connection, which the member serves from memory. A congested link
+ * delays both responses. So if such requests keep overtaking the probe, the member is at fault. Thread-safe.
+ */
+final class CongestionCheck {
+    /** Longer than any probe's timeout. A request is cancelled when the probe ends. */
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    /** One is not enough: the response to a slightly slow probe may be queued behind a burst that the request missed. */
+    private static final int OVERTAKES_NEEDED = 2;
+
+    private final CallOptions options;
+    private final Connection connection;
+    private final ResponseStats quorum;
+    private final long probeSentAt;
+    private final long headStart;
+    private final CompletableFuture<Boolean> probeEnded = new CompletableFuture<>();
+
+    /** Creates the check for a quorum probe that is about to be sent. */
+    CongestionCheck(CallOptions options, Connection connection) {
+        this.options = options;
+        this.connection = connection;
+        this.quorum = connection.stats().of(Probe.QUORUM);
+        this.probeSentAt = options.runtime().nanoTime();
+        this.headStart = FailoverPolicy.headStart(quorum);
+    }
+
+    void start() {
+        schedule(1);
+    }
+
+    /**
+     * Ends the check.
+     *
+     * @param hasFailed whether the member rejected the probe or the connection broke, which congestion cannot explain
+     */
+    void onProbeEnded(boolean hasFailed) {
+        probeEnded.complete(true);
+        if (hasFailed) {
+            quorum.ruleOutCongestion(probeSentAt, probeSentAt);
+        }
+    }
+
+    private void schedule(int round) {
+        options.timer().after(Duration.ofNanos(headStart), () -> run(round)).cancelWhenDone(probeEnded);
+    }
+
+    private void run(int round) {
+        if (probeEnded.isDone() || quorum.lastAt() - probeSentAt > 0) {
+            return;
+        }
+        if (!quorum.mayBeCongested(options.runtime().nanoTime())) {
+            schedule(round); // Data may start to arrive later.
+            return;
+        }
+        Call later = new Call(
+                options.probing(connection.target(), Purpose.MONITOR_PROBE, TIMEOUT),
+                options.protocol().localProbe(),
+                Optional.of(connection));
+        Futures.onSuccess(later.start(), result -> {
+            if (round < OVERTAKES_NEEDED) {
+                schedule(round + 1);
+            } else if (!probeEnded.isDone()) {
+                quorum.ruleOutCongestion(probeSentAt, options.runtime().nanoTime() - round * headStart);
+            }
+        });
+        Futures.onSuccess(probeEnded, ended -> later.cancel("the quorum probe has ended"));
+    }
+}

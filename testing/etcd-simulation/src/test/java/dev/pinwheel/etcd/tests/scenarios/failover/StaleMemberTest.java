@@ -1,0 +1,161 @@
+package dev.pinwheel.etcd.tests.scenarios.failover;
+
+import static dev.pinwheel.etcd.tests.scenarios.failover.BusyFollowerTest.atFollower;
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pinwheel.etcd.embedded.version.EtcdVersion;
+import dev.pinwheel.etcd.embedded.state.v3.LeaseGrant;
+import dev.pinwheel.etcd.tests.simulation.world.Request;
+import dev.pinwheel.etcd.tests.simulation.world.World;
+import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.v3.kv.Condition;
+import dev.pinwheel.etcd.v3.kv.Get;
+import dev.pinwheel.etcd.v3.kv.KeyRange;
+import dev.pinwheel.etcd.v3.kv.Txn;
+import dev.pinwheel.etcd.v3.watch.WatchOptions;
+import dev.pinwheel.etcd.v3.watch.Watcher;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** No traffic keeps a client on a follower with stale data, or drives it off a healthy one (F13.3, F13.12, F13.13). */
+@Tag("slow")
+class StaleMemberTest {
+    private static final Duration HANG = ofMinutes(1);
+    private static final Get LOCAL = Get.key("key").serializable();
+
+    /** etcd 3.4 serves the most requests from local data, including the member list. */
+    private static final WorldOptions OPTIONS = WorldOptions.of(1).withVersion(EtcdVersion.V3_4);
+
+    static Stream<PublicOperation> operations() {
+        return PublicOperation.withEndpoints();
+    }
+
+    @ParameterizedTest
+    @MethodSource("operations")
+    void watchAndSerializableGets_besideAnyOperation_catchUp(PublicOperation operation, @TempDir Path folder) {
+        World.run(OPTIONS, world -> {
+            EtcdClient client = atFollower(world);
+            world.cluster().execute(new LeaseGrant(PublicOperation.NUMBER, 60));
+            for (int i = 0; i <= PublicOperation.NUMBER; i++) {
+                world.cluster().put("abc", "value");
+            }
+
+            assertCatchesUp(world, client, () -> operation.call(client, folder));
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 50_000})
+    void watch_besideReplaysOfAnySize_catchesUp(int bytes) {
+        World.run(OPTIONS, world -> {
+            EtcdClient client = atFollower(world);
+            WatchOptions start = WatchOptions.from(client.kv().put("start", "").position());
+            client.kv().put("replayed", "v".repeat(bytes));
+
+            assertCatchesUp(world, client, () -> client.kv().watch(KeyRange.key("replayed"), start));
+        });
+    }
+
+    /** Without a watch, only the probes on the connection for calls can move the client. */
+    @ParameterizedTest
+    @ValueSource(strings = {"TTL lookups", "member lists", "empty transactions"})
+    void serializableGets_besideResponsesWithoutQuorum_catchUp(String traffic) {
+        World.run(OPTIONS, world -> {
+            EtcdClient client = atFollower(world);
+            long lease = client.leases().grantOnce(HANG);
+
+            lagFourSeconds(world, client, () -> switch (traffic) {
+                case "TTL lookups" -> client.leases().times(lease);
+                case "member lists" -> client.members().list();
+                default -> client.kv().commit(Txn.when());
+            });
+
+            assertThat(client.kv().get(LOCAL).entries()).hasSize(1);
+        });
+    }
+
+    @Test // K3.6
+    void condition_withOnlySerializableGets_seesCurrentData() {
+        World.run(OPTIONS, world -> {
+            EtcdClient client = atFollower(world);
+            world.cluster().lag(0, HANG);
+            world.cluster().put("key", "new");
+            Txn txn = Txn.when(Condition.valueIs("key", "new")).then(LOCAL);
+
+            assertThat(client.kv().commit(txn).succeeded()).isTrue();
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {100, 60_000})
+    void leaseList_atLaggingFollower_includesNewLease(int lagMillis) {
+        World.run(OPTIONS, world -> {
+            EtcdClient client = atFollower(world);
+            world.cluster().lag(0, ofMillis(lagMillis));
+            world.cluster().execute(new LeaseGrant(7, 60));
+
+            assertThat(client.leases().list()).containsExactly(7L);
+        });
+    }
+
+    /** The longest replay outlasts the timeouts of several probes. */
+    @ParameterizedTest
+    @ValueSource(ints = {10, 20, 60})
+    void replay_onCongestedLink_staysOnItsMember(int events) {
+        World.run(OPTIONS, world -> {
+            EtcdClient client = atFollower(world);
+            WatchOptions start = WatchOptions.from(client.kv().put("start", "").position());
+            for (int i = 0; i < events; i++) {
+                world.cluster().put("key", "v".repeat(10_000));
+            }
+            world.network().congest(25_000);
+
+            try (Watcher watcher = client.kv().watch(KeyRange.key("key"), start)) {
+                for (int i = 0; i < events; i++) {
+                    assertThat(watcher.next(ofSeconds(30))).isPresent();
+                }
+                world.sleep(ofSeconds(5));
+            }
+
+            assertThat(world.requests())
+                    .filteredOn(request -> request.method().equals("Watch/Watch"))
+                    .extracting(Request::member)
+                    .containsOnly(0);
+        });
+    }
+
+    private static void assertCatchesUp(World world, EtcdClient client, Callable<?> traffic) {
+        CompletableFuture<Object> event = new CompletableFuture<>();
+        world.keep(client.async().kv().watch(KeyRange.key("key"), WatchOptions.fromNow(), event::complete));
+        world.sleep(ofSeconds(1));
+
+        lagFourSeconds(world, client, traffic);
+
+        assertThat(event).as("the watch's event").isCompleted();
+        assertThat(client.kv().get(LOCAL).entries()).hasSize(1);
+    }
+
+    /** Writes a key that member 0 does not apply. Then repeats the traffic, which may fail, and a serializable get. */
+    private static void lagFourSeconds(World world, EtcdClient client, Callable<?> traffic) {
+        world.cluster().lag(0, HANG);
+        world.cluster().put("key", "new");
+        for (int i = 0; i < 10; i++) {
+            world.keep(world.spawn("client", traffic));
+            client.kv().get(LOCAL);
+            world.sleep(ofMillis(400));
+        }
+    }
+}
