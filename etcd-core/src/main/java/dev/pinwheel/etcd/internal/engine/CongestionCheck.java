@@ -18,7 +18,9 @@ final class CongestionCheck {
     /** Longer than any probe's timeout. A request is cancelled when the probe ends. */
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-    /** One is not enough: the response to a slightly slow probe may be queued behind a burst that the request missed. */
+    /**
+     * One is not enough: the response to a slightly slow probe may be queued behind a burst that the request missed.
+     */
     private static final int OVERTAKES_NEEDED = 2;
 
     private final CallOptions options;
@@ -27,6 +29,7 @@ final class CongestionCheck {
     private final long probeSentAt;
     private final long headStart;
     private final CompletableFuture<Boolean> probeEnded = new CompletableFuture<>();
+    private volatile boolean wasOvertaken;
 
     /** Creates the check for a quorum probe that is about to be sent. */
     CongestionCheck(CallOptions options, Connection connection) {
@@ -47,6 +50,10 @@ final class CongestionCheck {
      * @param hasFailed whether the member rejected the probe or the connection broke, which congestion cannot explain
      */
     void onProbeEnded(boolean hasFailed) {
+        if (wasOvertaken) {
+            // If the member is very slow, the probe times out before a second request can overtake it.
+            quorum.ruleOutCongestion(probeSentAt, options.runtime().nanoTime());
+        }
         probeEnded.complete(true);
         if (hasFailed) {
             quorum.ruleOutCongestion(probeSentAt, probeSentAt);
@@ -70,6 +77,7 @@ final class CongestionCheck {
                 options.protocol().localProbe(),
                 Optional.of(connection));
         Futures.onSuccess(later.start(), result -> {
+            wasOvertaken = true;
             if (round < OVERTAKES_NEEDED) {
                 schedule(round + 1);
             } else if (!probeEnded.isDone()) {

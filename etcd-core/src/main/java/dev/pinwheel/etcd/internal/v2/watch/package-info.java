@@ -39,10 +39,10 @@
  * nothing either.
  *
  * <p><b>Limits.</b> A cluster that was restored under the same id, and has passed {@code w} before the watch asks it,
- * looks like the old one. Also, etcd 3.4 and 3.5 corrupt the history of a running member that receives a snapshot:
- * new events keep fields of old ones, and the search misses some. This lasts until 1,000 more changes have passed or
- * the member is restarted. If an event is visibly corrupt, the watch asks another member, and reports a gap after three
- * in a row. It cannot detect corruption that only hides events. (A prevNode that differs from the last delivered change
+ * looks like the old one. Also, etcd 3.4 and 3.5 corrupt the history of a running member that receives a snapshot: new
+ * events keep fields of old ones, and the search misses some. This lasts until 1,000 more changes have passed or the
+ * member is restarted. If an event is visibly corrupt, the watch asks another member, and reports a gap after three in
+ * a row. It cannot detect corruption that only hides events. (A prevNode that differs from the last delivered change
  * does not prove corruption, because a refresh changes the node's index without an event.)
  */
 @NullMarked

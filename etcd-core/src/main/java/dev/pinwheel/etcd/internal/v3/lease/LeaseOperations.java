@@ -1,11 +1,11 @@
 package dev.pinwheel.etcd.internal.v3.lease;
 
-import dev.pinwheel.etcd.internal.protocol.Request;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.RefusedException.Reason;
 import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.failover.CallKind;
+import dev.pinwheel.etcd.internal.protocol.Request;
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import dev.pinwheel.etcd.internal.v3.GrpcCalls;
 import dev.pinwheel.etcd.internal.v3.Refusals;
@@ -142,7 +142,8 @@ public final class LeaseOperations {
      * read's response is ignored, because etcd catches up before it checks permissions.
      */
     public static Steps<List<Long>> list(Request quorumProbe, String subject) {
-        Request read = new Request(quorumProbe.method(), quorumProbe.path(), "", quorumProbe.body(), CallKind.READ, subject, 0);
+        Request read = new Request(
+                quorumProbe.method(), quorumProbe.path(), "", quorumProbe.body(), CallKind.READ, subject, 0);
         ApiCall<Boolean> catchUp = new ApiCall<>(read, (sent, response) -> true);
         return catchUp.then(done -> GrpcCalls.of(
                 V3Names.LEASE_RPC_LEASES, LeaseMessages.list(), CallKind.READ, subject, LeaseMessages::ids));

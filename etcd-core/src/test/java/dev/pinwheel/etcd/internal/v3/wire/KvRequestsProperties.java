@@ -107,7 +107,9 @@ class KvRequestsProperties {
                                         .map(KvRequestsProperties::expected)
                                         .toList(),
                         "success", operations(txn.thenBranch(), txn.conditions().isEmpty()),
-                        "failure", operations(txn.otherwiseBranch(), txn.conditions().isEmpty())));
+                        "failure",
+                                operations(
+                                        txn.otherwiseBranch(), txn.conditions().isEmpty())));
     }
 
     private static List<DynamicMessage> operations(List<Operation> branch, boolean mayBeLocal) {
