@@ -16,6 +16,7 @@ public final class ProbeLog {
     private long sentAt;
     private long endedAt;
     private long passedAt;
+    private long drainedAt;
 
     /** Creates a log without probes. */
     public ProbeLog(Probe probe, ConnectionStats stats, long now) {
@@ -25,6 +26,12 @@ public final class ProbeLog {
         this.sentAt = longAgo;
         this.endedAt = longAgo;
         this.passedAt = longAgo;
+        this.drainedAt = longAgo;
+    }
+
+    /** Records that the data received so far no longer extends the wait for a probe. New data still does. */
+    public void drained(long now) {
+        drainedAt = now;
     }
 
     /**
@@ -114,7 +121,8 @@ public final class ProbeLog {
      */
     long countsFrom() {
         long congestedUntil = responseStats().congestedUntil();
-        return congestedUntil - countsFrom > 0 ? congestedUntil : countsFrom;
+        boolean hasNewData = responseStats().unprovenAt() - drainedAt >= 0;
+        return hasNewData && congestedUntil - countsFrom > 0 ? congestedUntil : countsFrom;
     }
 
     boolean isOpen() {
