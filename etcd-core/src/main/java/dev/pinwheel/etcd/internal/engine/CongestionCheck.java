@@ -47,7 +47,7 @@ final class CongestionCheck {
     /**
      * Ends the check.
      *
-     * @param hasFailed whether the member rejected the probe or the connection broke, which congestion cannot explain
+     * @param hasFailed whether the member rejected the probe or the connection broke
      */
     void onProbeEnded(boolean hasFailed) {
         if (wasOvertaken) {
@@ -55,7 +55,9 @@ final class CongestionCheck {
             quorum.ruleOutCongestion(probeSentAt, options.runtime().nanoTime());
         }
         probeEnded.complete(true);
-        if (hasFailed) {
+        // Only a quick rejection shows that the link is clear. A healthy member also rejects probes during an election,
+        // and the next probe may be queued like this one.
+        if (hasFailed && options.runtime().nanoTime() - probeSentAt < FailoverPolicy.MIN_STEP) {
             quorum.ruleOutCongestion(probeSentAt, probeSentAt);
         }
     }

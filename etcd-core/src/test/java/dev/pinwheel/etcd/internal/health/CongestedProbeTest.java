@@ -52,6 +52,19 @@ class CongestedProbeTest extends SlowScenarios {
     }
 
     @Test
+    void probe_thatMeetsElectionOnCongestedLink_keepsMember() {
+        AtomicBoolean isFirst = new AtomicBoolean(true);
+        Reaction rejection = grpcError(14, "etcdserver: leader changed");
+        try (EtcdClient client = client(
+                probe -> new Reaction.Late(ofSeconds(1), isFirst.getAndSet(false) ? rejection : probe),
+                check -> new Reaction.Late(ofSeconds(1), check))) {
+            keepBusy(client, ofSeconds(10));
+
+            assertThat(suspects).isEmpty();
+        }
+    }
+
+    @Test
     void probe_thatIsOverdueBeforeDataArrives_movesClient() {
         try (EtcdClient client = client(probe -> silence(), check -> check)) {
             client.kv().get(LOCAL);
