@@ -17,6 +17,7 @@ public final class ProbeLog {
     private long endedAt;
     private long passedAt;
     private long drainedAt;
+    private boolean wasQueued;
 
     /** Creates a log without probes. */
     public ProbeLog(Probe probe, ConnectionStats stats, long now) {
@@ -78,6 +79,7 @@ public final class ProbeLog {
         }
         if (result == Probe.Result.HEALTHY) {
             passedAt = now;
+            wasQueued = drainedAt - askedAt < 0 && responseStats().unprovenAt() - whenSent > 0;
             responseStats().probePassed(whenSent, now);
         }
     }
@@ -140,6 +142,11 @@ public final class ProbeLog {
     /** Returns when the last successful probe ended. */
     long passedAt() {
         return passedAt;
+    }
+
+    /** Returns whether the last successful probe was sent on a busy connection, and other data arrived ahead of it. */
+    boolean wasQueued() {
+        return wasQueued;
     }
 
     long answeredAt() {

@@ -137,6 +137,27 @@ class StaleMemberTest {
         });
     }
 
+    @Test
+    void watch_whenDiskHangsAfterCongestion_movesWithoutExtraWait() {
+        World.run(OPTIONS, world -> {
+            EtcdClient client = atFollower(world);
+            world.network().congest(25_000);
+            try (Watcher watcher = client.kv().watch(KeyRange.key("key"), WatchOptions.fromNow())) {
+                for (int i = 0; i < 10; i++) {
+                    world.cluster().put("key", "v".repeat(10_000));
+                }
+                for (int i = 0; i < 10; i++) {
+                    assertThat(watcher.next(ofSeconds(30))).isPresent();
+                }
+
+                world.cluster().lag(0, HANG);
+                world.cluster().put("key", "new");
+
+                assertThat(watcher.next(ofSeconds(5))).isPresent();
+            }
+        });
+    }
+
     private static void assertCatchesUp(World world, EtcdClient client, Callable<?> traffic) {
         CompletableFuture<Object> event = new CompletableFuture<>();
         world.keep(client.async().kv().watch(KeyRange.key("key"), WatchOptions.fromNow(), event::complete));
