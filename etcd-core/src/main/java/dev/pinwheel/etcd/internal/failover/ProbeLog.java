@@ -16,6 +16,8 @@ public final class ProbeLog {
     private long sentAt;
     private long endedAt;
     private long passedAt;
+    private long drainedAt;
+    private boolean wasQueued;
 
     /** Creates a log without probes. */
     public ProbeLog(Probe probe, ConnectionStats stats, long now) {
@@ -25,13 +27,28 @@ public final class ProbeLog {
         this.sentAt = longAgo;
         this.endedAt = longAgo;
         this.passedAt = longAgo;
+        this.drainedAt = longAgo;
+    }
+
+    /** Records that the data received so far no longer extends the wait for a probe. New data still does. */
+    public void drained(long now) {
+        drainedAt = now;
     }
 
     /**
      * Starts the wait for a response, unless an earlier probe is still unanswered. A quorum probe starts the wait in
      * the liveness log too, because a running member has to respond to any probe.
+     *
+     * <p>Does nothing while data such as watch events is arriving. A slow link delivers that data with pauses, which
+     * must not make the member look dead just because a quorum probe is due.
      */
     public void expectAnswer(long now) {
+        if (now - stats.of(Probe.QUORUM).unprovenAt() >= FailoverPolicy.MAX_QUIET_TIME) {
+            startWait(now);
+        }
+    }
+
+    private void startWait(long now) {
         if (!isUnanswered()) {
             isAsked = true;
             askedAt = now;
@@ -45,7 +62,7 @@ public final class ProbeLog {
      * @param delaysNext whether the next probe has to wait for the end of this probe
      */
     public void sent(long now, boolean delaysNext) {
-        expectAnswer(now);
+        startWait(now);
         sentAt = now;
         isOpen = delaysNext;
     }
@@ -62,6 +79,7 @@ public final class ProbeLog {
         }
         if (result == Probe.Result.HEALTHY) {
             passedAt = now;
+            wasQueued = drainedAt - askedAt < 0 && responseStats().unprovenAt() - whenSent > 0;
             responseStats().probePassed(whenSent, now);
         }
     }
@@ -93,7 +111,7 @@ public final class ProbeLog {
 
     /**
      * Whether a probe is still unanswered. Any response to a call or stream since {@link #askedAt} also satisfies the
-     * probe, although for a quorum probe it must be a response that needed a leader.
+     * probe, although for a quorum probe it must be a response that proves a quorum.
      */
     public boolean isUnanswered() {
         return isAsked && answeredAt() - askedAt <= 0;
@@ -101,10 +119,12 @@ public final class ProbeLog {
 
     /**
      * Returns the time from which a probe's delay is measured. This is {@link #askedAt}, or a later time if the probe
-     * waits behind an upload or the process was paused.
+     * waits behind an upload or incoming data, or if the process was paused.
      */
     long countsFrom() {
-        return countsFrom;
+        long congestedUntil = responseStats().congestedUntil();
+        boolean hasNewData = responseStats().unprovenAt() - drainedAt >= 0;
+        return hasNewData && congestedUntil - countsFrom > 0 ? congestedUntil : countsFrom;
     }
 
     boolean isOpen() {
@@ -122,6 +142,11 @@ public final class ProbeLog {
     /** Returns when the last successful probe ended. */
     long passedAt() {
         return passedAt;
+    }
+
+    /** Returns whether the last successful probe was sent on a busy connection, and other data arrived ahead of it. */
+    boolean wasQueued() {
+        return wasQueued;
     }
 
     long answeredAt() {

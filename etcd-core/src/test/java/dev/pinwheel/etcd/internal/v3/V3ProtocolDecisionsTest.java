@@ -10,6 +10,7 @@ import dev.pinwheel.etcd.MemberAddress;
 import dev.pinwheel.etcd.internal.client.VirtualTime;
 import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.failover.CallKind;
+import dev.pinwheel.etcd.internal.protocol.Evidence;
 import dev.pinwheel.etcd.internal.protocol.FailedAttempt;
 import dev.pinwheel.etcd.internal.protocol.InvalidResponse;
 import dev.pinwheel.etcd.internal.protocol.Request;
@@ -44,17 +45,20 @@ class V3ProtocolDecisionsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "KV/Range, READ, true, true",
-        "KV/Range, LOCAL_READ, false, false",
-        "Lease/LeaseGrant, WRITE, true, true",
-        "Lease/LeaseKeepAlive, READ, false, false",
-        "Maintenance/Status, READ, true, false",
-        "Maintenance/Defragment, LOCAL_WRITE, false, false"
+        "KV/Range, READ, QUORUM",
+        "KV/Range, LOCAL_READ, LOCAL_DATA",
+        "KV/NewMethod, WRITE, LEADER",
+        "Lease/LeaseGrant, WRITE, QUORUM",
+        "Lease/LeaseKeepAlive, READ, NONE",
+        "Watch/Watch, READ, LEADER",
+        "Maintenance/Status, READ, LEADER",
+        "Maintenance/MoveLeader, RETRY_SAFE_WRITE, LEADER",
+        "Maintenance/Defragment, LOCAL_WRITE, NONE"
     })
-    void request_needsLeaderAndQuorum_dependingOnMethodAndKind(
-            String method, CallKind kind, boolean leader, boolean quorum) {
-        assertThat(protocol.needsLeader(request(method, kind))).isEqualTo(leader);
-        assertThat(protocol.needsQuorum(request(method, kind))).isEqualTo(quorum);
+    void response_provesQuorum_onlyIfAllowlisted(String method, CallKind kind, Evidence expected) {
+        assertThat(protocol.evidence(request(method, kind), 200)).isEqualTo(expected);
+        assertThat(protocol.evidence(request(method, kind), 503)).isNotEqualTo(Evidence.QUORUM);
+        assertThat(protocol.needsQuorum(request(method, kind))).isEqualTo(expected == Evidence.QUORUM);
     }
 
     @ParameterizedTest

@@ -5,6 +5,8 @@ import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.internal.engine.BackgroundWork;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.ViewText;
+import dev.pinwheel.etcd.internal.failover.Probe;
+import dev.pinwheel.etcd.internal.protocol.Request;
 import dev.pinwheel.etcd.internal.v3.V3Names;
 import dev.pinwheel.etcd.internal.v3.WorkFailures;
 import dev.pinwheel.etcd.internal.v3.lease.LeaseHandle;
@@ -112,7 +114,9 @@ public record BlockingLeases(LeaseServices services, Calls calls, String namespa
 
     @Override
     public List<Long> list() {
-        return calls.observe(V3Names.LEASE_LIST, LeaseOperations.list());
+        String subject = "list leases";
+        Request probe = calls.options().protocol().probe(Probe.QUORUM);
+        return calls.observe(V3Names.LEASE_LIST, subject, on -> on.await(LeaseOperations.list(probe, subject)));
     }
 
     @Override
