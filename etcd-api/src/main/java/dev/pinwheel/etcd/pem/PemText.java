@@ -59,7 +59,8 @@ final class PemText {
         }
         String utf8 = new String(file, UTF_8);
         // Decoding as UTF-16 would hide a block that was appended in UTF-8. UTF-16's byte order mark becomes U+FFFD.
-        String text = PEM_OR_BASE64.matcher(utf8).find() ? utf8.replaceFirst("^\ufffd+", "") : new String(file, charset);
+        String text =
+                PEM_OR_BASE64.matcher(utf8).find() ? utf8.replaceFirst("^\ufffd+", "") : new String(file, charset);
         return text.startsWith("\ufeff") ? text.substring(1) : text;
     }
 

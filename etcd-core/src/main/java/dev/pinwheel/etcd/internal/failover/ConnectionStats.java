@@ -44,7 +44,7 @@ public final class ConnectionStats {
     /**
      * Records the response to a call.
      *
-     * @param shown {@code QUORUM} if the response needed a leader, and otherwise {@code LIVENESS}
+     * @param shown {@code QUORUM} if the response proved a quorum, and otherwise {@code LIVENESS}
      */
     public void callAnswered(Probe shown, long sentAt, long now) {
         liveness.callAnswered(sentAt, now);
@@ -55,7 +55,7 @@ public final class ConnectionStats {
 
     /**
      * Records that the member declined to process a request, for example because it has no leader. Returns how long it
-     * has been doing so. Any response that needed a leader resets that time.
+     * has been doing so. Any response that proved a quorum resets that time.
      */
     public long refused(long now) {
         if (!hasRefused || quorum.lastAt() - refusingSince > 0) {
