@@ -6,8 +6,10 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pinwheel.etcd.ClientListener;
 import dev.pinwheel.etcd.embedded.state.v3.LeaseGrant;
 import dev.pinwheel.etcd.embedded.version.EtcdVersion;
+import dev.pinwheel.etcd.tests.simulation.world.EndpointLayout;
 import dev.pinwheel.etcd.tests.simulation.world.Request;
 import dev.pinwheel.etcd.tests.simulation.world.World;
 import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
@@ -22,6 +24,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -155,6 +158,35 @@ class StaleMemberTest {
 
                 assertThat(watcher.next(ofSeconds(5))).isPresent();
             }
+        });
+    }
+
+    /** Only the watch's connection has measured the latency, but outage probes use the connection for calls. */
+    @ParameterizedTest
+    @ValueSource(ints = {200, 900, 1500})
+    void busyWatch_onSlowLink_leavesNoOutageReported(int millisBetweenEvents) {
+        World.run(OPTIONS.withAccess(EndpointLayout.BALANCER), world -> {
+            AtomicBoolean isAvailable = new AtomicBoolean(true);
+            EtcdClient client = world.client("client", builder -> builder.listener(new ClientListener() {
+                @Override
+                public void unavailable(Duration length, String reasons) {
+                    isAvailable.set(false);
+                }
+
+                @Override
+                public void available(Duration length) {
+                    isAvailable.set(true);
+                }
+            }));
+            world.keep(client.kv().watch(KeyRange.key("key"), WatchOptions.fromNow()));
+
+            world.network().slowDown(ofMillis(2500));
+            for (int millis = 0; millis < 20_000; millis += millisBetweenEvents) {
+                world.cluster().put("key", "value");
+                world.sleep(ofMillis(millisBetweenEvents));
+            }
+
+            assertThat(isAvailable).isTrue();
         });
     }
 
