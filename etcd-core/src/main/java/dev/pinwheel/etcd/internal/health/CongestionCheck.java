@@ -1,5 +1,9 @@
-package dev.pinwheel.etcd.internal.engine;
+package dev.pinwheel.etcd.internal.health;
 
+import dev.pinwheel.etcd.internal.engine.Call;
+import dev.pinwheel.etcd.internal.engine.CallOptions;
+import dev.pinwheel.etcd.internal.engine.Connection;
+import dev.pinwheel.etcd.internal.engine.Purpose;
 import dev.pinwheel.etcd.internal.failover.FailoverPolicy;
 import dev.pinwheel.etcd.internal.failover.Probe;
 import dev.pinwheel.etcd.internal.failover.ResponseStats;
@@ -47,7 +51,7 @@ final class CongestionCheck {
     /**
      * Ends the check.
      *
-     * @param hasFailed whether the member rejected the probe or the connection broke
+     * @param hasFailed whether the probe was rejected, timed out or lost its connection
      */
     void onProbeEnded(boolean hasFailed) {
         if (wasOvertaken) {
