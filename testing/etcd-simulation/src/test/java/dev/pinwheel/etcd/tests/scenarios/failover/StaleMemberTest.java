@@ -167,17 +167,19 @@ class StaleMemberTest {
     void busyWatch_onSlowLink_leavesNoOutageReported(int millisBetweenEvents) {
         World.run(OPTIONS.withAccess(EndpointLayout.BALANCER), world -> {
             AtomicBoolean isAvailable = new AtomicBoolean(true);
-            EtcdClient client = world.client("client", builder -> builder.listener(new ClientListener() {
-                @Override
-                public void unavailable(Duration length, String reasons) {
-                    isAvailable.set(false);
-                }
+            EtcdClient client = world.client(
+                    "client",
+                    builder -> builder.listener(new ClientListener() {
+                        @Override
+                        public void unavailable(Duration length, String reasons) {
+                            isAvailable.set(false);
+                        }
 
-                @Override
-                public void available(Duration length) {
-                    isAvailable.set(true);
-                }
-            }));
+                        @Override
+                        public void available(Duration length) {
+                            isAvailable.set(true);
+                        }
+                    }));
             world.keep(client.kv().watch(KeyRange.key("key"), WatchOptions.fromNow()));
 
             world.network().slowDown(ofMillis(2500));
