@@ -20,7 +20,7 @@ public abstract class AddressChapter {
     void ipv6Address_keepsItsBracketsInHost(Fixture fixture) throws Exception {
         Assumptions.assumeTrue(Host.IPV6.isAvailable(), "this machine has no IPv6 loopback address");
         RawServer server = fixture.plain(Host.IPV6, Scripts.answering(Scripts.ok("x")));
-        fixture.get(server).awaitBody();
+        fixture.get(server).as("a request to an IPv6 address").awaitBody();
         expectEqual(server.authority(), server.requests().get(0).host(), "the Host header");
     }
 }

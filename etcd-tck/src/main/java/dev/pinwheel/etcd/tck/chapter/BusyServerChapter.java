@@ -35,11 +35,11 @@ public abstract class BusyServerChapter {
         RawServer server = Grpc.server(fixture, BusyServerChapter::serve);
         Transport transport = Grpc.transport(fixture);
         RecordingListener watch = fixture.execute(transport, Grpc.call(server.uri("/watch")));
-        watch.awaitHead();
+        watch.as("a watch that the server keeps open").awaitHead();
         HttpRequest call = Grpc.call(server.uri("/"));
         long started = System.nanoTime();
         for (int i = 0; i < REQUESTS && System.nanoTime() - started < MAX_DURATION.toNanos(); i++) {
-            fixture.execute(transport, call).awaitBody();
+            fixture.execute(transport, call).as("a call to a server that sends a PING after each request").awaitBody();
         }
         expect(
                 !watch.isEnded(),

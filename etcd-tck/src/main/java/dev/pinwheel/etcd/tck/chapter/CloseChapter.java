@@ -50,13 +50,13 @@ public abstract class CloseChapter {
         fixture.timeouts().await(() -> !silent.requests().isEmpty(), "the server sees the request");
         RecordingListener waiting = fixture.execute(transport, get(silent.uri("/")));
         RecordingListener stalled = fixture.execute(transport, get(half.uri("/")), fixture.withoutDemand());
-        stalled.awaitHead();
+        stalled.as("a response whose listener has requested no data").awaitHead();
         transport.close();
         for (RecordingListener listener : List.of(beforeTheHead, waiting, stalled)) {
             expect(
                     listener.endsWithin(fixture.timeouts().shortTimeout()),
                     "expected a terminal signal within 1 s of close(), but none arrived");
-            listener.awaitFailure(Kind.CLOSED);
+            listener.as("an exchange that was open when close() was called").awaitFailure(Kind.CLOSED);
         }
         fixture.timeouts().awaitSoon(silent.ended(), "the server sees the connection close after close()");
         fixture.timeouts().awaitSoon(half.ended(), "the server sees the connection close after close()");
@@ -69,8 +69,8 @@ public abstract class CloseChapter {
         RawServer server = fixture.plain(answering(ok("x")));
         RawServer encrypted = fixture.tls(fixture.certificates().server(), answering(ok("x")));
         Transport transport = fixture.tlsTransport();
-        fixture.execute(transport, get(server.uri("/"))).awaitBody();
-        fixture.execute(transport, get(encrypted.uri("/"))).awaitBody();
+        fixture.execute(transport, get(server.uri("/"))).as("an ordinary request before close()").awaitBody();
+        fixture.execute(transport, get(encrypted.uri("/"))).as("a TLS request before close()").awaitBody();
         transport.close();
         fixture.timeouts().awaitSoon(server.ended(), "close() closes the idle connection");
         fixture.timeouts().awaitSoon(encrypted.ended(), "close() closes the idle TLS connection");
@@ -85,9 +85,9 @@ public abstract class CloseChapter {
         Transport transport = fixture.transport(options -> options.threads(threads));
         RecordingListener open =
                 fixture.execute(transport, get(fixture.plain(silent()).uri("/")));
-        fixture.execute(transport, get(server.uri("/"))).awaitBody();
+        fixture.execute(transport, get(server.uri("/"))).as("an ordinary request before close()").awaitBody();
         transport.close();
-        open.awaitEnd();
+        open.as("an exchange that was open when close() was called").awaitEnd();
         expectNone(survivors(threads::alive, fixture), "transport threads still running 5 s after close()");
     }
 
@@ -144,11 +144,11 @@ public abstract class CloseChapter {
     void executeAfterClose_failsWithClosed(Fixture fixture) throws Exception {
         RawServer server = fixture.plain(answering(ok("x")));
         Transport transport = fixture.transport();
-        fixture.execute(transport, get(server.uri("/"))).awaitBody();
+        fixture.execute(transport, get(server.uri("/"))).as("an ordinary request before close()").awaitBody();
         transport.close();
         transport.close();
         RecordingListener late = fixture.execute(transport, get(server.uri("/late")));
-        late.awaitFailure(Kind.CLOSED);
+        late.as("a request started after close()").awaitFailure(Kind.CLOSED);
         expectEqual(
                 List.of(Signal.START, Signal.FAILURE),
                 late.signals(),
@@ -167,7 +167,7 @@ public abstract class CloseChapter {
         Transport transport = fixture.transport();
         RecordingListener listener = fixture.unlimited().on(Signal.START, transport::close);
         fixture.execute(transport, get(server.uri("/")), listener);
-        listener.awaitFailure(Kind.CLOSED);
+        listener.as("an exchange whose listener called close() inside onStart").awaitFailure(Kind.CLOSED);
         fixture.timeouts().pause(Duration.ofMillis(100));
         expectNone(server.requests(), "request at the server after close() was called inside onStart");
     }
@@ -189,7 +189,7 @@ public abstract class CloseChapter {
                 expect(
                         listener.endsWithin(fixture.timeouts().shortTimeout()),
                         "expected a terminal signal within 1 s of close(), but none arrived");
-                listener.awaitFailure(Kind.CLOSED);
+                listener.as("an exchange that had just started when close() was called").awaitFailure(Kind.CLOSED);
                 if (server.accepted().tryAcquire()) {
                     fixture.timeouts().awaitSoon(server.ended(), "close() aborts the pending connection attempt");
                 }

@@ -46,7 +46,7 @@ public abstract class DelayChapter {
         expect(
                 Collections.max(fastest.values()) - Collections.min(fastest.values()) < DELAYED_MILLIS,
                 "expected requests of all sizes to take about equally long, but they differed by " + DELAYED_MILLIS
-                        + " ms or more. Best time for each body size (bytes=ms): " + fastest);
+                        + " ms or more. Best time in ms, by body size in bytes: " + fastest);
     }
 
     /** Uses each size's best time, because Nagle's algorithm delays every exchange, while load only delays some. */
@@ -57,7 +57,7 @@ public abstract class DelayChapter {
             for (int size : sizes) {
                 long started = System.nanoTime();
                 fixture.execute(transport, put(server.uri("/"), "x".repeat(size)))
-                        .awaitBody();
+                        .as("one of many sequential PUT requests of different sizes").awaitBody();
                 long took = Duration.ofNanos(System.nanoTime() - started).toMillis();
                 fastest.merge(size, took, Math::min);
             }

@@ -113,7 +113,7 @@ final class FailureBatches {
         Semaphore mayEnd = new Semaphore(0);
         RecordingListener listener = fixture.execute(transport, Requests.get(server.heldUntil(mayEnd)));
         bystanders.add(listener);
-        listener.awaitHead();
+        listener.as("a healthy exchange that runs while many others fail").awaitHead();
         return new Bystander(listener, mayEnd);
     }
 

@@ -71,7 +71,7 @@ public abstract class IsolationChapter {
         }
         List<TransportException> failures = new ArrayList<>();
         for (RecordingListener other : others) {
-            other.awaitEnd();
+            other.as("one of five requests started while one TLS handshake stalls").awaitEnd();
             if (!other.signals().contains(Signal.COMPLETE)) {
                 failures.add(other.awaitFailure());
             }
@@ -85,7 +85,7 @@ public abstract class IsolationChapter {
             fixture.timeouts().pause(fixture.timeouts().scaled(CONNECT_TIMEOUT));
         }
         mayAnswer.release();
-        expectEqual("x", inFlight.awaitBody(), "the response body on the established connection");
+        expectEqual("x", inFlight.as("an exchange on an established connection, after another connection attempt failed").awaitBody(), "the response body on the established connection");
     }
 
     private static void assertNotSent(Kind kind, TransportException failure) {
@@ -106,9 +106,9 @@ public abstract class IsolationChapter {
         open.readRequest();
         Assumptions.assumeTrue(server.fill(), "this operating system cannot simulate an unanswered TCP connect");
         RecordingListener late = fixture.execute(transport, get(server.uri()));
-        assertNotSent(Kind.CONNECT_TIMEOUT, late.awaitFailure());
+        assertNotSent(Kind.CONNECT_TIMEOUT, late.as("a request whose TCP connect outlasts connectTimeout").awaitFailure());
         open.write(ok("x"));
-        inFlight.awaitBody("x");
+        inFlight.as("an exchange on an established connection, after another connection attempt failed").awaitBody("x");
     }
 
     @Test
@@ -127,8 +127,8 @@ public abstract class IsolationChapter {
         RecordingListener inFlight = fixture.execute(transport, get(uri));
         fixture.timeouts().await(() -> server.hasSeen("/"), "the server receives the first request");
         server.refuse();
-        fixture.execute(transport, get(uri)).awaitFailure();
+        fixture.execute(transport, get(uri)).as("a request that needs a new connection, which the server refuses").awaitFailure();
         mayAnswer.release();
-        inFlight.awaitBody("x");
+        inFlight.as("an exchange on an established connection, after another connection attempt failed").awaitBody("x");
     }
 }

@@ -60,7 +60,7 @@ public abstract class LogChapter {
             Transport transport = factory.get();
             for (int i = 0; i < 2; i++) {
                 fixture.execute(transport, secretRequest(server.uri("/"), secret))
-                        .awaitEnd();
+                        .as("a request sent while the logs are being captured").awaitEnd();
             }
             transport.close();
             expectNone(search.found(), "logger to print the Authorization header or a message body");

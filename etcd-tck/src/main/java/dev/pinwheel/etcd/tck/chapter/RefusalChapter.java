@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.tck.chapter;
 
+import static dev.pinwheel.etcd.tck.fixture.Expectations.describeProof;
 import static dev.pinwheel.etcd.tck.fixture.Expectations.expect;
 import static dev.pinwheel.etcd.tck.fixture.Expectations.expectCount;
 import static dev.pinwheel.etcd.tck.server.Http2Peer.REFUSED_STREAM;
@@ -32,7 +33,7 @@ public abstract class RefusalChapter {
     }
 
     private static TransportException refusal(HttpRequest request, Fixture fixture) throws InterruptedException {
-        return fixture.execute(Grpc.transport(fixture), request).awaitFailure(Kind.UNPROCESSED);
+        return fixture.execute(Grpc.transport(fixture), request).as("a request that the server rejects with REFUSED_STREAM or GOAWAY").awaitFailure(Kind.UNPROCESSED);
     }
 
     @ParameterizedTest
@@ -45,11 +46,11 @@ public abstract class RefusalChapter {
             peer.reset(stream, REFUSED_STREAM);
             peer.stall();
         });
+        TransportException failure = refusal(isLarge ? large(server) : Grpc.call(server.uri("/")), fixture);
         expect(
-                !refusal(isLarge ? large(server) : Grpc.call(server.uri("/")), fixture)
-                        .provesUnprocessed(),
+                !failure.provesUnprocessed(),
                 "expected provesUnprocessed() to be false for REFUSED_STREAM after the whole"
-                        + " request was sent, but it was true");
+                        + " request was sent, but it was true: " + describeProof(failure));
     }
 
     @Test
@@ -62,10 +63,11 @@ public abstract class RefusalChapter {
             peer.reset(stream, REFUSED_STREAM);
             peer.stall();
         });
+        TransportException failure = refusal(Grpc.call(server.uri("/")), fixture);
         expect(
-                !refusal(Grpc.call(server.uri("/")), fixture).provesUnprocessed(),
+                !failure.provesUnprocessed(),
                 "expected provesUnprocessed() to be false for REFUSED_STREAM on a fully sent"
-                        + " stream that is not above the GOAWAY's last stream ID, but it was true");
+                        + " stream that is not above the GOAWAY's last stream ID, but it was true: " + describeProof(failure));
     }
 
     @Test
@@ -77,10 +79,11 @@ public abstract class RefusalChapter {
         });
         RecordingListener stream = fixture.execute(Grpc.transport(fixture), Grpc.stream(server.uri("/")));
         stream.exchange().send(new byte[] {1}, false);
+        TransportException failure = stream.as("a stream that gets REFUSED_STREAM after part of its body was sent").awaitFailure();
         expect(
-                !stream.awaitFailure().provesUnprocessed(),
+                !failure.provesUnprocessed(),
                 "expected provesUnprocessed() to be false for REFUSED_STREAM after part of an"
-                        + " open body was sent, but it was true");
+                        + " open body was sent, but it was true: " + describeProof(failure));
     }
 
     @Test
@@ -92,10 +95,11 @@ public abstract class RefusalChapter {
             peer.goAway(stream);
         });
         RecordingListener exchange = fixture.execute(Grpc.transport(fixture), Grpc.call(server.uri("/")));
+        TransportException failure = exchange.as("an unanswered stream whose connection closes after a GOAWAY").awaitFailure();
         expect(
-                !exchange.awaitFailure().provesUnprocessed(),
+                !failure.provesUnprocessed(),
                 "expected provesUnprocessed() to be false when the connection closes and the"
-                        + " stream is not above the GOAWAY's last stream ID, but it was true");
+                        + " stream is not above the GOAWAY's last stream ID, but it was true: " + describeProof(failure));
     }
 
     @Test
@@ -110,12 +114,13 @@ public abstract class RefusalChapter {
             peer.goAway(0);
         });
         RecordingListener exchange = fixture.execute(Grpc.transport(fixture), Grpc.call(server.uri("/")));
-        exchange.awaitHead();
+        exchange.as("a stream that gets response headers, then a GOAWAY, and then loses its connection").awaitHead();
         hasHead.release();
+        TransportException failure = exchange.awaitFailure();
         expect(
-                !exchange.awaitFailure().provesUnprocessed(),
+                !failure.provesUnprocessed(),
                 "expected provesUnprocessed() to be false for a stream that got response headers"
-                        + " before the GOAWAY, but it was true");
+                        + " before the GOAWAY, but it was true: " + describeProof(failure));
     }
 
     @ParameterizedTest
@@ -164,7 +169,7 @@ public abstract class RefusalChapter {
         expect(
                 failure.provesUnprocessed(),
                 "expected provesUnprocessed() to be true for REFUSED_STREAM before the body was"
-                        + " fully sent, but it was false");
+                        + " fully sent, but it was false: " + describeProof(failure));
         expect(
                 !failure.followsGoAway(),
                 "expected followsGoAway() to be false because the server sent no GOAWAY, but it was true");

@@ -52,7 +52,7 @@ public abstract class SignalsChapter {
                 Thread.currentThread().equals(listener.threads().get(0)),
                 "expected onStart on the thread that called execute(), but it ran on "
                         + listener.threads().get(0));
-        listener.awaitBody();
+        listener.as("an ordinary request with a one-byte response").awaitBody();
         expectEqual(Signal.START, listener.signals().get(0), "the first signal");
         expectCount(
                 1, listener.signals().stream().filter(Signal.START::equals).count(), "onStart calls for one exchange");
@@ -67,7 +67,7 @@ public abstract class SignalsChapter {
             LockSupport.parkNanos(Duration.ofMillis(200).toNanos());
             expectEqual(List.of(Signal.START), listener.signals(), "the signals while onStart is still running");
         });
-        fixture.get(server, listener).awaitBody("x");
+        fixture.get(server, listener).as("an exchange whose onStart takes 200 ms").awaitBody("x");
     }
 
     @Test
@@ -113,7 +113,7 @@ public abstract class SignalsChapter {
             expect(
                     Thread.interrupted(),
                     "expected execute() to preserve the thread's interrupt flag, but the flag was cleared");
-            listener.awaitBody("x");
+            listener.as("a request whose execute() ran on an interrupted thread").awaitBody("x");
         }
     }
 
@@ -136,7 +136,7 @@ public abstract class SignalsChapter {
             LockSupport.parkNanos(20_000);
         }
         for (RecordingListener listener : listeners) {
-            listener.awaitBody("x");
+            listener.as("a request whose execute() ran on an interrupted thread").awaitBody("x");
         }
     }
 
@@ -144,7 +144,7 @@ public abstract class SignalsChapter {
     @Certifies(Rule.T2_2)
     void executeWithUriThatIsNotHttp_doesNotThrow(Fixture fixture) throws Exception {
         for (String uri : List.of("ftp://127.0.0.1/", "mailto:a@b", "/relative")) {
-            fixture.execute(fixture.transport(), get(URI.create(uri))).awaitEnd();
+            fixture.execute(fixture.transport(), get(URI.create(uri))).as("the non-HTTP URI " + uri).awaitEnd();
         }
     }
 
@@ -155,7 +155,7 @@ public abstract class SignalsChapter {
         URI unknown = URI.create("http://no-such-host-" + System.nanoTime() + ".invalid/");
         RecordingListener listener = fixture.unlimited();
         fixture.transport().execute(get(unknown), listener);
-        listener.awaitFailure();
+        listener.as("a request to a hostname that does not resolve").awaitFailure();
         Thread ofTheEnd = listener.threads().get(listener.threads().size() - 1);
         expect(
                 !Thread.currentThread().equals(ofTheEnd),
@@ -168,7 +168,7 @@ public abstract class SignalsChapter {
     void wholeResponse_isSignalledInOrder(Fixture fixture) throws Exception {
         RawServer server = fixture.plain(answering(ok("x")));
         RecordingListener listener = fixture.get(server);
-        listener.awaitEnd();
+        listener.as("an ordinary request with a one-byte response").awaitEnd();
         fixture.timeouts().pause(Duration.ofMillis(100));
         expectEqual(
                 List.of(Signal.START, Signal.HEADERS, Signal.DATA, Signal.COMPLETE),
@@ -184,7 +184,7 @@ public abstract class SignalsChapter {
         RecordingListener listener = fixture.unlimited();
         listener.on(signal, listener::cancel);
         fixture.get(server, listener);
-        listener.awaitFailure(Kind.CANCELLED);
+        listener.as("an exchange whose listener calls cancel() inside the " + signal + " signal").awaitFailure(Kind.CANCELLED);
     }
 
     @ParameterizedTest
@@ -199,8 +199,8 @@ public abstract class SignalsChapter {
                 transport.execute(get(server.uri("/inner")), inner);
             }
         });
-        fixture.execute(transport, get(server.uri("/outer")), outer).awaitBody("x");
-        inner.awaitBody("x");
+        fixture.execute(transport, get(server.uri("/outer")), outer).as("an exchange whose listener calls execute() inside the " + signal + " signal").awaitBody("x");
+        inner.as("a request started inside another exchange's " + signal + " signal").awaitBody("x");
     }
 
     @ParameterizedTest
@@ -211,7 +211,7 @@ public abstract class SignalsChapter {
         Transport transport = fixture.transport();
         RecordingListener listener = fixture.unlimited().on(signal, transport::close);
         fixture.execute(transport, get(server.uri("/")), listener);
-        listener.awaitFailure(Kind.CLOSED);
+        listener.as("an exchange whose listener calls close() inside the " + signal + " signal").awaitFailure(Kind.CLOSED);
     }
 
     @ParameterizedTest
@@ -229,12 +229,12 @@ public abstract class SignalsChapter {
             transport.execute(get(silent), next);
             transport.close();
         });
-        fixture.execute(transport, get(server.uri("/")), listener).awaitEnd();
+        fixture.execute(transport, get(server.uri("/")), listener).as("an exchange whose terminal callback calls request(), cancel(), execute() and close()").awaitEnd();
         expectEqual(
                 signal,
                 listener.signals().get(listener.signals().size() - 1),
                 "the last signal, after the listener called the transport from its terminal callback,");
-        next.awaitFailure(Kind.CLOSED);
+        next.as("a request started inside a terminal callback that then called close()").awaitFailure(Kind.CLOSED);
     }
 
     @Test
@@ -244,7 +244,7 @@ public abstract class SignalsChapter {
         RawServer server = fixture.plain(answering(ok(body)));
         RecordingListener listener = fixture.withoutDemand();
         listener.on(Signal.HEADERS, () -> listener.request(1)).on(Signal.DATA, () -> listener.request(1));
-        expectCount(body.length(), fixture.get(server, listener).awaitBody().length(), "response bytes delivered");
+        expectCount(body.length(), fixture.get(server, listener).as("a response whose listener calls request(1) inside each onData").awaitBody().length(), "response bytes delivered");
     }
 
     @ParameterizedTest
@@ -261,7 +261,7 @@ public abstract class SignalsChapter {
             if (end == Signal.FAILURE) {
                 listener.cancel();
             }
-            listener.awaitEnd();
+            listener.as(end == Signal.FAILURE ? "a cancelled exchange" : "an ordinary request").awaitEnd();
             gone.add(new WeakReference<>(listener));
         }
         fixture.timeouts()

@@ -15,6 +15,7 @@ import dev.pinwheel.etcd.tck.server.RawServer;
 import dev.pinwheel.etcd.tck.server.Script;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,6 +53,14 @@ public abstract class TruncationChapter {
         FRESH,
         REUSED,
         FRESH_TLS;
+
+        String inWords() {
+            return switch (this) {
+                case FRESH -> "a new connection";
+                case REUSED -> "a reused connection";
+                case FRESH_TLS -> "a new TLS connection";
+            };
+        }
 
         RawServer serve(Script script, Fixture fixture) {
             return fixture.server(this == FRESH_TLS, script);
@@ -99,9 +108,9 @@ public abstract class TruncationChapter {
         Map<Integer, RecordingListener> exchanges = new TreeMap<>();
         for (int cut : cuts.toArray()) {
             if (type == ConnectionType.REUSED) {
-                fixture.execute(transport, get(server.uri("/warm"))).awaitBody();
+                fixture.execute(transport, get(server.uri("/warm"))).as("a warm-up request").awaitBody();
             }
-            RecordingListener exchange = fixture.execute(transport, get(server.uri("/" + cut)));
+            RecordingListener exchange = fixture.execute(transport, get(server.uri("/" + cut))).as("a response that the server cuts off after " + cut + " bytes");
             if (type == ConnectionType.REUSED) {
                 exchange.awaitEnd();
             }
@@ -111,14 +120,21 @@ public abstract class TruncationChapter {
         for (Map.Entry<Integer, RecordingListener> exchange : exchanges.entrySet()) {
             String end = endOf(exchange.getValue());
             if (!end.equals(Kind.CONNECTION_LOST.name())) {
-                wrong.merge(end, exchange.getKey().toString(), (some, more) -> some + " " + more);
+                wrong.merge(end, exchange.getKey().toString(), (some, more) -> some + ", " + more);
             }
         }
         expect(
                 wrong.isEmpty(),
-                "expected kind CONNECTION_LOST when the server cuts a response short with " + (reset ? "RST" : "FIN")
-                        + ", but got (result=byte offsets of the cuts) " + wrong + ". Response framing: " + response
-                        + ", connection: " + type);
+                "expected kind CONNECTION_LOST when the server closes " + type.inWords() + " with " + (reset ? "RST" : "FIN")
+                        + " partway through a response, but got " + describeCuts(wrong)
+                        + ". The full response would have been \""
+                        + (response.head + response.body).replace("\r\n", "\\r\\n") + "\"");
+    }
+
+    private static String describeCuts(Map<String, String> cutsByResult) {
+        return cutsByResult.entrySet().stream()
+                .map(cuts -> cuts.getKey() + " when it closed after " + cuts.getValue() + " bytes")
+                .collect(Collectors.joining(", and "));
     }
 
     private static String endOf(RecordingListener listener) throws InterruptedException {

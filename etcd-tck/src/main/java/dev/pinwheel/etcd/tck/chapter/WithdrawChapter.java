@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.tck.chapter;
 
+import static dev.pinwheel.etcd.tck.fixture.Expectations.describeProof;
 import static dev.pinwheel.etcd.tck.fixture.Expectations.expect;
 
 import dev.pinwheel.etcd.spi.Headers;
@@ -64,21 +65,21 @@ public abstract class WithdrawChapter {
                 withdrawn.add("/" + round);
                 fixture.timeouts().pause(round % 3 == 0 ? Duration.ZERO : TIME_TO_SEND);
                 subject.cancel();
-                TransportException failure = subject.awaitFailure();
+                TransportException failure = subject.as("a request that must never be sent because withdraw() returned true, " + "and that was then cancelled").awaitFailure();
                 expect(
                         failure.provesUnprocessed(),
                         "expected provesUnprocessed() to be true after withdraw() returned true, but it was false: "
-                                + failure);
+                                + describeProof(failure));
                 delay = Math.min(delay * 3 / 2, MAX_DELAY_NANOS);
             } else {
-                subject.awaitBody("x");
+                subject.as("a request that must continue unchanged because withdraw() returned false").awaitBody("x");
                 delay = Math.max(delay * 3 / 4, MIN_DELAY_NANOS);
             }
             for (RecordingListener other : ahead) {
-                other.awaitBody("x");
+                other.as("the exchange ahead of the one on which withdraw() was called").awaitBody("x");
             }
         }
-        mode.execute(fixture, transport, put(server, "/last")).awaitBody("x");
+        mode.execute(fixture, transport, put(server, "/last")).as("a new request after many withdraw() calls on other exchanges").awaitBody("x");
         List<String> sent = withdrawn.stream().filter(arrived::contains).toList();
         expect(
                 sent.isEmpty(),

@@ -6,7 +6,7 @@ enum ExpectedEnd {
     FAILED("onFailure because the server ended the stream or connection"),
     CANCELLED("a failure of kind CANCELLED after cancel()"),
     CLOSED("a failure of kind CLOSED after close()"),
-    WITHDRAWN("a failure whose provesUnprocessed() is true, because withdraw() returned true"),
+    WITHDRAWN("a failure with requestNotSent() and provesUnprocessed() both true, because withdraw() returned true"),
     ANY("onComplete or onFailure");
 
     private final String description;

@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.tck.matrix;
 
 import static dev.pinwheel.etcd.tck.fixture.Expectations.describe;
+import static dev.pinwheel.etcd.tck.fixture.Expectations.describeProof;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.pinwheel.etcd.spi.Headers;
@@ -49,8 +50,7 @@ final class Invariants {
                 .or(() -> unprocessed.flatMap(failure -> require(
                         !call.served().isFullyReceived(),
                         Rule.T5_3,
-                        "expected provesUnprocessed() to be false because the server received the whole request,"
-                                + " but it was true: " + failure)));
+                        "expected the failure not to claim that the request is safe to resend, " + "because the server received all of it, but provesUnprocessed() was " + "true: " + describeProof(failure))));
     }
 
     private static Optional<Violation> checkEnding(Call call, Rule isolationRule) {
@@ -59,7 +59,10 @@ final class Invariants {
         }
         Optional<TransportException> failure = call.listener().failure();
         Optional<Kind> kind = failure.map(TransportException::kind);
-        String seen = "expected " + call.expected().description() + ", but got "
+        String reason = call.expected() == ExpectedEnd.COMPLETED && isolationRule == Rule.T4_7 && call.wasWithdrawalRefused()
+                ? " because withdraw() returned false, which must leave the exchange unchanged (T4.7.2)"
+                : "";
+        String seen = "expected " + call.expected().description() + reason + ", but got "
                 + failure.map(why -> "onFailure with " + describe(why)).orElse("onComplete");
         return switch (call.expected()) {
             case COMPLETED -> require(failure.isEmpty(), isolationRule, seen);

@@ -125,7 +125,7 @@ public final class NeighbourCheck {
             // Up to 6 ms, but mostly much less, because a small exchange on loopback is that quick.
             fixture.timeouts().pause(Duration.ofNanos(10_000L * moment * moment));
             giveUp(caller, neighbour.abandonMode());
-            caller.listener().awaitEnd();
+            caller.listener().as("an exchange that its caller aborted").awaitEnd();
             expect(
                     call.response().startsWith(caller.listener().body()),
                     "expected a cancelled exchange to deliver a prefix of its response,"
@@ -143,7 +143,7 @@ public final class NeighbourCheck {
             bystander.sendPart();
         }
         link.resume();
-        caller.listener().awaitEnd();
+        caller.listener().as("an exchange that its caller aborted while the network was stalled").awaitEnd();
     }
 
     private Caller start(EchoCall call, AbandonMode abandonMode) throws InterruptedException {

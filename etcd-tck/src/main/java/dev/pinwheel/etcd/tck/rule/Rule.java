@@ -78,7 +78,8 @@ public enum Rule {
             REQUIRED,
             "if a listener throws, its exchange fails with kind LISTENER and nothing else is affected",
             "catch Throwable around each listener call, then abort the stack's exchange and"
-                    + " release or close its connection"),
+                    + " release or close its connection"
+                    + ". Never pool a connection with unread response bytes, because the next" + " exchange would read them"),
     T2_8(
             REQUIRED,
             "executeOnCaller signals on the calling thread, and ends within 1 s of a cancellation or an interrupt",
@@ -105,7 +106,8 @@ public enum Rule {
             REQUIRED,
             "onData is never signalled without demand, not even for the last chunk",
             "add up the demand from request() without overflowing, and subtract one before"
-                    + " every onData, including the last"),
+                    + " every onData, including the last"
+                    + ". Demand that is lost stalls the response"),
     T3_5(
             REQUIRED,
             "calling request with zero or a negative number fails the exchange with kind LISTENER",
@@ -174,7 +176,7 @@ public enum Rule {
             REQUIRED,
             "withdraw returns true only if no byte of the request has been sent, and none ever will be",
             "decide between sending and withdrawing in one atomic step."
-                    + " When in doubt, return false and change nothing"),
+                    + " When in doubt, return false. A withdraw() that returns false must " + "change nothing, so it must not cancel the exchange or mark it as " + "unsent (T4.7.2)"),
 
     T5_1(
             REQUIRED,
@@ -263,7 +265,8 @@ public enum Rule {
             REQUIRED,
             "maxConnectionsPerEndpoint is the only limit on concurrency, and exchanges beyond it wait"
                     + " and can be cancelled",
-            "is maxConnectionsPerEndpoint applied? Does the stack add its own limit per" + " pool, host or queue?"),
+            "is maxConnectionsPerEndpoint applied? Does the stack add its own limit per pool, host or queue?"
+                    + " Does cancelling a queued exchange affect any other exchange?"),
     T7_2(
             REQUIRED,
             "the transport supports 1,000 concurrent silent exchanges on at most 256 threads",
@@ -284,7 +287,8 @@ public enum Rule {
             REQUIRED,
             "with PRIOR_KNOWLEDGE, plaintext connections start directly in HTTP/2, and TLS connections"
                     + " use HTTP/2 only if the server agrees",
-            "does the stack ask for an upgrade, or use HTTP/1.1 if ALPN selects nothing?"),
+            "does the stack ask for an upgrade, or use HTTP/1.1 if ALPN selects nothing?"
+                    + " If ALPN does not select h2, fail at once with kind TLS, and send nothing"),
     T8_2(
             REQUIRED,
             "onTrailers comes after the last chunk and before onComplete, and a headers-only response"
