@@ -294,8 +294,8 @@ final class Http2Gateway {
     void end(int stream, int errorCode) throws IOException {
         boolean wasOpen;
         synchronized (this) {
+            // Keep the stream's window. Otherwise, a late WINDOW_UPDATE could seem to overflow it.
             wasOpen = streams.remove(stream) != null;
-            window.ended(stream);
         }
         if (wasOpen && errorCode != Http2Peer.NO_ERROR) {
             send(Frame.ofNumbers(Frame.RST_STREAM, stream, errorCode));
