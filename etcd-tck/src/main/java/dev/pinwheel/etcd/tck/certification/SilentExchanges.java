@@ -72,11 +72,15 @@ public final class SilentExchanges implements AutoCloseable {
         }
         List<RecordingListener> listeners = new ArrayList<>();
         for (RawServer server : servers) {
-            fixture.execute(transport, get(server.uri("/warm"))).as("a warm-up request").awaitBody();
+            fixture.execute(transport, get(server.uri("/warm")))
+                    .as("a warm-up request")
+                    .awaitBody();
             listeners.add(fixture.execute(transport, get(server.uri("/reused"))));
             listeners.add(fixture.execute(transport, get(server.uri("/fresh"))));
             if (fixture.factory().capabilities().contains(Capability.CALLER_RUNS)) {
-                fixture.executeOnCaller(transport, get(server.uri("/warm"))).as("a warm-up request").awaitBody();
+                fixture.executeOnCaller(transport, get(server.uri("/warm")))
+                        .as("a warm-up request")
+                        .awaitBody();
                 listeners.add(fixture.executeOnCaller(transport, get(server.uri("/reused"))));
                 listeners.add(fixture.executeOnCaller(transport, get(server.uri("/fresh"))));
             }

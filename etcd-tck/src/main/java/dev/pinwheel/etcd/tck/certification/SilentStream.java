@@ -29,7 +29,9 @@ public final class SilentStream {
             peer.emptyResponse(peer.awaitRequest());
             countPings(peer, pingsWhileIdle);
         }));
-        fixture.execute(transport, Requests.get(idle.uri("/"))).as("a warm-up request").awaitBody();
+        fixture.execute(transport, Requests.get(idle.uri("/")))
+                .as("a warm-up request")
+                .awaitBody();
         RawServer server = fixture.plain(Http2Peer.speaking(peer -> {
             int stream = peer.awaitRequest();
             peer.head(stream, 0);

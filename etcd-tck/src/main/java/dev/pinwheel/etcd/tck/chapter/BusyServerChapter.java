@@ -39,7 +39,9 @@ public abstract class BusyServerChapter {
         HttpRequest call = Grpc.call(server.uri("/"));
         long started = System.nanoTime();
         for (int i = 0; i < REQUESTS && System.nanoTime() - started < MAX_DURATION.toNanos(); i++) {
-            fixture.execute(transport, call).as("a call to a server that sends a PING after each request").awaitBody();
+            fixture.execute(transport, call)
+                    .as("a call to a server that sends a PING after each request")
+                    .awaitBody();
         }
         expect(
                 !watch.isEnded(),

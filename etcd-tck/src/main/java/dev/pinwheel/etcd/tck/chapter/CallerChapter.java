@@ -92,8 +92,11 @@ public abstract class CallerChapter {
         }
         assertEndsSoon(waiter, caller, fixture);
         mayAnswer.release(2);
-        holder.as("the exchange that held the only connection while a queued call was aborted").awaitBody("x");
-        fixture.execute(limited, get(server.uri("/next"))).as("a new request after a queued call was aborted").awaitBody("x");
+        holder.as("the exchange that held the only connection while a queued call was aborted")
+                .awaitBody("x");
+        fixture.execute(limited, get(server.uri("/next")))
+                .as("a new request after a queued call was aborted")
+                .awaitBody("x");
         expect(
                 !server.hasSeen("/waiter"),
                 "expected a call that was cancelled or interrupted while queued never to be sent,"
@@ -112,7 +115,8 @@ public abstract class CallerChapter {
             expect(
                     listener.endsWithin(fixture.timeouts().shortTimeout()),
                     "expected a terminal signal within 1 s of the cancellation or interrupt, but none arrived");
-            listener.as("an executeOnCaller() call that was cancelled or interrupted").awaitFailure(Kind.CANCELLED);
+            listener.as("an executeOnCaller() call that was cancelled or interrupted")
+                    .awaitFailure(Kind.CANCELLED);
             caller.join(fixture.timeouts().shortTimeout().toMillis());
             expect(
                     !caller.isAlive(),

@@ -34,7 +34,8 @@ public abstract class CancelRaceChapter {
 
     private static void assertOneEnd(RecordingListener listener, Fixture fixture) throws InterruptedException {
         if (!listener.endsWithin(fixture.timeouts().shortTimeout())) {
-            listener.as("an exchange that was cancelled near the end of its response").awaitEnd(); // Keep waiting, to distinguish a lost signal from a late one.
+            listener.as("an exchange that was cancelled near the end of its response")
+                    .awaitEnd(); // Keep waiting, to distinguish a lost signal from a late one.
         }
         expect(
                 listener.signals().stream().filter(Signal::isTerminal).count() == 1,
@@ -51,7 +52,8 @@ public abstract class CancelRaceChapter {
         fixture.timeouts().pause(WHOLE_RESPONSE_ARRIVES);
         listener.cancel();
         assertOneEnd(listener, fixture);
-        listener.as("an exchange that was cancelled while its body was still waiting for demand").awaitFailure(Kind.CANCELLED);
+        listener.as("an exchange that was cancelled while its body was still waiting for demand")
+                .awaitFailure(Kind.CANCELLED);
     }
 
     @ParameterizedTest
@@ -77,7 +79,9 @@ public abstract class CancelRaceChapter {
         long nanos = nanosOfAnExchange(transport, server, fixture);
         long started = System.nanoTime();
         for (int i = 0; System.nanoTime() - started < RACING.toNanos(); i++) {
-            fixture.execute(transport, get(server.uri("/"))).as("an ordinary request between cancellations").awaitEnd(); // So that there may be a connection to reuse.
+            fixture.execute(transport, get(server.uri("/")))
+                    .as("an ordinary request between cancellations")
+                    .awaitEnd(); // So that there may be a connection to reuse.
             RecordingListener listener = fixture.execute(transport, get(server.uri("/")));
             long cancelAt = System.nanoTime() + 2 * nanos * (i % MOMENTS) / MOMENTS;
             while (System.nanoTime() < cancelAt) {
@@ -93,7 +97,9 @@ public abstract class CancelRaceChapter {
         long shortest = Long.MAX_VALUE;
         for (int i = 0; i < ROUNDS_TO_MEASURE; i++) {
             long started = System.nanoTime();
-            fixture.execute(transport, get(server.uri("/"))).as("a warm-up request").awaitBody();
+            fixture.execute(transport, get(server.uri("/")))
+                    .as("a warm-up request")
+                    .awaitBody();
             shortest = Math.min(shortest, System.nanoTime() - started);
         }
         return shortest;

@@ -69,8 +69,12 @@ public abstract class CloseChapter {
         RawServer server = fixture.plain(answering(ok("x")));
         RawServer encrypted = fixture.tls(fixture.certificates().server(), answering(ok("x")));
         Transport transport = fixture.tlsTransport();
-        fixture.execute(transport, get(server.uri("/"))).as("an ordinary request before close()").awaitBody();
-        fixture.execute(transport, get(encrypted.uri("/"))).as("a TLS request before close()").awaitBody();
+        fixture.execute(transport, get(server.uri("/")))
+                .as("an ordinary request before close()")
+                .awaitBody();
+        fixture.execute(transport, get(encrypted.uri("/")))
+                .as("a TLS request before close()")
+                .awaitBody();
         transport.close();
         fixture.timeouts().awaitSoon(server.ended(), "close() closes the idle connection");
         fixture.timeouts().awaitSoon(encrypted.ended(), "close() closes the idle TLS connection");
@@ -85,7 +89,9 @@ public abstract class CloseChapter {
         Transport transport = fixture.transport(options -> options.threads(threads));
         RecordingListener open =
                 fixture.execute(transport, get(fixture.plain(silent()).uri("/")));
-        fixture.execute(transport, get(server.uri("/"))).as("an ordinary request before close()").awaitBody();
+        fixture.execute(transport, get(server.uri("/")))
+                .as("an ordinary request before close()")
+                .awaitBody();
         transport.close();
         open.as("an exchange that was open when close() was called").awaitEnd();
         expectNone(survivors(threads::alive, fixture), "transport threads still running 5 s after close()");
@@ -144,7 +150,9 @@ public abstract class CloseChapter {
     void executeAfterClose_failsWithClosed(Fixture fixture) throws Exception {
         RawServer server = fixture.plain(answering(ok("x")));
         Transport transport = fixture.transport();
-        fixture.execute(transport, get(server.uri("/"))).as("an ordinary request before close()").awaitBody();
+        fixture.execute(transport, get(server.uri("/")))
+                .as("an ordinary request before close()")
+                .awaitBody();
         transport.close();
         transport.close();
         RecordingListener late = fixture.execute(transport, get(server.uri("/late")));
@@ -189,7 +197,8 @@ public abstract class CloseChapter {
                 expect(
                         listener.endsWithin(fixture.timeouts().shortTimeout()),
                         "expected a terminal signal within 1 s of close(), but none arrived");
-                listener.as("an exchange that had just started when close() was called").awaitFailure(Kind.CLOSED);
+                listener.as("an exchange that had just started when close() was called")
+                        .awaitFailure(Kind.CLOSED);
                 if (server.accepted().tryAcquire()) {
                     fixture.timeouts().awaitSoon(server.ended(), "close() aborts the pending connection attempt");
                 }

@@ -30,8 +30,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 public abstract class ConcurrentFailuresChapter {
     private static final String ONLY_ONE_WAITER =
             "does a failed connection attempt fail every exchange that is waiting for it?";
-    private static final String RESET_GUARD =
-            "the server reset only the other streams, so no kind of failure is " + "right for this one. Does the stack's flood protection close a " + "connection after many resets (RST_STREAM, frame type 3)? Raise that " + "limit";
+    private static final String RESET_GUARD = "the server reset only the other streams, so no kind of failure is "
+            + "right for this one. Does the stack's flood protection close a "
+            + "connection after many resets (RST_STREAM, frame type 3)? Raise that " + "limit";
 
     @Test
     @Certifies({Rule.T2_4, Rule.T5_2, Rule.T5_8})
@@ -101,14 +102,16 @@ public abstract class ConcurrentFailuresChapter {
                 if (sent == Response.NOTHING) {
                     timeouts.await(batches.server().unanswered(), "the server sees all requests");
                 } else {
-                    exchange.as("one of many exchanges that are about to be cancelled").awaitHead();
+                    exchange.as("one of many exchanges that are about to be cancelled")
+                            .awaitHead();
                 }
             }
         };
         batches.play(sent, fixture::withoutDemand, awaitServer, exchanges -> {
             exchanges.forEach(RecordingListener::cancel);
             for (RecordingListener exchange : exchanges) {
-                exchange.as("one of many exchanges that were cancelled together").awaitEnd();
+                exchange.as("one of many exchanges that were cancelled together")
+                        .awaitEnd();
             }
         });
     }
@@ -122,7 +125,8 @@ public abstract class ConcurrentFailuresChapter {
         new FailureBatches(fixture, settings, fixture.transport(), Rule.T2_7, "")
                 .play(Response.WHOLE, throwing, exchanges -> {}, exchanges -> {
                     for (RecordingListener exchange : exchanges) {
-                        exchange.as("one of many exchanges whose listeners throw from onHeaders").awaitFailure(Kind.LISTENER);
+                        exchange.as("one of many exchanges whose listeners throw from onHeaders")
+                                .awaitFailure(Kind.LISTENER);
                     }
                 });
     }
@@ -130,7 +134,8 @@ public abstract class ConcurrentFailuresChapter {
     private static void awaitEnds(List<RecordingListener> exchanges, String hint) throws InterruptedException {
         try {
             for (RecordingListener exchange : exchanges) {
-                exchange.as("one of many exchanges that the server refused or cut off").awaitEnd();
+                exchange.as("one of many exchanges that the server refused or cut off")
+                        .awaitEnd();
             }
         } catch (AssertionError hung) {
             List<TransportException> failures = failuresOf(exchanges);

@@ -57,7 +57,8 @@ public abstract class DelayChapter {
             for (int size : sizes) {
                 long started = System.nanoTime();
                 fixture.execute(transport, put(server.uri("/"), "x".repeat(size)))
-                        .as("one of many sequential PUT requests of different sizes").awaitBody();
+                        .as("one of many sequential PUT requests of different sizes")
+                        .awaitBody();
                 long took = Duration.ofNanos(System.nanoTime() - started).toMillis();
                 fastest.merge(size, took, Math::min);
             }

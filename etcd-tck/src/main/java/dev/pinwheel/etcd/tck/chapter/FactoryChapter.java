@@ -42,7 +42,9 @@ public abstract class FactoryChapter {
         RawServer server = fixture.plain(answering(ok("x")));
         Transport transport = fixture.transport();
         expectCount(0, server.accepted().availablePermits(), "connections opened before the first request");
-        fixture.execute(transport, get(server.uri("/"))).as("a new transport's first request").awaitBody("x");
+        fixture.execute(transport, get(server.uri("/")))
+                .as("a new transport's first request")
+                .awaitBody("x");
     }
 
     @ParameterizedTest
@@ -67,7 +69,9 @@ public abstract class FactoryChapter {
                     "expected the UnsupportedOptionException to name the option " + option + ", but got " + refused);
             return;
         }
-        fixture.execute(transport, get(server.uri("/"))).as("a request on a transport that accepted the option under test (" + option + ")").awaitBody("x");
+        fixture.execute(transport, get(server.uri("/")))
+                .as("a request on a transport that accepted the option under test (" + option + ")")
+                .awaitBody("x");
     }
 
     private static TransportConfig.Builder set(String option, TransportConfig.Builder options, Fixture fixture) {
@@ -105,16 +109,24 @@ public abstract class FactoryChapter {
         RawServer server = fixture.plain(answering(ok("x")));
         Transport survivor = fixture.transport();
         Transport closed = fixture.transport();
-        fixture.execute(survivor, get(server.uri("/"))).as("a new transport's first request").awaitBody();
-        fixture.execute(closed, get(server.uri("/"))).as("a new transport's first request").awaitBody();
+        fixture.execute(survivor, get(server.uri("/")))
+                .as("a new transport's first request")
+                .awaitBody();
+        fixture.execute(closed, get(server.uri("/")))
+                .as("a new transport's first request")
+                .awaitBody();
         RecordingListener open =
                 fixture.execute(survivor, get(fixture.plain(silent()).uri("/")));
         closed.close();
         expect(
                 !open.endsWithin(UNHARMED),
                 "expected closing one transport not to affect another, but the other transport's exchange ended");
-        fixture.execute(survivor, get(server.uri("/"))).as("a request after a different transport was closed").awaitBody("x");
-        fixture.get(server).as("a request on a transport that was created after another was closed").awaitBody("x");
+        fixture.execute(survivor, get(server.uri("/")))
+                .as("a request after a different transport was closed")
+                .awaitBody("x");
+        fixture.get(server)
+                .as("a request on a transport that was created after another was closed")
+                .awaitBody("x");
     }
 
     @Test
@@ -139,7 +151,9 @@ public abstract class FactoryChapter {
             System.setProperty("http.nonProxyHosts", "");
             ProxySelector.setDefault(ProxySelector.of(new InetSocketAddress(
                     InetAddress.getLoopbackAddress(), proxy.uri("/").getPort())));
-            fixture.get(server).as("a request that must bypass the JVM-wide proxy").awaitBody("server");
+            fixture.get(server)
+                    .as("a request that must bypass the JVM-wide proxy")
+                    .awaitBody("server");
         } finally {
             List.of("http.proxyHost", "http.proxyPort", "http.nonProxyHosts").forEach(System::clearProperty);
             ProxySelector.setDefault(before);
@@ -163,7 +177,8 @@ public abstract class FactoryChapter {
             Transport transport = fixture.transport();
             for (int i = 0; i < 2; i++) {
                 RecordingListener listener = fixture.execute(transport, get(server.uri("/")));
-                listener.as("a 401 response while a JVM-wide Authenticator is set").awaitBody();
+                listener.as("a 401 response while a JVM-wide Authenticator is set")
+                        .awaitBody();
                 expectEqual(401, listener.awaitHead().status(), "the response status");
             }
         } finally {

@@ -40,26 +40,35 @@ public abstract class FailureChapter {
         Transport transport = fixture.transport();
         expect(
                 fixture.execute(transport, get(fixture.refusingUri("http")))
-                                .as("a request to a port that refuses connections").awaitFailure()
+                                .as("a request to a port that refuses connections")
+                                .awaitFailure()
                                 .getCause()
                         != null,
                 "expected the failure for a refused connection to have a cause, but getCause() returned null");
         expect(
-                fixture.execute(transport, get(server.uri("/"))).as("a request that the server reads and then drops without responding").awaitFailure().getCause() != null,
+                fixture.execute(transport, get(server.uri("/")))
+                                .as("a request that the server reads and then drops without responding")
+                                .awaitFailure()
+                                .getCause()
+                        != null,
                 "expected the failure for a lost connection to have a cause, but getCause() returned null");
     }
 
     @Test
     @Certifies(Rule.T5_2)
     void refusedConnect_failsWithConnectFailed(Fixture fixture) throws Exception {
-        fixture.execute(fixture.transport(), get(fixture.refusingUri("http"))).as("a request to a port that refuses connections").awaitFailure(Kind.CONNECT_FAILED);
+        fixture.execute(fixture.transport(), get(fixture.refusingUri("http")))
+                .as("a request to a port that refuses connections")
+                .awaitFailure(Kind.CONNECT_FAILED);
     }
 
     @Test
     @Certifies(Rule.T5_2)
     void unknownHost_failsWithConnectFailed(Fixture fixture) throws Exception {
         URI unknown = URI.create("http://no-such-host.invalid:2379/");
-        fixture.execute(fixture.transport(), get(unknown)).as("a request to a hostname that does not resolve").awaitFailure(Kind.CONNECT_FAILED);
+        fixture.execute(fixture.transport(), get(unknown))
+                .as("a request to a hostname that does not resolve")
+                .awaitFailure(Kind.CONNECT_FAILED);
     }
 
     @Test
@@ -68,7 +77,9 @@ public abstract class FailureChapter {
     void unansweredConnect_failsWithConnectTimeout(Fixture fixture) throws Exception {
         URI unanswered = fixture.unansweredUri();
         Transport transport = fixture.transport(options -> options.connectTimeout(Duration.ofMillis(300)));
-        fixture.execute(transport, get(unanswered)).as("a request whose TCP connect outlasts connectTimeout").awaitFailure(Kind.CONNECT_TIMEOUT);
+        fixture.execute(transport, get(unanswered))
+                .as("a request whose TCP connect outlasts connectTimeout")
+                .awaitFailure(Kind.CONNECT_TIMEOUT);
     }
 
     @ParameterizedTest
@@ -81,7 +92,9 @@ public abstract class FailureChapter {
                 connection.reset();
             }
         });
-        fixture.execute(fixture.transport(), put(server.uri("/"), "value=x")).as("a request that the server reads and then drops without responding").awaitFailure(Kind.CONNECTION_LOST);
+        fixture.execute(fixture.transport(), put(server.uri("/"), "value=x"))
+                .as("a request that the server reads and then drops without responding")
+                .awaitFailure(Kind.CONNECTION_LOST);
     }
 
     @ParameterizedTest
@@ -111,7 +124,9 @@ public abstract class FailureChapter {
 
     private static void assertFailsWithProtocol(String response, Fixture fixture) throws InterruptedException {
         RawServer server = fixture.plain(answeringAndStalling(response));
-        fixture.get(server).as("the invalid response " + response.lines().toList()).awaitFailure(Kind.PROTOCOL);
+        fixture.get(server)
+                .as("the invalid response " + response.lines().toList())
+                .awaitFailure(Kind.PROTOCOL);
         fixture.timeouts().awaitSoon(server.ended(), "the transport closes the failed exchange's connection");
     }
 
@@ -125,7 +140,8 @@ public abstract class FailureChapter {
     void malformedChunk_failsWithProtocolOrConnectionLost(Fixture fixture) throws Exception {
         RawServer server = fixture.plain(
                 answeringAndStalling("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\nzz\r\nabc\r\n0\r\n\r\n"));
-        TransportException failure = fixture.get(server).as("a response with a malformed chunk size").awaitFailure();
+        TransportException failure =
+                fixture.get(server).as("a response with a malformed chunk size").awaitFailure();
         expect(
                 Set.of(Kind.PROTOCOL, Kind.CONNECTION_LOST).contains(failure.kind()),
                 "expected kind PROTOCOL or CONNECTION_LOST for a malformed chunk size, but got " + describe(failure));
@@ -168,14 +184,20 @@ public abstract class FailureChapter {
         RecordingListener cancelled = fixture.execute(transport, put(silent.uri("/"), "value=1"));
         RecordingListener closed = fixture.execute(transport, put(silent.uri("/"), "value=2"));
         fixture.timeouts().await(() -> silent.requests().size() == 2, "the server sees both requests");
-        lost.as("a request that the server reads and then drops without responding").awaitFailure();
+        lost.as("a request that the server reads and then drops without responding")
+                .awaitFailure();
         cancelled.cancel();
-        cancelled.as("a request that was cancelled after the server received it").awaitFailure();
+        cancelled
+                .as("a request that was cancelled after the server received it")
+                .awaitFailure();
         transport.close();
         expectMaybeSent(lost.awaitFailure(), "when the connection is lost after the server received the request");
         expectMaybeSent(cancelled.awaitFailure(), "when cancel() is called after the server received the request");
         if (closed.endsWithin(fixture.timeouts().scaled(Duration.ofSeconds(3)))) { // If not, T4.6 is broken.
-            expectMaybeSent(closed.as("an exchange that was open when close() was called").awaitFailure(), "when close() is called after the server received the request");
+            expectMaybeSent(
+                    closed.as("an exchange that was open when close() was called")
+                            .awaitFailure(),
+                    "when close() is called after the server received the request");
         }
     }
 
@@ -199,9 +221,12 @@ public abstract class FailureChapter {
                     connection.readRequest();
                 }
             });
-            fixture.execute(transport, get(server.uri("/"))).as("a warm-up request").awaitEnd();
+            fixture.execute(transport, get(server.uri("/")))
+                    .as("a warm-up request")
+                    .awaitEnd();
             RecordingListener second = fixture.execute(transport, put(server.uri("/second"), "value=" + moment));
-            second.as("a request sent just as the server closes the pooled connection").awaitEnd();
+            second.as("a request sent just as the server closes the pooled connection")
+                    .awaitEnd();
             boolean seen = server.hasSeen("/second");
             expect(
                     !seen || second.body().equals("x") || !second.awaitFailure().requestNotSent(),
@@ -223,7 +248,10 @@ public abstract class FailureChapter {
                         "the server receives the request that occupies the only allowed connection");
         RecordingListener waiter = fixture.execute(limited, put(server.uri("/waiter"), "value=1"));
         waiter.cancel();
-        expectNotSent(waiter.as("a request that was cancelled while waiting for a connection").awaitFailure(), "for a request that was cancelled while waiting for a connection");
+        expectNotSent(
+                waiter.as("a request that was cancelled while waiting for a connection")
+                        .awaitFailure(),
+                "for a request that was cancelled while waiting for a connection");
     }
 
     @ParameterizedTest

@@ -114,14 +114,17 @@ public abstract class GrpcExchangeChapter {
             }
         });
         Transport transport = Grpc.transport(fixture);
-        fixture.execute(transport, Grpc.call(server.uri("/0"))).as("a warm-up request").awaitBody("message");
+        fixture.execute(transport, Grpc.call(server.uri("/0")))
+                .as("a warm-up request")
+                .awaitBody("message");
         fixture.timeouts().await(() -> length.get() > 0, "the server has finished writing its first response");
         List<RecordingListener> listeners = new ArrayList<>();
         for (int cut = 1; cut < length.get(); cut++) {
             listeners.add(fixture.execute(transport, Grpc.call(server.uri("/" + cut))));
         }
         for (RecordingListener listener : listeners) {
-            listener.as("a response that is split across frames and TCP segments").awaitBody("message");
+            listener.as("a response that is split across frames and TCP segments")
+                    .awaitBody("message");
             expectEqual(
                     Headers.of("grpc-status", "0", "grpc-message", "fine"),
                     listener.trailers(),
@@ -157,7 +160,8 @@ public abstract class GrpcExchangeChapter {
         fixture.execute(Grpc.transport(fixture), Grpc.stream(server.uri("/")), listener);
         parts.subList(3, parts.size()).forEach(part -> listener.exchange().send(part, false));
         listener.exchange().send(new byte[0], true);
-        listener.as("a request sent in parts with send(), to a server whose stream window is " + window + " bytes").awaitBody();
+        listener.as("a request sent in parts with send(), to a server whose stream window is " + window + " bytes")
+                .awaitBody();
         expectIntact(sent.toByteArray(), received.take(), "the request body passed to send()");
     }
 
@@ -175,7 +179,8 @@ public abstract class GrpcExchangeChapter {
         listener.exchange().send(bytes("a"), true);
         listener.exchange().send(bytes("b"), false);
         listener.exchange().send(bytes("c"), true);
-        listener.as("a request on which send() was called again after the last part").awaitBody();
+        listener.as("a request on which send() was called again after the last part")
+                .awaitBody();
         listener.exchange().send(bytes("d"), true);
         expectEqual("a", received.take(), "the request body, which must exclude anything sent after the last part,");
     }
@@ -252,7 +257,8 @@ public abstract class GrpcExchangeChapter {
         for (int i = 0; i < 3; i++) {
             RecordingListener listener = fixture.execute(transport, Grpc.stream(server.uri("/")));
             listener.exchange().send(bytes("part"), false);
-            listener.as("a response that ends while the request body is still open").awaitBody("early");
+            listener.as("a response that ends while the request body is still open")
+                    .awaitBody("early");
             listener.exchange().send(bytes("late"), true);
             fixture.timeouts().pauseForPool();
         }
@@ -273,7 +279,8 @@ public abstract class GrpcExchangeChapter {
         });
         RecordingListener listener = fixture.execute(Grpc.transport(fixture), Grpc.stream(server.uri("/")));
         listener.exchange().send(new byte[4 * 1024 * 1024], true);
-        listener.as("a full response followed by RST_STREAM (NO_ERROR) during the upload").awaitBody("");
+        listener.as("a full response followed by RST_STREAM (NO_ERROR) during the upload")
+                .awaitBody("");
         expectEqual(
                 Headers.of("grpc-status", "8"),
                 listener.awaitHead().headers(),
@@ -291,7 +298,8 @@ public abstract class GrpcExchangeChapter {
             peer.stall();
         });
         RecordingListener listener = fixture.execute(Grpc.transport(fixture), Grpc.call(server.uri("/")));
-        listener.as("a response that ends with an empty DATA frame and no trailers").awaitBody("message");
+        listener.as("a response that ends with an empty DATA frame and no trailers")
+                .awaitBody("message");
         expect(
                 !listener.signals().contains(Signal.TRAILERS),
                 "expected no onTrailers for a response without trailers, but it was called");
@@ -310,10 +318,12 @@ public abstract class GrpcExchangeChapter {
             }
         });
         Transport transport = Grpc.transport(fixture);
-        TransportException reset =
-                fixture.execute(transport, Grpc.stream(server.uri("/reset"))).as("a stream that the server resets after the headers").awaitFailure(Kind.CONNECTION_LOST);
-        TransportException lost =
-                fixture.execute(transport, Grpc.stream(server.uri("/lost"))).as("a stream whose connection the server closes after the headers").awaitFailure(Kind.CONNECTION_LOST);
+        TransportException reset = fixture.execute(transport, Grpc.stream(server.uri("/reset")))
+                .as("a stream that the server resets after the headers")
+                .awaitFailure(Kind.CONNECTION_LOST);
+        TransportException lost = fixture.execute(transport, Grpc.stream(server.uri("/lost")))
+                .as("a stream whose connection the server closes after the headers")
+                .awaitFailure(Kind.CONNECTION_LOST);
         expect(
                 !Objects.equals(lost.getMessage(), reset.getMessage()),
                 "expected different failure messages for a stream reset and a lost connection, but both were: "
@@ -342,7 +352,8 @@ public abstract class GrpcExchangeChapter {
             }
             Kind expected = code == REFUSED_STREAM ? Kind.UNPROCESSED : Kind.CONNECTION_LOST;
             RecordingListener listener = fixture.execute(transport, Grpc.call(server.uri("/" + code)));
-            listener.as("a stream that the server resets with error code " + code).awaitEnd();
+            listener.as("a stream that the server resets with error code " + code)
+                    .awaitEnd();
             if (listener.signals().contains(Signal.COMPLETE)) {
                 wrong.put(code, "onComplete for error code " + code);
             } else if (listener.awaitFailure().kind() != expected) {

@@ -31,7 +31,9 @@ final class HeapUse {
     static void assertLittlePerExchange(Fixture fixture) throws Exception {
         SilentServer server = fixture.closing(new SilentServer());
         Transport transport = fixture.transport();
-        fixture.execute(transport, get(server.uri("/quick"))).as("a warm-up request").awaitBody();
+        fixture.execute(transport, get(server.uri("/quick")))
+                .as("a warm-up request")
+                .awaitBody();
         long before = used(fixture.timeouts());
         for (int i = 0; i < EXCHANGES; i++) {
             fixture.execute(transport, get(server.uri("/silent")));

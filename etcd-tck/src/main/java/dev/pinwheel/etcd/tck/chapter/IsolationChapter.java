@@ -71,7 +71,8 @@ public abstract class IsolationChapter {
         }
         List<TransportException> failures = new ArrayList<>();
         for (RecordingListener other : others) {
-            other.as("one of five requests started while one TLS handshake stalls").awaitEnd();
+            other.as("one of five requests started while one TLS handshake stalls")
+                    .awaitEnd();
             if (!other.signals().contains(Signal.COMPLETE)) {
                 failures.add(other.awaitFailure());
             }
@@ -85,7 +86,11 @@ public abstract class IsolationChapter {
             fixture.timeouts().pause(fixture.timeouts().scaled(CONNECT_TIMEOUT));
         }
         mayAnswer.release();
-        expectEqual("x", inFlight.as("an exchange on an established connection, after another connection attempt failed").awaitBody(), "the response body on the established connection");
+        expectEqual(
+                "x",
+                inFlight.as("an exchange on an established connection, after another connection attempt failed")
+                        .awaitBody(),
+                "the response body on the established connection");
     }
 
     private static void assertNotSent(Kind kind, TransportException failure) {
@@ -106,9 +111,12 @@ public abstract class IsolationChapter {
         open.readRequest();
         Assumptions.assumeTrue(server.fill(), "this operating system cannot simulate an unanswered TCP connect");
         RecordingListener late = fixture.execute(transport, get(server.uri()));
-        assertNotSent(Kind.CONNECT_TIMEOUT, late.as("a request whose TCP connect outlasts connectTimeout").awaitFailure());
+        assertNotSent(
+                Kind.CONNECT_TIMEOUT,
+                late.as("a request whose TCP connect outlasts connectTimeout").awaitFailure());
         open.write(ok("x"));
-        inFlight.as("an exchange on an established connection, after another connection attempt failed").awaitBody("x");
+        inFlight.as("an exchange on an established connection, after another connection attempt failed")
+                .awaitBody("x");
     }
 
     @Test
@@ -127,8 +135,11 @@ public abstract class IsolationChapter {
         RecordingListener inFlight = fixture.execute(transport, get(uri));
         fixture.timeouts().await(() -> server.hasSeen("/"), "the server receives the first request");
         server.refuse();
-        fixture.execute(transport, get(uri)).as("a request that needs a new connection, which the server refuses").awaitFailure();
+        fixture.execute(transport, get(uri))
+                .as("a request that needs a new connection, which the server refuses")
+                .awaitFailure();
         mayAnswer.release();
-        inFlight.as("an exchange on an established connection, after another connection attempt failed").awaitBody("x");
+        inFlight.as("an exchange on an established connection, after another connection attempt failed")
+                .awaitBody("x");
     }
 }

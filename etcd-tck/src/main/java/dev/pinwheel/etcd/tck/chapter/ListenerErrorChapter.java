@@ -34,9 +34,12 @@ public abstract class ListenerErrorChapter {
             throw thrown;
         });
         fixture.execute(transport, get(server.uri("/")), listener);
-        listener.as("an exchange whose listener throws on the " + signal + " signal").awaitFailure(Kind.LISTENER);
+        listener.as("an exchange whose listener throws on the " + signal + " signal")
+                .awaitFailure(Kind.LISTENER);
         expectEqual(thrown, listener.awaitFailure().getCause(), "the cause of the LISTENER failure");
-        fixture.execute(transport, get(server.uri("/"))).as("the next request after another exchange's listener threw on the " + signal + " signal").awaitBody("x");
+        fixture.execute(transport, get(server.uri("/")))
+                .as("the next request after another exchange's listener threw on the " + signal + " signal")
+                .awaitBody("x");
     }
 
     @ParameterizedTest
@@ -51,7 +54,8 @@ public abstract class ListenerErrorChapter {
             throw new IllegalStateException("from " + signal);
         });
         fixture.execute(transport, get(server.uri("/")), listener);
-        listener.as("an exchange whose listener throws on the " + signal + " signal").awaitEnd();
+        listener.as("an exchange whose listener throws on the " + signal + " signal")
+                .awaitEnd();
         fixture.timeouts().pause(Duration.ofMillis(100));
         expectEqual(
                 signal,
@@ -61,7 +65,9 @@ public abstract class ListenerErrorChapter {
                 !other.isEnded(),
                 "expected a listener's exception not to affect other exchanges, but an unrelated exchange ended");
         RawServer next = fixture.plain(answering(ok("x")));
-        fixture.execute(transport, get(next.uri("/"))).as("the next request after another exchange's listener threw on the " + signal + " signal").awaitBody("x");
+        fixture.execute(transport, get(next.uri("/")))
+                .as("the next request after another exchange's listener threw on the " + signal + " signal")
+                .awaitBody("x");
     }
 
     /**
@@ -85,8 +91,13 @@ public abstract class ListenerErrorChapter {
             RecordingListener listener = fixture.unlimited().on(signal, () -> {
                 throw new IllegalStateException("from " + signal);
             });
-            fixture.execute(limited, get(server.uri(target)), listener).as("an exchange whose listener throws on the " + signal + " signal").awaitEnd();
-            fixture.execute(limited, get(server.uri("/"))).as("the next request after another exchange's listener threw on the " + signal + " signal, with a limit of one connection").awaitBody(body);
+            fixture.execute(limited, get(server.uri(target)), listener)
+                    .as("an exchange whose listener throws on the " + signal + " signal")
+                    .awaitEnd();
+            fixture.execute(limited, get(server.uri("/")))
+                    .as("the next request after another exchange's listener threw on the " + signal
+                            + " signal, with a limit of one connection")
+                    .awaitBody(body);
         }
         fixture.timeouts()
                 .await(

@@ -60,7 +60,8 @@ public abstract class LogChapter {
             Transport transport = factory.get();
             for (int i = 0; i < 2; i++) {
                 fixture.execute(transport, secretRequest(server.uri("/"), secret))
-                        .as("a request sent while the logs are being captured").awaitEnd();
+                        .as("a request sent while the logs are being captured")
+                        .awaitEnd();
             }
             transport.close();
             expectNone(search.found(), "logger to print the Authorization header or a message body");

@@ -33,7 +33,9 @@ public abstract class RefusalChapter {
     }
 
     private static TransportException refusal(HttpRequest request, Fixture fixture) throws InterruptedException {
-        return fixture.execute(Grpc.transport(fixture), request).as("a request that the server rejects with REFUSED_STREAM or GOAWAY").awaitFailure(Kind.UNPROCESSED);
+        return fixture.execute(Grpc.transport(fixture), request)
+                .as("a request that the server rejects with REFUSED_STREAM or GOAWAY")
+                .awaitFailure(Kind.UNPROCESSED);
     }
 
     @ParameterizedTest
@@ -67,7 +69,8 @@ public abstract class RefusalChapter {
         expect(
                 !failure.provesUnprocessed(),
                 "expected provesUnprocessed() to be false for REFUSED_STREAM on a fully sent"
-                        + " stream that is not above the GOAWAY's last stream ID, but it was true: " + describeProof(failure));
+                        + " stream that is not above the GOAWAY's last stream ID, but it was true: "
+                        + describeProof(failure));
     }
 
     @Test
@@ -79,7 +82,8 @@ public abstract class RefusalChapter {
         });
         RecordingListener stream = fixture.execute(Grpc.transport(fixture), Grpc.stream(server.uri("/")));
         stream.exchange().send(new byte[] {1}, false);
-        TransportException failure = stream.as("a stream that gets REFUSED_STREAM after part of its body was sent").awaitFailure();
+        TransportException failure = stream.as("a stream that gets REFUSED_STREAM after part of its body was sent")
+                .awaitFailure();
         expect(
                 !failure.provesUnprocessed(),
                 "expected provesUnprocessed() to be false for REFUSED_STREAM after part of an"
@@ -95,11 +99,13 @@ public abstract class RefusalChapter {
             peer.goAway(stream);
         });
         RecordingListener exchange = fixture.execute(Grpc.transport(fixture), Grpc.call(server.uri("/")));
-        TransportException failure = exchange.as("an unanswered stream whose connection closes after a GOAWAY").awaitFailure();
+        TransportException failure = exchange.as("an unanswered stream whose connection closes after a GOAWAY")
+                .awaitFailure();
         expect(
                 !failure.provesUnprocessed(),
                 "expected provesUnprocessed() to be false when the connection closes and the"
-                        + " stream is not above the GOAWAY's last stream ID, but it was true: " + describeProof(failure));
+                        + " stream is not above the GOAWAY's last stream ID, but it was true: "
+                        + describeProof(failure));
     }
 
     @Test
@@ -114,7 +120,8 @@ public abstract class RefusalChapter {
             peer.goAway(0);
         });
         RecordingListener exchange = fixture.execute(Grpc.transport(fixture), Grpc.call(server.uri("/")));
-        exchange.as("a stream that gets response headers, then a GOAWAY, and then loses its connection").awaitHead();
+        exchange.as("a stream that gets response headers, then a GOAWAY, and then loses its connection")
+                .awaitHead();
         hasHead.release();
         TransportException failure = exchange.awaitFailure();
         expect(

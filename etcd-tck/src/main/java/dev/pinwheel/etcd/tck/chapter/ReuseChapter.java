@@ -26,7 +26,10 @@ public abstract class ReuseChapter {
 
     private static void assertAnswered(String path, RawServer server, Transport transport, Fixture fixture)
             throws InterruptedException {
-        fixture.execute(transport, get(server.uri(path))).as("the request " + path + " to a server that echoes the path, but leaves some connections unfit for reuse").awaitBody(path);
+        fixture.execute(transport, get(server.uri(path)))
+                .as("the request " + path
+                        + " to a server that echoes the path, but leaves some connections unfit for reuse")
+                .awaitBody(path);
     }
 
     @ParameterizedTest

@@ -71,7 +71,8 @@ public abstract class ScaleChapter {
                 2, server.accepted().availablePermits(), "connections opened with maxConnectionsPerEndpoint set to 2");
         mayAnswer.release(10);
         for (RecordingListener listener : all) {
-            listener.as("one of ten requests that take turns on two connections").awaitBody("x");
+            listener.as("one of ten requests that take turns on two connections")
+                    .awaitBody("x");
         }
         expectCount(10, server.requests().size(), "requests that the server received for ten exchanges");
     }
@@ -93,13 +94,17 @@ public abstract class ScaleChapter {
         waiter.cancel();
         waiter.as("a request that was cancelled while waiting for a connection").awaitFailure(Kind.CANCELLED);
         mayAnswer.release(2);
-        holder.as("the exchange that held the only connection while a different, queued one was cancelled").awaitBody("x");
-        next.as("the request that was queued behind a cancelled one, and was not cancelled itself").awaitBody("x");
+        holder.as("the exchange that held the only connection while a different, queued one was cancelled")
+                .awaitBody("x");
+        next.as("the request that was queued behind a cancelled one, and was not cancelled itself")
+                .awaitBody("x");
         RawServer other = fixture.plain(answering(ok("other")));
         fixture.execute(limited, get(server.uri("/again")));
         expectEqual(
                 "other",
-                fixture.execute(limited, get(other.uri("/"))).as("a request to a second endpoint while the first is at its connection limit").awaitBody(),
+                fixture.execute(limited, get(other.uri("/")))
+                        .as("a request to a second endpoint while the first is at its connection limit")
+                        .awaitBody(),
                 "the response body from a second endpoint, while the first is at its connection limit,");
     }
 
@@ -136,14 +141,17 @@ public abstract class ScaleChapter {
                         () -> server.silent() == number,
                         fixture.timeouts().scaled(CONNECTING),
                         "the server has received all concurrent requests");
-        fixture.execute(transport, get(server.uri("/quick"))).as("a new request while " + number + " others are waiting for their responses").awaitBody("x");
+        fixture.execute(transport, get(server.uri("/quick")))
+                .as("a new request while " + number + " others are waiting for their responses")
+                .awaitBody("x");
         expect(
                 silent.stream().noneMatch(RecordingListener::isEnded),
                 "expected all " + number + " exchanges to keep waiting for their responses, but at least one ended");
         assertFewThreads(threadsBefore, number, fixture);
         transport.close();
         for (RecordingListener listener : silent) {
-            listener.as("one of many exchanges that were open when close() was called").awaitFailure(Kind.CLOSED);
+            listener.as("one of many exchanges that were open when close() was called")
+                    .awaitFailure(Kind.CLOSED);
         }
     }
 
@@ -176,10 +184,14 @@ public abstract class ScaleChapter {
         Transport transport = fixture.transport(options -> options.connectionIdleTimeout(Duration.ofMillis(200))
                 .tls(fixture.certificates().client()));
         for (RawServer server : List.of(plain, encrypted)) {
-            fixture.execute(transport, get(server.uri("/"))).as("a warm-up request").awaitBody();
+            fixture.execute(transport, get(server.uri("/")))
+                    .as("a warm-up request")
+                    .awaitBody();
             fixture.timeouts()
                     .await(server.ended(), "the transport closes the idle connection after connectionIdleTimeout");
-            fixture.execute(transport, get(server.uri("/"))).as("the next request after connectionIdleTimeout closed the connection").awaitBody("x");
+            fixture.execute(transport, get(server.uri("/")))
+                    .as("the next request after connectionIdleTimeout closed the connection")
+                    .awaitBody("x");
         }
     }
 
@@ -206,7 +218,9 @@ public abstract class ScaleChapter {
                 }
                 connection.stall();
             });
-            fixture.execute(transport, get(server.uri("/"))).as("a warm-up request").awaitBody();
+            fixture.execute(transport, get(server.uri("/")))
+                    .as("a warm-up request")
+                    .awaitBody();
             servers.add(server);
         }
         fixture.timeouts().pause(Duration.ofMillis(50)); // Let the client pool the connections first.
@@ -218,7 +232,9 @@ public abstract class ScaleChapter {
         fixture.timeouts().pause(Duration.ofMillis(300));
         for (int i = 0; i < 4; i++) {
             URI uri = servers.get(i).uri("/");
-            fixture.execute(transport, i < 2 ? get(uri) : put(uri, "a")).as("the next request after the server closed the pooled connection").awaitBody("x");
+            fixture.execute(transport, i < 2 ? get(uri) : put(uri, "a"))
+                    .as("the next request after the server closed the pooled connection")
+                    .awaitBody("x");
         }
     }
 
@@ -231,8 +247,12 @@ public abstract class ScaleChapter {
         RecordingThreadFactory threads = new RecordingThreadFactory();
         Transport transport = fixture.transport(
                 options -> options.tls(fixture.certificates().client()).threads(threads));
-        fixture.execute(transport, get(server.uri("/"))).as("a plaintext request with a custom thread factory").awaitBody();
-        fixture.execute(transport, get(encrypted.uri("/"))).as("a TLS request with a custom thread factory").awaitBody();
+        fixture.execute(transport, get(server.uri("/")))
+                .as("a plaintext request with a custom thread factory")
+                .awaitBody();
+        fixture.execute(transport, get(encrypted.uri("/")))
+                .as("a TLS request with a custom thread factory")
+                .awaitBody();
         List<Thread> unmanaged = started.alive().stream()
                 .filter(thread -> !threads.created(thread))
                 .toList();

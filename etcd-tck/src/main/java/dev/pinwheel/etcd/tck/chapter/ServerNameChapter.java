@@ -32,7 +32,8 @@ public abstract class ServerNameChapter {
                 fixture, options -> options.tls(fixture.certificates().client()));
         ConnectionIdServer server = ConnectionIdServer.named("localhost", mode, fixture);
         mode.execute(fixture, transport, server.get("localhost", "/", Route.DEFAULT))
-                .as("a TLS request to localhost").awaitBody();
+                .as("a TLS request to localhost")
+                .awaitBody();
         expectEqual(List.of("localhost"), server.serverNames(), "the SNI name that the server received");
     }
 
@@ -45,7 +46,8 @@ public abstract class ServerNameChapter {
         ConnectionIdServer server = ConnectionIdServer.named("etcd", mode, fixture);
         for (String host : List.of("127.0.0.1", "localhost")) {
             mode.execute(fixture, transport, server.get(host, "/", Route.DEFAULT))
-                    .as("a request to a server whose certificate matches serverName but not the URI's host").awaitBody();
+                    .as("a request to a server whose certificate matches serverName but not the URI's host")
+                    .awaitBody();
         }
         expectEqual(
                 List.of("etcd", "etcd"), server.serverNames(), "the SNI names of two connections with serverName set");
@@ -63,7 +65,8 @@ public abstract class ServerNameChapter {
         Transport transport = expecting("127.0.0.2", mode, fixture);
         ConnectionIdServer server = ConnectionIdServer.named("127.0.0.2", mode, fixture);
         mode.execute(fixture, transport, server.get("localhost", "/", Route.DEFAULT))
-                .as("a request to a server whose certificate matches the IP address in serverName").awaitBody();
+                .as("a request to a server whose certificate matches the IP address in serverName")
+                .awaitBody();
         expect(
                 server.serverNames().equals(List.of("")),
                 "expected one handshake without SNI because serverName is an IP address, but got the SNI names "
@@ -78,7 +81,8 @@ public abstract class ServerNameChapter {
         Transport transport = expecting("etcd.test", mode, fixture);
         ConnectionIdServer server = ConnectionIdServer.named("localhost", mode, fixture);
         mode.execute(fixture, transport, server.get("localhost", "/", Route.DEFAULT))
-                .as("a request to a server whose certificate matches the URI's host but not serverName").awaitFailure(Kind.TLS);
+                .as("a request to a server whose certificate matches the URI's host but not serverName")
+                .awaitFailure(Kind.TLS);
         expectNone(server.hosts(), "request at a server whose certificate does not match serverName");
     }
 }

@@ -67,7 +67,9 @@ public abstract class SignalsChapter {
             LockSupport.parkNanos(Duration.ofMillis(200).toNanos());
             expectEqual(List.of(Signal.START), listener.signals(), "the signals while onStart is still running");
         });
-        fixture.get(server, listener).as("an exchange whose onStart takes 200 ms").awaitBody("x");
+        fixture.get(server, listener)
+                .as("an exchange whose onStart takes 200 ms")
+                .awaitBody("x");
     }
 
     @Test
@@ -113,7 +115,8 @@ public abstract class SignalsChapter {
             expect(
                     Thread.interrupted(),
                     "expected execute() to preserve the thread's interrupt flag, but the flag was cleared");
-            listener.as("a request whose execute() ran on an interrupted thread").awaitBody("x");
+            listener.as("a request whose execute() ran on an interrupted thread")
+                    .awaitBody("x");
         }
     }
 
@@ -136,7 +139,8 @@ public abstract class SignalsChapter {
             LockSupport.parkNanos(20_000);
         }
         for (RecordingListener listener : listeners) {
-            listener.as("a request whose execute() ran on an interrupted thread").awaitBody("x");
+            listener.as("a request whose execute() ran on an interrupted thread")
+                    .awaitBody("x");
         }
     }
 
@@ -144,7 +148,9 @@ public abstract class SignalsChapter {
     @Certifies(Rule.T2_2)
     void executeWithUriThatIsNotHttp_doesNotThrow(Fixture fixture) throws Exception {
         for (String uri : List.of("ftp://127.0.0.1/", "mailto:a@b", "/relative")) {
-            fixture.execute(fixture.transport(), get(URI.create(uri))).as("the non-HTTP URI " + uri).awaitEnd();
+            fixture.execute(fixture.transport(), get(URI.create(uri)))
+                    .as("the non-HTTP URI " + uri)
+                    .awaitEnd();
         }
     }
 
@@ -184,7 +190,8 @@ public abstract class SignalsChapter {
         RecordingListener listener = fixture.unlimited();
         listener.on(signal, listener::cancel);
         fixture.get(server, listener);
-        listener.as("an exchange whose listener calls cancel() inside the " + signal + " signal").awaitFailure(Kind.CANCELLED);
+        listener.as("an exchange whose listener calls cancel() inside the " + signal + " signal")
+                .awaitFailure(Kind.CANCELLED);
     }
 
     @ParameterizedTest
@@ -199,8 +206,11 @@ public abstract class SignalsChapter {
                 transport.execute(get(server.uri("/inner")), inner);
             }
         });
-        fixture.execute(transport, get(server.uri("/outer")), outer).as("an exchange whose listener calls execute() inside the " + signal + " signal").awaitBody("x");
-        inner.as("a request started inside another exchange's " + signal + " signal").awaitBody("x");
+        fixture.execute(transport, get(server.uri("/outer")), outer)
+                .as("an exchange whose listener calls execute() inside the " + signal + " signal")
+                .awaitBody("x");
+        inner.as("a request started inside another exchange's " + signal + " signal")
+                .awaitBody("x");
     }
 
     @ParameterizedTest
@@ -211,7 +221,8 @@ public abstract class SignalsChapter {
         Transport transport = fixture.transport();
         RecordingListener listener = fixture.unlimited().on(signal, transport::close);
         fixture.execute(transport, get(server.uri("/")), listener);
-        listener.as("an exchange whose listener calls close() inside the " + signal + " signal").awaitFailure(Kind.CLOSED);
+        listener.as("an exchange whose listener calls close() inside the " + signal + " signal")
+                .awaitFailure(Kind.CLOSED);
     }
 
     @ParameterizedTest
@@ -229,12 +240,15 @@ public abstract class SignalsChapter {
             transport.execute(get(silent), next);
             transport.close();
         });
-        fixture.execute(transport, get(server.uri("/")), listener).as("an exchange whose terminal callback calls request(), cancel(), execute() and close()").awaitEnd();
+        fixture.execute(transport, get(server.uri("/")), listener)
+                .as("an exchange whose terminal callback calls request(), cancel(), execute() and close()")
+                .awaitEnd();
         expectEqual(
                 signal,
                 listener.signals().get(listener.signals().size() - 1),
                 "the last signal, after the listener called the transport from its terminal callback,");
-        next.as("a request started inside a terminal callback that then called close()").awaitFailure(Kind.CLOSED);
+        next.as("a request started inside a terminal callback that then called close()")
+                .awaitFailure(Kind.CLOSED);
     }
 
     @Test
@@ -244,7 +258,13 @@ public abstract class SignalsChapter {
         RawServer server = fixture.plain(answering(ok(body)));
         RecordingListener listener = fixture.withoutDemand();
         listener.on(Signal.HEADERS, () -> listener.request(1)).on(Signal.DATA, () -> listener.request(1));
-        expectCount(body.length(), fixture.get(server, listener).as("a response whose listener calls request(1) inside each onData").awaitBody().length(), "response bytes delivered");
+        expectCount(
+                body.length(),
+                fixture.get(server, listener)
+                        .as("a response whose listener calls request(1) inside each onData")
+                        .awaitBody()
+                        .length(),
+                "response bytes delivered");
     }
 
     @ParameterizedTest
@@ -261,7 +281,8 @@ public abstract class SignalsChapter {
             if (end == Signal.FAILURE) {
                 listener.cancel();
             }
-            listener.as(end == Signal.FAILURE ? "a cancelled exchange" : "an ordinary request").awaitEnd();
+            listener.as(end == Signal.FAILURE ? "a cancelled exchange" : "an ordinary request")
+                    .awaitEnd();
             gone.add(new WeakReference<>(listener));
         }
         fixture.timeouts()

@@ -23,7 +23,9 @@ public abstract class SilenceChapter {
         for (RecordingListener listener : silentExchanges.awaitAnswers()) {
             fixture.check(listener);
             expect(
-                    List.of("late", "ab").contains(listener.as("a response that the server finishes after a long silence").awaitBody()),
+                    List.of("late", "ab")
+                            .contains(listener.as("a response that the server finishes after a long silence")
+                                    .awaitBody()),
                     "expected the body \"late\" or \"ab\" after the server's long silence, but got: "
                             + listener.body());
         }
@@ -34,7 +36,9 @@ public abstract class SilenceChapter {
     @Certifies({Rule.T6_5, Rule.T8_8, Rule.T8_10})
     void silentStream_livesWithFewPings(Fixture fixture, SilentExchanges silentExchanges) throws Exception {
         SilentStream stream = silentExchanges.awaitStream();
-        fixture.check(stream.end()).as("a response that the server finishes after a long silence").awaitBody("late");
+        fixture.check(stream.end())
+                .as("a response that the server finishes after a long silence")
+                .awaitBody("late");
         long seconds = stream.age().toSeconds();
         expect(
                 stream.pingsWithStream() <= seconds / 10,

@@ -108,9 +108,12 @@ public abstract class TruncationChapter {
         Map<Integer, RecordingListener> exchanges = new TreeMap<>();
         for (int cut : cuts.toArray()) {
             if (type == ConnectionType.REUSED) {
-                fixture.execute(transport, get(server.uri("/warm"))).as("a warm-up request").awaitBody();
+                fixture.execute(transport, get(server.uri("/warm")))
+                        .as("a warm-up request")
+                        .awaitBody();
             }
-            RecordingListener exchange = fixture.execute(transport, get(server.uri("/" + cut))).as("a response that the server cuts off after " + cut + " bytes");
+            RecordingListener exchange = fixture.execute(transport, get(server.uri("/" + cut)))
+                    .as("a response that the server cuts off after " + cut + " bytes");
             if (type == ConnectionType.REUSED) {
                 exchange.awaitEnd();
             }
@@ -125,7 +128,8 @@ public abstract class TruncationChapter {
         }
         expect(
                 wrong.isEmpty(),
-                "expected kind CONNECTION_LOST when the server closes " + type.inWords() + " with " + (reset ? "RST" : "FIN")
+                "expected kind CONNECTION_LOST when the server closes " + type.inWords() + " with "
+                        + (reset ? "RST" : "FIN")
                         + " partway through a response, but got " + describeCuts(wrong)
                         + ". The full response would have been \""
                         + (response.head + response.body).replace("\r\n", "\\r\\n") + "\"");

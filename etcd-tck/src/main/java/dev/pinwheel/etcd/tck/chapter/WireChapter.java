@@ -44,7 +44,8 @@ public abstract class WireChapter {
             throws InterruptedException {
         RawServer server = fixture.plain(answering(ok("")));
         fixture.execute(fixture.transport(), request(method, server.uri(target), headers, body.orElse(null)))
-                .as("a " + method + " request to an ordinary server").awaitEnd();
+                .as("a " + method + " request to an ordinary server")
+                .awaitEnd();
         expectCount(1, server.requests().size(), "requests that the server received for one exchange");
         return server.requests().get(0);
     }
@@ -60,7 +61,8 @@ public abstract class WireChapter {
         Transport transport = fixture.transport();
         for (String method : List.of("GET", "PUT", "POST")) {
             fixture.execute(transport, request(method, server.uri("/"), method.equals("GET") ? null : "a=b"))
-                    .as("a " + method + " request that gets status " + status).awaitEnd();
+                    .as("a " + method + " request that gets status " + status)
+                    .awaitEnd();
         }
         expectCount(
                 3,
@@ -83,11 +85,14 @@ public abstract class WireChapter {
         }));
         Transport transport = fixture.transport();
         if (reused) {
-            fixture.execute(transport, get(server.uri("/warm"))).as("a warm-up request").awaitBody();
+            fixture.execute(transport, get(server.uri("/warm")))
+                    .as("a warm-up request")
+                    .awaitBody();
             fixture.timeouts().pauseForPool();
         }
         fixture.execute(transport, request(method, server.uri("/once"), method.startsWith("P") ? "value=1" : null))
-                .as("a request that the server reads and then drops without responding").awaitFailure();
+                .as("a request that the server reads and then drops without responding")
+                .awaitFailure();
         fixture.timeouts().pause(Duration.ofMillis(20));
         expectCount(
                 1,
@@ -108,11 +113,14 @@ public abstract class WireChapter {
                 die.acquire();
             });
             Transport transport = fixture.transport();
-            fixture.execute(transport, get(server.uri("/"))).as("a warm-up request").awaitBody();
+            fixture.execute(transport, get(server.uri("/")))
+                    .as("a warm-up request")
+                    .awaitBody();
             die.release();
             RecordingListener second = fixture.execute(transport, put(server.uri("/second"), "value=1"));
             die.release(2);
-            second.as("a PUT sent just as the server closes the pooled connection").awaitEnd();
+            second.as("a PUT sent just as the server closes the pooled connection")
+                    .awaitEnd();
             expect(
                     server.requests().stream()
                                     .filter(request -> request.method().equals("PUT"))
@@ -153,7 +161,8 @@ public abstract class WireChapter {
         RecordingListener listener = fixture.execute(fixture.transport(), get(server.uri(target)));
         listener.as("a request to " + target).awaitEnd();
         if (server.requests().isEmpty()) {
-            TransportException refusal = listener.as("a request to " + target + " that never reached the server").awaitFailure(Kind.OTHER);
+            TransportException refusal = listener.as("a request to " + target + " that never reached the server")
+                    .awaitFailure(Kind.OTHER);
             expectNotSent(refusal, "for a URI that the transport refused to send");
             expect(
                     String.valueOf(refusal.getMessage()).contains(target),

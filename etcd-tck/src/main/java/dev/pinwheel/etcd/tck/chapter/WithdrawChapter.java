@@ -65,21 +65,28 @@ public abstract class WithdrawChapter {
                 withdrawn.add("/" + round);
                 fixture.timeouts().pause(round % 3 == 0 ? Duration.ZERO : TIME_TO_SEND);
                 subject.cancel();
-                TransportException failure = subject.as("a request that must never be sent because withdraw() returned true, " + "and that was then cancelled").awaitFailure();
+                TransportException failure = subject.as(
+                                "a request that must never be sent because withdraw() returned true, "
+                                        + "and that was then cancelled")
+                        .awaitFailure();
                 expect(
                         failure.provesUnprocessed(),
                         "expected provesUnprocessed() to be true after withdraw() returned true, but it was false: "
                                 + describeProof(failure));
                 delay = Math.min(delay * 3 / 2, MAX_DELAY_NANOS);
             } else {
-                subject.as("a request that must continue unchanged because withdraw() returned false").awaitBody("x");
+                subject.as("a request that must continue unchanged because withdraw() returned false")
+                        .awaitBody("x");
                 delay = Math.max(delay * 3 / 4, MIN_DELAY_NANOS);
             }
             for (RecordingListener other : ahead) {
-                other.as("the exchange ahead of the one on which withdraw() was called").awaitBody("x");
+                other.as("the exchange ahead of the one on which withdraw() was called")
+                        .awaitBody("x");
             }
         }
-        mode.execute(fixture, transport, put(server, "/last")).as("a new request after many withdraw() calls on other exchanges").awaitBody("x");
+        mode.execute(fixture, transport, put(server, "/last"))
+                .as("a new request after many withdraw() calls on other exchanges")
+                .awaitBody("x");
         List<String> sent = withdrawn.stream().filter(arrived::contains).toList();
         expect(
                 sent.isEmpty(),

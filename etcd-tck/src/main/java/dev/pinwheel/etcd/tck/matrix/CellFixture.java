@@ -207,7 +207,10 @@ final class CellFixture {
     }
 
     void awaitEnd(Call call, Rule rule) throws InterruptedException {
-        await(call.listener()::isEnded, rule, "call " + call + " gets " + call.expected().description());
+        await(
+                call.listener()::isEnded,
+                rule,
+                "call " + call + " gets " + call.expected().description());
     }
 
     void awaitConnectionsClosed() throws InterruptedException {

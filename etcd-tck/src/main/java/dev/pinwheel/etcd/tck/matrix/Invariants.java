@@ -50,7 +50,9 @@ final class Invariants {
                 .or(() -> unprocessed.flatMap(failure -> require(
                         !call.served().isFullyReceived(),
                         Rule.T5_3,
-                        "expected the failure not to claim that the request is safe to resend, " + "because the server received all of it, but provesUnprocessed() was " + "true: " + describeProof(failure))));
+                        "expected the failure not to claim that the request is safe to resend, "
+                                + "because the server received all of it, but provesUnprocessed() was " + "true: "
+                                + describeProof(failure))));
     }
 
     private static Optional<Violation> checkEnding(Call call, Rule isolationRule) {
@@ -59,9 +61,10 @@ final class Invariants {
         }
         Optional<TransportException> failure = call.listener().failure();
         Optional<Kind> kind = failure.map(TransportException::kind);
-        String reason = call.expected() == ExpectedEnd.COMPLETED && isolationRule == Rule.T4_7 && call.wasWithdrawalRefused()
-                ? " because withdraw() returned false, which must leave the exchange unchanged (T4.7.2)"
-                : "";
+        String reason =
+                call.expected() == ExpectedEnd.COMPLETED && isolationRule == Rule.T4_7 && call.wasWithdrawalRefused()
+                        ? " because withdraw() returned false, which must leave the exchange unchanged (T4.7.2)"
+                        : "";
         String seen = "expected " + call.expected().description() + reason + ", but got "
                 + failure.map(why -> "onFailure with " + describe(why)).orElse("onComplete");
         return switch (call.expected()) {

@@ -49,7 +49,9 @@ final class Bystander {
         RecordingListener listener =
                 Caller.start(call.request(), Long.MAX_VALUE, transport, fixture).listener();
         expect(
-                listener.as("a healthy call that runs while other callers cancel theirs").awaitBody().equals(call.response()),
+                listener.as("a healthy call that runs while other callers cancel theirs")
+                        .awaitBody()
+                        .equals(call.response()),
                 "expected a response to arrive intact while other callers cancel their exchanges,"
                         + " but its bytes differ");
         stream.awaitUntil(
@@ -61,7 +63,9 @@ final class Bystander {
     void finish() throws InterruptedException {
         stream.exchange().send(new byte[0], true);
         expect(
-                stream.as("a healthy stream that stayed open while other callers cancelled their exchanges").awaitBody().contentEquals(sent),
+                stream.as("a healthy stream that stayed open while other callers cancelled their exchanges")
+                        .awaitBody()
+                        .contentEquals(sent),
                 "expected a stream's response to arrive intact while other callers cancel their"
                         + " exchanges, but its bytes differ");
     }

@@ -143,7 +143,9 @@ public final class NeighbourCheck {
             bystander.sendPart();
         }
         link.resume();
-        caller.listener().as("an exchange that its caller aborted while the network was stalled").awaitEnd();
+        caller.listener()
+                .as("an exchange that its caller aborted while the network was stalled")
+                .awaitEnd();
     }
 
     private Caller start(EchoCall call, AbandonMode abandonMode) throws InterruptedException {

@@ -79,7 +79,8 @@ public enum Rule {
             "if a listener throws, its exchange fails with kind LISTENER and nothing else is affected",
             "catch Throwable around each listener call, then abort the stack's exchange and"
                     + " release or close its connection"
-                    + ". Never pool a connection with unread response bytes, because the next" + " exchange would read them"),
+                    + ". Never pool a connection with unread response bytes, because the next"
+                    + " exchange would read them"),
     T2_8(
             REQUIRED,
             "executeOnCaller signals on the calling thread, and ends within 1 s of a cancellation or an interrupt",
@@ -176,7 +177,8 @@ public enum Rule {
             REQUIRED,
             "withdraw returns true only if no byte of the request has been sent, and none ever will be",
             "decide between sending and withdrawing in one atomic step."
-                    + " When in doubt, return false. A withdraw() that returns false must " + "change nothing, so it must not cancel the exchange or mark it as " + "unsent (T4.7.2)"),
+                    + " When in doubt, return false. A withdraw() that returns false must "
+                    + "change nothing, so it must not cancel the exchange or mark it as " + "unsent (T4.7.2)"),
 
     T5_1(
             REQUIRED,

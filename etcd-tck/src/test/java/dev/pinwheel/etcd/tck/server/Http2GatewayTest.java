@@ -18,7 +18,11 @@ class Http2GatewayTest {
     private static final int RESPONSE_BYTES = 100;
 
     private final Http2Gateway gateway = new Http2Gateway(
-            new ByteArrayInputStream(requestAndLargestWindowUpdate()), OutputStream.nullOutputStream(), FlowControl.UNLIMITED, socket -> respond(), () -> {});
+            new ByteArrayInputStream(requestAndLargestWindowUpdate()),
+            OutputStream.nullOutputStream(),
+            FlowControl.UNLIMITED,
+            socket -> respond(),
+            () -> {});
 
     @Test
     void windowUpdate_thatCrossesTheEndOfItsStream_isAccepted() {
