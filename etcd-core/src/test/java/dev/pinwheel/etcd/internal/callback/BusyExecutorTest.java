@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pinwheel.etcd.DeadlineExceededException;
-import dev.pinwheel.etcd.internal.client.OneThread;
+import dev.pinwheel.etcd.internal.client.SingleThreadExecutor;
 import dev.pinwheel.etcd.internal.client.ScriptedClients;
 import dev.pinwheel.etcd.internal.client.ScriptedEtcd;
 import dev.pinwheel.etcd.internal.client.ScriptedTransport;
@@ -42,7 +42,7 @@ class BusyExecutorTest {
     @Test
     @Tag("slow")
     void busyExecutor_keepsSubscribersButNoFutureAfterItsDeadline() {
-        try (OneThread single = new OneThread(runtime(), "mine");
+        try (SingleThreadExecutor single = new SingleThreadExecutor(runtime(), "mine");
                 EtcdClient client = etcd.builder().callbackExecutor(single).build()) {
             single.execute(() -> join(release));
             CompletableFuture<String> end = subscribe(client.async().kv().scan(Get.prefix("a")), () -> {});

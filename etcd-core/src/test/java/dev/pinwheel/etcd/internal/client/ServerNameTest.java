@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class ServerNameTest {
 
     /** Throws the server name that it gets. */
-    private record Telling(Set<Capability> capabilities) implements TransportFactory {
+    private record ServerNameSpy(Set<Capability> capabilities) implements TransportFactory {
         @Override
         public String name() {
             return "telling";
@@ -40,7 +40,7 @@ class ServerNameTest {
         EtcdClient.builder()
                 .endpoints("https://127.0.0.1:1")
                 .tls(tls)
-                .transport(new Telling(Set.of(capabilities)))
+                .transport(new ServerNameSpy(Set.of(capabilities)))
                 .build()
                 .close();
     }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.ClientListener;
 import dev.pinwheel.etcd.EndpointFailure;
-import dev.pinwheel.etcd.internal.client.OneThread;
+import dev.pinwheel.etcd.internal.client.SingleThreadExecutor;
 import dev.pinwheel.etcd.internal.failover.Targets;
 import dev.pinwheel.etcd.internal.protocol.Request;
 import dev.pinwheel.etcd.internal.runtime.SystemRuntime;
@@ -126,7 +126,7 @@ class ClientEventsTest {
                 ran.add(name);
             }
         };
-        try (OneThread single = new OneThread(runtime(), "mine")) {
+        try (SingleThreadExecutor single = new SingleThreadExecutor(runtime(), "mine")) {
             ClientEvents events = new ClientEvents(List.of(slow), single, List::of, runtime());
             events.lockLost("a", "lock a", "its key was deleted");
             events.lockLost("b", "lock b", "its key was deleted");

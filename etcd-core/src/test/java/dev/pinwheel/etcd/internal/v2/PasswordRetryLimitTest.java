@@ -1,10 +1,10 @@
 package dev.pinwheel.etcd.internal.v2;
 
-import static dev.pinwheel.etcd.internal.client.HashingCluster.State.DOWN;
-import static dev.pinwheel.etcd.internal.client.HashingCluster.State.HEALTHY;
-import static dev.pinwheel.etcd.internal.client.HashingCluster.State.RESETTING;
-import static dev.pinwheel.etcd.internal.client.HashingCluster.State.STOPPED;
-import static dev.pinwheel.etcd.internal.client.HashingCluster.State.WITHHOLDING;
+import static dev.pinwheel.etcd.internal.client.SlowAuthCluster.State.DOWN;
+import static dev.pinwheel.etcd.internal.client.SlowAuthCluster.State.HEALTHY;
+import static dev.pinwheel.etcd.internal.client.SlowAuthCluster.State.RESETTING;
+import static dev.pinwheel.etcd.internal.client.SlowAuthCluster.State.STOPPED;
+import static dev.pinwheel.etcd.internal.client.SlowAuthCluster.State.WITHHOLDING;
 import static dev.pinwheel.etcd.internal.client.ScriptedClients.warm;
 import static dev.pinwheel.etcd.internal.client.VirtualTime.assertTakes;
 import static dev.pinwheel.etcd.internal.client.VirtualTime.join;
@@ -18,7 +18,7 @@ import dev.pinwheel.etcd.ClusterException;
 import dev.pinwheel.etcd.DeadlineExceededException;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.Outcome;
-import dev.pinwheel.etcd.internal.client.HashingCluster;
+import dev.pinwheel.etcd.internal.client.SlowAuthCluster;
 import dev.pinwheel.etcd.internal.client.VirtualTime;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v2.keys.KeysResponse;
@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** With a password, calls take retry permits when they repeat their requests (F23). */
 @Tag("slow")
 class PasswordRetryLimitTest {
-    private final HashingCluster cluster = new HashingCluster();
+    private final SlowAuthCluster cluster = new SlowAuthCluster();
 
     @Test
     void burstOfReads_succeedsAndIsSentAtMostTwice() {

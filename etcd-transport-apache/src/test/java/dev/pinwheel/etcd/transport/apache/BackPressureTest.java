@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.transport.apache;
 
 import static dev.pinwheel.etcd.tck.fixture.Requests.get;
-import static dev.pinwheel.etcd.transport.apache.Given.execute;
+import static dev.pinwheel.etcd.transport.apache.ApacheFixtures.execute;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -79,7 +79,7 @@ class BackPressureTest {
                         .setRcvBufSize(kernelBuffer)
                         .build()));
         try (ServerSocket listening = sockets.createServerSocket(0, 10, InetAddress.getLoopbackAddress());
-                Transport transport = Given.transport(factory, options -> options.tls(tls))) {
+                Transport transport = ApacheFixtures.transport(factory, options -> options.tls(tls))) {
             Thread server = new Thread(() -> flood(listening, framing, kernelBuffer), "flooding-server");
             server.setDaemon(true);
             server.start();

@@ -7,8 +7,8 @@ import static dev.pinwheel.etcd.tck.server.Scripts.answeringAndStalling;
 import static dev.pinwheel.etcd.tck.server.Scripts.answeringOnce;
 import static dev.pinwheel.etcd.tck.server.Scripts.ok;
 import static dev.pinwheel.etcd.tck.server.Scripts.silent;
-import static dev.pinwheel.etcd.transport.apache.Given.execute;
-import static dev.pinwheel.etcd.transport.apache.Given.executeOnCaller;
+import static dev.pinwheel.etcd.transport.apache.ApacheFixtures.execute;
+import static dev.pinwheel.etcd.transport.apache.ApacheFixtures.executeOnCaller;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.embedded.tls.CertificateAuthority;
@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CallerTest {
 
     private static Transport transport(boolean limited) {
-        return Given.transport(options -> options.maxConnectionsPerEndpoint(limited ? 1 : Integer.MAX_VALUE));
+        return ApacheFixtures.transport(options -> options.maxConnectionsPerEndpoint(limited ? 1 : Integer.MAX_VALUE));
     }
 
     @ParameterizedTest
@@ -65,7 +65,7 @@ class CallerTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void interruptionEndsTheExchange_andTheFlagStaysSet(boolean limited) throws Exception {
-        interruptCaller(limited, Given.LONG_TIMEOUT);
+        interruptCaller(limited, ApacheFixtures.LONG_TIMEOUT);
     }
 
     @ParameterizedTest
@@ -117,7 +117,7 @@ class CallerTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void closeEndsIt_andLaterOnesAtOnce(boolean limited) throws Exception {
-        closeDuringExchange(limited, Given.LONG_TIMEOUT);
+        closeDuringExchange(limited, ApacheFixtures.LONG_TIMEOUT);
     }
 
     @ParameterizedTest
@@ -180,7 +180,7 @@ class CallerTest {
     void cutOrMalformedHead_isAFailure(String answer) throws Exception {
         // T5.7
         try (RawServer server = RawServer.plain(answeringOnce(answer));
-                Transport transport = Given.transport()) {
+                Transport transport = ApacheFixtures.transport()) {
             RecordingListener listener = RecordingListener.unlimited();
             transport.executeOnCaller(get(server.uri("/")), listener);
             TransportException failure = listener.awaitFailure();
@@ -196,7 +196,7 @@ class CallerTest {
                     connection.readRequest();
                     connection.write(ok("x"));
                 });
-                Transport transport = Given.transport()) {
+                Transport transport = ApacheFixtures.transport()) {
             for (int i = 0; i < 5; i++) {
                 RecordingListener listener = RecordingListener.unlimited();
                 transport.executeOnCaller(put(server.uri("/"), "value=" + i), listener);
@@ -214,12 +214,12 @@ class CallerTest {
         // T7.1
         Queue<TransportException> failures = new ConcurrentLinkedQueue<>();
         try (RawServer server = RawServer.plain(answering(ok("x")));
-                Transport transport = Given.transport()) {
+                Transport transport = ApacheFixtures.transport()) {
             List<Thread> callers = new ArrayList<>();
             for (int i = 0; i < 8; i++) {
                 Thread caller = new Thread(() -> {
                     for (int k = 0; k < 1_500 && failures.isEmpty(); k++) {
-                        transport.executeOnCaller(get(server.uri("/")), new Hasty(failures));
+                        transport.executeOnCaller(get(server.uri("/")), new FailureCollector(failures));
                     }
                 });
                 callers.add(caller);
@@ -243,7 +243,7 @@ class CallerTest {
         TlsConfig tls = new TlsConfig(
                 authority.clientContext(authority.issue(CertificateSpec.client("me"))), authority.trustManager(), true);
         try (RawServer server = RawServer.tls(mutual, answering(ok("mutual")));
-                Transport transport = Given.transport(options -> options.tls(tls))) {
+                Transport transport = ApacheFixtures.transport(options -> options.tls(tls))) {
             for (int i = 0; i < 3; i++) {
                 RecordingListener listener = RecordingListener.unlimited();
                 if (onCaller) {
@@ -258,7 +258,7 @@ class CallerTest {
     }
 
     /** Records only failures and does nothing else, so that many callers use the pool at the same time. */
-    private record Hasty(Queue<TransportException> failures) implements ResponseListener {
+    private record FailureCollector(Queue<TransportException> failures) implements ResponseListener {
         @Override
         public void onStart(Exchange exchange) {
             exchange.request(Long.MAX_VALUE);

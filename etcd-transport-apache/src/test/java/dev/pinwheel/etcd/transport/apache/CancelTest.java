@@ -3,7 +3,7 @@ package dev.pinwheel.etcd.transport.apache;
 import static dev.pinwheel.etcd.tck.fixture.Requests.get;
 import static dev.pinwheel.etcd.tck.server.Scripts.ok;
 import static dev.pinwheel.etcd.tck.server.Scripts.warmThen;
-import static dev.pinwheel.etcd.transport.apache.Given.execute;
+import static dev.pinwheel.etcd.transport.apache.ApacheFixtures.execute;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.spi.Transport;
@@ -32,7 +32,7 @@ class CancelTest {
     void ofManyCancelledExchanges_noneLeavesItsConnectionOpen(boolean reused) throws Exception {
         // T4.3
         try (RawServer server = RawServer.plain(warmThen(ServerConnection::stall));
-                Transport transport = Given.transport()) {
+                Transport transport = ApacheFixtures.transport()) {
             for (int i = 0; i < MANY; i++) {
                 if (reused) {
                     execute(transport, get(server.uri("/warm"))).awaitBody();
@@ -54,7 +54,7 @@ class CancelTest {
         // T5.3
         int unsent = 0;
         try (RawServer server = RawServer.plain(warmThen(ServerConnection::stall))) {
-            try (Transport transport = Given.transport()) {
+            try (Transport transport = ApacheFixtures.transport()) {
                 for (int i = 0; i < 3 * MANY; i++) {
                     if (i % 2 == 0) {
                         execute(transport, get(server.uri("/warm"))).awaitBody();
@@ -85,7 +85,7 @@ class CancelTest {
     void cancelInAnyPhase_freesTheConnectionForTheNext() throws Exception {
         // T7.1
         try (RawServer server = RawServer.plain(warmThen(ServerConnection::stall));
-                Transport narrow = Given.transport(options -> options.maxConnectionsPerEndpoint(1))) {
+                Transport narrow = ApacheFixtures.transport(options -> options.maxConnectionsPerEndpoint(1))) {
             for (int i = 0; i < MANY; i++) {
                 List<RecordingListener> all = new ArrayList<>();
                 for (int j = 0; j < 3; j++) {
@@ -110,7 +110,7 @@ class CancelTest {
             connection.write(ok("x").substring(0, 20));
             connection.stall();
         }))) {
-            try (Transport transport = Given.transport()) {
+            try (Transport transport = ApacheFixtures.transport()) {
                 for (int i = 0; i < 50; i++) {
                     silent.add(execute(transport, get(server.uri("/silent"))));
                 }

@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.transport.apache;
 
-import static dev.pinwheel.etcd.transport.apache.Given.LONG_TIMEOUT;
+import static dev.pinwheel.etcd.transport.apache.ApacheFixtures.LONG_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.ClientBuilder;

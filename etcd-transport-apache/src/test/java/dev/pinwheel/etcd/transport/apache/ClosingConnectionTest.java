@@ -42,7 +42,7 @@ class ClosingConnectionTest {
 
     @Test
     void requestQueuedWhileConnectionCloses_failsAsNotSent() throws Exception {
-        try (Fixture fixture = Given.fixture(factory)) {
+        try (Fixture fixture = ApacheFixtures.fixture(factory)) {
             RawServer server = fixture.plain(connection -> Http2Peer.speaking(peer -> {
                         peer.head(peer.awaitRequest(), 0);
                         hasStream.join();
@@ -64,6 +64,6 @@ class ClosingConnectionTest {
     }
 
     private static CompletableFuture<Boolean> step() {
-        return new CompletableFuture<Boolean>().orTimeout(Given.LONG_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        return new CompletableFuture<Boolean>().orTimeout(ApacheFixtures.LONG_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 }

@@ -3,8 +3,8 @@ package dev.pinwheel.etcd.transport.apache;
 import static dev.pinwheel.etcd.tck.fixture.Requests.get;
 import static dev.pinwheel.etcd.tck.server.Scripts.answering;
 import static dev.pinwheel.etcd.tck.server.Scripts.ok;
-import static dev.pinwheel.etcd.transport.apache.Given.execute;
-import static dev.pinwheel.etcd.transport.apache.Given.executeOnCaller;
+import static dev.pinwheel.etcd.transport.apache.ApacheFixtures.execute;
+import static dev.pinwheel.etcd.transport.apache.ApacheFixtures.executeOnCaller;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 
@@ -81,7 +81,7 @@ class ConnectTest {
 
     @Test
     void slowLookup_doesNotBlockExecute_andCanBeCancelled() throws Exception {
-        cancelLookup(Given.LONG_TIMEOUT);
+        cancelLookup(ApacheFixtures.LONG_TIMEOUT);
     }
 
     @Test
@@ -94,7 +94,7 @@ class ConnectTest {
         // T2.2
         HangingResolver resolver = new HangingResolver();
         try (Transport transport =
-                Given.transport(new ApacheTransportFactory().resolver(resolver), options -> options)) {
+                ApacheFixtures.transport(new ApacheTransportFactory().resolver(resolver), options -> options)) {
             RecordingListener listener = execute(transport, get(URI.create("http://hangs.test/")));
             Timeouts.DEFAULT.await(resolver.asked, "the resolver is asked");
             assertThat(resolver.lookupThread.get()).isNotSameAs(Thread.currentThread());
@@ -110,7 +110,7 @@ class ConnectTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void slowLookupOfCaller_canBeCancelledOrInterrupted(boolean interrupt) throws Exception {
-        endLookupOfCaller(interrupt, Given.LONG_TIMEOUT);
+        endLookupOfCaller(interrupt, ApacheFixtures.LONG_TIMEOUT);
     }
 
     @ParameterizedTest
@@ -124,7 +124,7 @@ class ConnectTest {
         // T2.8
         HangingResolver resolver = new HangingResolver();
         try (Transport transport =
-                Given.transport(new ApacheTransportFactory().resolver(resolver), options -> options)) {
+                ApacheFixtures.transport(new ApacheTransportFactory().resolver(resolver), options -> options)) {
             RecordingListener listener = RecordingListener.unlimited();
             Thread caller = executeOnCaller(transport, get(URI.create("http://hangs.test/")), listener);
             Timeouts.DEFAULT.await(resolver.asked, "the resolver is asked");
@@ -146,7 +146,7 @@ class ConnectTest {
         assumeLoopback("127.0.0.2");
         // T5.2
         try (RawServer server = RawServer.plain(answering(ok("x")));
-                Transport transport = Given.transport(resolving("127.0.0.2", "127.0.0.1"), options -> options)) {
+                Transport transport = ApacheFixtures.transport(resolving("127.0.0.2", "127.0.0.1"), options -> options)) {
             RecordingListener listener = RecordingListener.unlimited();
             run(transport, "http", server.uri("/").getPort(), listener, onCaller);
             assertThat(listener.awaitBody()).isEqualTo("x");
@@ -163,7 +163,7 @@ class ConnectTest {
         try (RawServer server = RawServer.tls(tls, answering(ok("x")));
                 ServerSocket silent =
                         new ServerSocket(server.uri("/").getPort(), 10, InetAddress.getByName("127.0.0.2"));
-                Transport transport = Given.transport(
+                Transport transport = ApacheFixtures.transport(
                         resolving("127.0.0.2", "127.0.0.1"),
                         options -> options.tls(tls()).connectTimeout(Duration.ofSeconds(6)))) {
             RecordingListener listener = RecordingListener.unlimited();
@@ -181,7 +181,7 @@ class ConnectTest {
         // T5.2
         try (ServerSocket silent = new ServerSocket(0, 10, InetAddress.getByName("127.0.0.2"));
                 ServerSocket second = new ServerSocket(silent.getLocalPort(), 10, InetAddress.getByName("127.0.0.3"));
-                Transport transport = Given.transport(
+                Transport transport = ApacheFixtures.transport(
                         resolving("127.0.0.2", "127.0.0.3"),
                         options -> options.tls(tls()).connectTimeout(Duration.ofMillis(600)))) {
             RecordingListener listener = RecordingListener.unlimited();

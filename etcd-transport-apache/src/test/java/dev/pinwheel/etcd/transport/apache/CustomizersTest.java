@@ -64,7 +64,7 @@ class CustomizersTest {
     }
 
     @AutoClose
-    private final Fixture fixture = Given.fixture(PLAIN);
+    private final Fixture fixture = ApacheFixtures.fixture(PLAIN);
 
     private final AtomicInteger received = new AtomicInteger();
 
@@ -190,7 +190,7 @@ class CustomizersTest {
         PoolingHttpClientConnectionManager pool = PoolingHttpClientConnectionManagerBuilder.create()
                 .setMaxConnPerRoute(1)
                 .build();
-        Transport transport = fixture.closing(Given.transport(
+        Transport transport = fixture.closing(ApacheFixtures.transport(
                 PLAIN.customizeClassic(builder -> builder.setConnectionManager(pool)), options -> options));
         RecordingListener first = fixture.executeOnCaller(transport, put(server.uri("/silent"), "x"));
         fixture.timeouts().await(() -> server.hasSeen("/silent"), "the first call has the connection");
@@ -219,7 +219,7 @@ class CustomizersTest {
     private RecordingListener send(ApacheTransportFactory factory, Client client, HttpRequest request)
             throws InterruptedException {
         Http2 mode = client == Client.ASYNC_HTTP2 ? Http2.PRIOR_KNOWLEDGE : Http2.OFF;
-        Transport transport = fixture.closing(Given.transport(factory, options -> options.http2(mode)));
+        Transport transport = fixture.closing(ApacheFixtures.transport(factory, options -> options.http2(mode)));
         return client == Client.CLASSIC
                 ? fixture.executeOnCaller(transport, request)
                 : fixture.execute(transport, request);

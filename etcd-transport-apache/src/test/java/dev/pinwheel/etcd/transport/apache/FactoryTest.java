@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /** The factory, and its customizers for the native builders. */
 class FactoryTest {
-    private static final TransportConfig DEFAULTS = Given.config().build();
+    private static final TransportConfig DEFAULTS = ApacheFixtures.config().build();
 
     @Test
     void serviceLoader_findsFactory() {
@@ -58,7 +58,7 @@ class FactoryTest {
         assertThat(seen).isEmpty();
         try (RawServer server = RawServer.plain(answering(ok("x")));
                 Transport transport = custom.create(DEFAULTS)) {
-            Given.execute(transport, get(server.uri("/"))).awaitBody();
+            ApacheFixtures.execute(transport, get(server.uri("/"))).awaitBody();
             transport.executeOnCaller(get(server.uri("/")), RecordingListener.unlimited());
             assertThat(seen).containsExactly("first", "second", "classic");
             assertThat(server.requests())

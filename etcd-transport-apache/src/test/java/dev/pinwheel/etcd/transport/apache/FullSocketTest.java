@@ -36,7 +36,7 @@ class FullSocketTest {
     private static final int EVENTS = 1_000;
 
     @AutoClose
-    private final Fixture fixture = Given.fixture(new ApacheTransportFactory());
+    private final Fixture fixture = ApacheFixtures.fixture(new ApacheTransportFactory());
 
     private final Transport transport = fixture.transport(options -> options.http2(Http2.PRIOR_KNOWLEDGE));
     private final CompletableFuture<Http2Peer> notReading = new CompletableFuture<>();

@@ -31,7 +31,7 @@ class HalfFrameTest {
     private static final int DOWNLOAD = 1; // The first stream of a connection.
 
     @AutoClose
-    private final Fixture fixture = Given.fixture(new ApacheTransportFactory());
+    private final Fixture fixture = ApacheFixtures.fixture(new ApacheTransportFactory());
 
     private final SlowResponse response = new SlowResponse();
     private final Semaphore serverIsReady = new Semaphore(0);

@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.transport.apache;
 
 import static dev.pinwheel.etcd.tck.fixture.Requests.put;
-import static dev.pinwheel.etcd.transport.apache.Given.execute;
+import static dev.pinwheel.etcd.transport.apache.ApacheFixtures.execute;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.spi.Http2;
@@ -22,7 +22,7 @@ class Http2CancelTest {
     void cancelAtAnyMoment_leavesSharedConnectionAlive() throws Exception {
         // T4.4, T8.4
         try (RawServer server = RawServer.plain(Http2Peer.speaking(Http2CancelTest::answerFirstLast));
-                Transport transport = Given.transport(options -> options.http2(Http2.PRIOR_KNOWLEDGE))) {
+                Transport transport = ApacheFixtures.transport(options -> options.http2(Http2.PRIOR_KNOWLEDGE))) {
             RecordingListener first = execute(transport, put(server.uri("/first"), "x"));
             first.awaitHead();
             for (int i = 0; i < MANY; i++) {

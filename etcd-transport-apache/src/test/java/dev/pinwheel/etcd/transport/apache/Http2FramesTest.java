@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /** The frames of a server that HttpCore would misunderstand. */
 class Http2FramesTest {
     @AutoClose
-    private final Fixture fixture = Given.fixture(new ApacheTransportFactory());
+    private final Fixture fixture = ApacheFixtures.fixture(new ApacheTransportFactory());
 
     private final Transport transport = fixture.transport(options -> options.http2(Http2.PRIOR_KNOWLEDGE));
 

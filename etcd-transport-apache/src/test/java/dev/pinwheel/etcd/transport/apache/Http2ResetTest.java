@@ -35,7 +35,7 @@ class Http2ResetTest {
     private static final Duration TIME_TO_FORGET = Duration.ofMillis(100);
 
     @AutoClose
-    private final Fixture fixture = Given.fixture(new ApacheTransportFactory());
+    private final Fixture fixture = ApacheFixtures.fixture(new ApacheTransportFactory());
 
     private final Transport transport = fixture.transport(options -> options.http2(Http2.PRIOR_KNOWLEDGE));
     private final Semaphore clientIsReady = new Semaphore(0);
@@ -98,7 +98,7 @@ class Http2ResetTest {
         first.on(Signal.HEADERS, () -> {
             // The I/O thread is busy here, so all these requests wait in its queue.
             for (int i = 0; i < 3 * limit; i++) {
-                Given.execute(transport, put(server.uri("/cancelled"), "x")).cancel();
+                ApacheFixtures.execute(transport, put(server.uri("/cancelled"), "x")).cancel();
             }
             clientIsReady.release();
         });

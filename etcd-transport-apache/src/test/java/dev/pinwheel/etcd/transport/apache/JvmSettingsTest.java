@@ -27,7 +27,7 @@ class JvmSettingsTest {
     private static final ApacheTransportFactory PLAIN = new ApacheTransportFactory();
 
     @AutoClose
-    private final Fixture fixture = Given.fixture(PLAIN);
+    private final Fixture fixture = ApacheFixtures.fixture(PLAIN);
 
     private final ProxySelector selector = ProxySelector.getDefault();
     private final Authenticator authenticator = Authenticator.getDefault();
@@ -82,7 +82,7 @@ class JvmSettingsTest {
 
     private void assertBothClientsGet(String body, RawServer server, ApacheTransportFactory factory)
             throws InterruptedException {
-        Transport transport = fixture.closing(Given.transport(factory, options -> options));
+        Transport transport = fixture.closing(ApacheFixtures.transport(factory, options -> options));
         fixture.execute(transport, get(server.uri("/"))).awaitBody(body);
         fixture.executeOnCaller(transport, get(server.uri("/"))).awaitBody(body);
     }

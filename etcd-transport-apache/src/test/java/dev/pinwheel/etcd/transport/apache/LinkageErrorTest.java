@@ -30,7 +30,7 @@ class LinkageErrorTest {
                 client.addResponseInterceptorFirst((response, body, context) -> failToLink());
             }
         });
-        try (Fixture fixture = Given.fixture(factory)) {
+        try (Fixture fixture = ApacheFixtures.fixture(factory)) {
             RawServer server = fixture.plain(
                     mode == Http2.OFF
                             ? answering(ok(""))

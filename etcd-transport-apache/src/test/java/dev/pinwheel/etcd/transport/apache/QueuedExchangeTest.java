@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** T7.1: an exchange that is queued behind a long-lived stream starts as soon as the server makes room for it. */
 class QueuedExchangeTest {
     @AutoClose
-    private final Fixture fixture = Given.fixture(new ApacheTransportFactory());
+    private final Fixture fixture = ApacheFixtures.fixture(new ApacheTransportFactory());
 
     @Test
     void goAway_movesQueuedExchangeToNewConnection() throws Exception {

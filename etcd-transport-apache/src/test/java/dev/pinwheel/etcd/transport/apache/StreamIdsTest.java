@@ -31,7 +31,7 @@ class StreamIdsTest {
                     firstSession.complete(session);
                     return new StrictSession(session, true);
                 }));
-        try (Fixture fixture = Given.fixture(factory)) {
+        try (Fixture fixture = ApacheFixtures.fixture(factory)) {
             RawServer server = fixture.plain(Http2Peer.speaking(StreamIdsTest::answerAllButWatch));
             Transport transport = fixture.transport(
                     options -> options.http2(Http2.PRIOR_KNOWLEDGE).maxConnectionsPerEndpoint(1));

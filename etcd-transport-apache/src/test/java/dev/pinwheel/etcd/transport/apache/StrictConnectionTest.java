@@ -32,8 +32,8 @@ class StrictConnectionTest {
                 .customize(client ->
                         client.addRequestInterceptorLast((request, body, context) -> sending.complete(context)));
         try (RawServer server = RawServer.plain(silent());
-                Transport transport = Given.transport(factory, options -> options)) {
-            RecordingListener listener = Given.execute(transport, get(server.uri("/")));
+                Transport transport = ApacheFixtures.transport(factory, options -> options)) {
+            RecordingListener listener = ApacheFixtures.execute(transport, get(server.uri("/")));
             Timeouts.DEFAULT.await(() -> server.hasSeen("/"), "the server has the request");
 
             requireNonNull(ApacheExchange.of(sending.join())).failed(new RequestNotExecutedException());
@@ -55,7 +55,7 @@ class StrictConnectionTest {
                     connection.readRequest();
                     connection.write(surplus.substring(25));
                 });
-                Transport transport = Given.transport()) {
+                Transport transport = ApacheFixtures.transport()) {
             for (int i = 0; i < ROUNDS; i++) {
                 HttpRequest request = get(server.uri("/" + i));
                 RecordingListener listener = RecordingListener.unlimited();

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** An interceptor that throws fails its own exchange, and the others on the HTTP/2 connection notice nothing. */
 class ThrowingInterceptorTest {
     @AutoClose
-    private final Fixture fixture = Given.fixture(new ApacheTransportFactory());
+    private final Fixture fixture = ApacheFixtures.fixture(new ApacheTransportFactory());
 
     static List<Exception> exceptions() {
         return List.of(
@@ -105,7 +105,7 @@ class ThrowingInterceptorTest {
     }
 
     private Transport transport(Consumer<HttpAsyncClientBuilder> customizer) {
-        return fixture.closing(Given.transport(
+        return fixture.closing(ApacheFixtures.transport(
                 new ApacheTransportFactory().customize(customizer), options -> options.http2(Http2.PRIOR_KNOWLEDGE)));
     }
 }

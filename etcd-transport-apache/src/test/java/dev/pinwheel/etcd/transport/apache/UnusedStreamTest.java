@@ -32,7 +32,7 @@ class UnusedStreamTest {
             connected.add(new Connected(scope.execRuntime, () -> chain.proceed(request, body, scope, callback)));
 
     @AutoClose
-    private final Fixture fixture = Given.fixture(new ApacheTransportFactory()
+    private final Fixture fixture = ApacheFixtures.fixture(new ApacheTransportFactory()
             .customize(
                     builder -> builder.addExecInterceptorBefore(ChainElement.MAIN_TRANSPORT.name(), "pause", pause)));
 

@@ -31,7 +31,7 @@ class CallerWakeupsTest {
                 new OpenExchanges().start(listener).orElseThrow(),
                 tasks::add,
                 caller,
-                new ConnectionPool(SERVER, Route.DEFAULT, Scripted.config().build(), empty -> {}));
+                new ConnectionPool(SERVER, Route.DEFAULT, JdkFixtures.config().build(), empty -> {}));
     }
 
     @Test
@@ -68,9 +68,9 @@ class CallerWakeupsTest {
                     peer.head(first, 0);
                     peer.stall();
                 }));
-                Transport transport = Scripted.transport()) {
+                Transport transport = JdkFixtures.transport()) {
             List<RecordingListener> listeners = List.of(RecordingListener.unlimited(), RecordingListener.unlimited());
-            HttpRequest request = Scripted.post(server).build();
+            HttpRequest request = JdkFixtures.post(server).build();
             listeners.forEach(listener -> callers.execute(() -> transport.executeOnCaller(request, listener)));
             for (RecordingListener listener : listeners) {
                 assertThat(listener.awaitHead().status()).isEqualTo(200);

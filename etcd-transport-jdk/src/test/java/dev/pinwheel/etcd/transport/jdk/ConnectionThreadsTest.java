@@ -27,10 +27,10 @@ class ConnectionThreadsTest {
             task.run();
             release.join();
         });
-        try (RawServer server = RawServer.plain(Http2Peer.speaking(Scripted::answerAll))) {
+        try (RawServer server = RawServer.plain(Http2Peer.speaking(JdkFixtures::answerAll))) {
             Transport transport =
-                    new JdkTransport(Scripted.config().threads(lingering).build());
-            Scripted.start(transport, Scripted.post(server));
+                    new JdkTransport(JdkFixtures.config().threads(lingering).build());
+            JdkFixtures.start(transport, JdkFixtures.post(server));
             long start = System.nanoTime();
 
             Thread.currentThread().interrupt();

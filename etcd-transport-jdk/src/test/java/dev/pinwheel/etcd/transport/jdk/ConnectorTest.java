@@ -29,12 +29,12 @@ class ConnectorTest {
     void refusedConnection_hasNoOtherReason() throws Exception {
         try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 Socket notListening = new Socket();
-                JdkTransport transport = Scripted.transport()) {
+                JdkTransport transport = JdkFixtures.transport()) {
             notListening.bind(new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), 0));
             // On macOS, the port of a socket that is only bound is silent, and refuses nothing.
             notListening.connect(other.getLocalSocketAddress());
             URI server = URI.create("http://127.0.0.1:" + notListening.getLocalPort());
-            assertThat(Scripted.start(transport, HttpRequest.builder("POST", server))
+            assertThat(JdkFixtures.start(transport, HttpRequest.builder("POST", server))
                             .awaitFailure())
                     .cause()
                     .isInstanceOf(ConnectException.class)
@@ -46,12 +46,12 @@ class ConnectorTest {
     void hugeConnectTimeout_doesNotOverflow() throws Exception {
         Certificates certificates = Certificates.ofAnotherAuthority();
         try (RawServer server =
-                        RawServer.tls(certificates.server().agreeingTo("h2"), Http2Peer.speaking(Scripted::answerAll));
-                JdkTransport transport = new JdkTransport(Scripted.config()
+                        RawServer.tls(certificates.server().agreeingTo("h2"), Http2Peer.speaking(JdkFixtures::answerAll));
+                JdkTransport transport = new JdkTransport(JdkFixtures.config()
                         .tls(certificates.client())
                         .connectTimeout(Duration.ofMillis(Long.MAX_VALUE))
                         .build())) {
-            Scripted.start(transport, Scripted.post(server)).awaitBody("");
+            JdkFixtures.start(transport, JdkFixtures.post(server)).awaitBody("");
         }
     }
 }

@@ -31,10 +31,10 @@ class DirectMemoryTest {
         Certificates certificates = Certificates.ofAnotherAuthority();
         ExecutorService callers = Executors.newFixedThreadPool(THREADS); // Starts a thread for each task.
         try (RawServer server =
-                        RawServer.tls(certificates.server().agreeingTo("h2"), Http2Peer.speaking(Scripted::answerAll));
+                        RawServer.tls(certificates.server().agreeingTo("h2"), Http2Peer.speaking(JdkFixtures::answerAll));
                 Transport transport = new JdkTransport(
-                        Scripted.config().tls(certificates.client()).build())) {
-            HttpRequest request = Scripted.post(server).build();
+                        JdkFixtures.config().tls(certificates.client()).build())) {
+            HttpRequest request = JdkFixtures.post(server).build();
             call(transport, request);
             long before = directMemory();
 
@@ -57,7 +57,7 @@ class DirectMemoryTest {
                         ? RawServer.tls(certificates.server().agreeingTo("h2"), ServerConnection::readByte)
                         : RawServer.plain(ServerConnection::readByte);
                 Transport transport = new JdkTransport(
-                        Scripted.config().tls(certificates.client()).build())) {
+                        JdkFixtures.config().tls(certificates.client()).build())) {
             URI uri = URI.create((outage.equals("cleartext") ? "http://" : "https://") + server.authority());
             if (outage.equals("refused")) {
                 server.refuse();
@@ -65,7 +65,7 @@ class DirectMemoryTest {
             long growth = 0;
             for (int i = 0; i < ATTEMPTS; i++) {
                 long before = directMemory();
-                Scripted.start(transport, HttpRequest.builder("POST", uri)).awaitFailure();
+                JdkFixtures.start(transport, HttpRequest.builder("POST", uri)).awaitFailure();
                 growth += Math.max(0, directMemory() - before); // A garbage collection hides only one attempt.
             }
 

@@ -21,7 +21,7 @@ class FrameOrderTest {
     void setting_countsOnlyWithItsAcknowledgement() throws Http2Exception {
         URI server = URI.create("http://localhost");
         Route route = HttpRequest.builder("POST", server).build().route();
-        TransportConfig config = Scripted.config().build();
+        TransportConfig config = JdkFixtures.config().build();
         ConnectionPool pool = new ConnectionPool(server, route, config, discarded -> {});
         FrameDispatcher dispatcher =
                 new FrameDispatcher(streams, new Connection(server, route, config, pool), output, new CallerWakeups());

@@ -72,7 +72,7 @@ class HostileServerTest {
                     peer.emptyResponse(stream);
                     peer.stall();
                 }));
-                Transport transport = Scripted.transport()) {
+                Transport transport = JdkFixtures.transport()) {
             HttpRequest request = HttpRequest.builder("POST", server.uri("/")).build();
             RecordingListener attacked = RecordingListener.demanding(0, new Timeouts(6));
             transport.execute(request, attacked);

@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.transport.jdk;
 
-import static dev.pinwheel.etcd.transport.jdk.Scripted.post;
-import static dev.pinwheel.etcd.transport.jdk.Scripted.start;
+import static dev.pinwheel.etcd.transport.jdk.JdkFixtures.post;
+import static dev.pinwheel.etcd.transport.jdk.JdkFixtures.start;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -42,7 +42,7 @@ class LargeHeadersTest {
     @Test
     void headersOfAnnouncedSize_areAccepted() throws Exception {
         try (RawServer server = exceedingLimitBy(0);
-                Transport transport = Scripted.transport()) {
+                Transport transport = JdkFixtures.transport()) {
             assertThat(start(transport, post(server)).awaitHead().status()).isEqualTo(200);
         }
     }
@@ -50,7 +50,7 @@ class LargeHeadersTest {
     @Test
     void oneMoreByte_endsTheConnection() throws Exception {
         try (RawServer server = exceedingLimitBy(1);
-                Transport transport = Scripted.transport()) {
+                Transport transport = JdkFixtures.transport()) {
             assertThat(start(transport, post(server)).awaitFailure(Kind.PROTOCOL))
                     .hasMessageContaining("headers exceed 262144 bytes");
         }

@@ -36,7 +36,7 @@ class ManyCallersTest {
                         }
                     }
                 }));
-                Transport transport = Scripted.transport()) {
+                Transport transport = JdkFixtures.transport()) {
             List<Future<Void>> all = new ArrayList<>();
             for (int i = 0; i < CALLERS; i++) {
                 SplittableRandom random = new SplittableRandom(i);

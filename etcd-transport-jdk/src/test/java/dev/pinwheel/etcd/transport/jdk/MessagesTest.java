@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.transport.jdk;
 
-import static dev.pinwheel.etcd.transport.jdk.Scripted.post;
-import static dev.pinwheel.etcd.transport.jdk.Scripted.start;
+import static dev.pinwheel.etcd.transport.jdk.JdkFixtures.post;
+import static dev.pinwheel.etcd.transport.jdk.JdkFixtures.start;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -25,7 +25,7 @@ class MessagesTest {
 
     private static TransportException failure(Script script) throws Exception {
         try (RawServer server = RawServer.plain(script);
-                Transport transport = Scripted.transport()) {
+                Transport transport = JdkFixtures.transport()) {
             return start(transport, post(server)).awaitFailure();
         }
     }
@@ -77,7 +77,7 @@ class MessagesTest {
                             peer.head(peer.awaitRequest(), 0);
                             peer.stall();
                         }));
-                Transport transport = Scripted.transport()) {
+                Transport transport = JdkFixtures.transport()) {
             start(transport, post(server)).awaitHead();
             RecordingListener blocked = start(transport, post(server).body(new byte[1]));
             blocked.cancel();

@@ -70,13 +70,13 @@ class PingAcksTest {
                         peer.emptyResponse(stream);
                     }
                 }));
-                Transport transport = Scripted.transport()) {
+                Transport transport = JdkFixtures.transport()) {
             for (int i = 0; i < 5; i++) {
                 RecordingListener listener = RecordingListener.unlimited();
                 if (isOnCaller) {
-                    transport.executeOnCaller(Scripted.post(server).build(), listener);
+                    transport.executeOnCaller(JdkFixtures.post(server).build(), listener);
                 } else {
-                    transport.execute(Scripted.post(server).build(), listener);
+                    transport.execute(JdkFixtures.post(server).build(), listener);
                 }
                 listener.awaitBody("");
             }

@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.transport.jdk;
 
-import static dev.pinwheel.etcd.transport.jdk.Scripted.post;
-import static dev.pinwheel.etcd.transport.jdk.Scripted.start;
+import static dev.pinwheel.etcd.transport.jdk.JdkFixtures.post;
+import static dev.pinwheel.etcd.transport.jdk.JdkFixtures.start;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.embedded.wire.http2.Frame;
@@ -26,7 +26,7 @@ class RefusalsTest {
 
     private static TransportException failure(Script script) throws Exception {
         try (RawServer server = RawServer.plain(script);
-                Transport transport = Scripted.transport()) {
+                Transport transport = JdkFixtures.transport()) {
             return start(transport, post(server).body(new byte[100])).awaitFailure();
         }
     }

@@ -1,8 +1,8 @@
 package dev.pinwheel.etcd.transport.jdk;
 
-import static dev.pinwheel.etcd.transport.jdk.Scripted.config;
-import static dev.pinwheel.etcd.transport.jdk.Scripted.post;
-import static dev.pinwheel.etcd.transport.jdk.Scripted.start;
+import static dev.pinwheel.etcd.transport.jdk.JdkFixtures.config;
+import static dev.pinwheel.etcd.transport.jdk.JdkFixtures.post;
+import static dev.pinwheel.etcd.transport.jdk.JdkFixtures.start;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -36,7 +36,7 @@ class RoutesTest {
     }
 
     private static RawServer answering() {
-        return RawServer.plain(Http2Peer.speaking(Scripted::answerAll));
+        return RawServer.plain(Http2Peer.speaking(JdkFixtures::answerAll));
     }
 
     @Test
@@ -97,7 +97,7 @@ class RoutesTest {
 
     @Test
     void oldConnectionWithFullSocket_isClosed() throws Exception {
-        try (RawServer server = Scripted.serverThatStopsReading();
+        try (RawServer server = JdkFixtures.serverThatStopsReading();
                 JdkTransport transport = transport()) {
             RecordingListener first = start(transport, generation(server, 0));
             first.awaitHead();

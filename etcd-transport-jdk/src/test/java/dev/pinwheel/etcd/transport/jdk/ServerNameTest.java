@@ -1,8 +1,8 @@
 package dev.pinwheel.etcd.transport.jdk;
 
-import static dev.pinwheel.etcd.transport.jdk.Scripted.config;
-import static dev.pinwheel.etcd.transport.jdk.Scripted.post;
-import static dev.pinwheel.etcd.transport.jdk.Scripted.start;
+import static dev.pinwheel.etcd.transport.jdk.JdkFixtures.config;
+import static dev.pinwheel.etcd.transport.jdk.JdkFixtures.post;
+import static dev.pinwheel.etcd.transport.jdk.JdkFixtures.start;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -43,7 +43,7 @@ class ServerNameTest {
     private RawServer serverOf(String name) {
         return RawServer.tls(
                 certificates.server(CertificateSpec.server(name)).agreeingTo("h2"),
-                Http2Peer.speaking(Scripted::answerAll));
+                Http2Peer.speaking(JdkFixtures::answerAll));
     }
 
     private static String clientHello(TransportConfig.Builder config, String host) throws Exception {

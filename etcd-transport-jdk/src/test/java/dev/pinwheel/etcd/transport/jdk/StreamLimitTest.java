@@ -1,8 +1,8 @@
 package dev.pinwheel.etcd.transport.jdk;
 
-import static dev.pinwheel.etcd.transport.jdk.Scripted.config;
-import static dev.pinwheel.etcd.transport.jdk.Scripted.post;
-import static dev.pinwheel.etcd.transport.jdk.Scripted.start;
+import static dev.pinwheel.etcd.transport.jdk.JdkFixtures.config;
+import static dev.pinwheel.etcd.transport.jdk.JdkFixtures.post;
+import static dev.pinwheel.etcd.transport.jdk.JdkFixtures.start;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -53,9 +53,9 @@ class StreamLimitTest {
                     peer.send(new Frame(Frame.PING, 0, Frame.CONNECTION, new byte[Long.BYTES]));
                     peer.await(Frame.PING);
                     peer.send(Frame.ofSetting(Frame.MAX_CONCURRENT_STREAMS, 1));
-                    Scripted.answerAll(peer);
+                    JdkFixtures.answerAll(peer);
                 }));
-                Transport transport = Scripted.transport()) {
+                Transport transport = JdkFixtures.transport()) {
             start(transport, post(server)).awaitBody("");
             assertThat(server.accepted().availablePermits()).isEqualTo(1);
         }
@@ -68,7 +68,7 @@ class StreamLimitTest {
                     handshakes.acquire();
                     ONE_OPEN_STREAM.serve(connection);
                 });
-                Transport transport = Scripted.transport()) {
+                Transport transport = JdkFixtures.transport()) {
             RecordingListener first = start(transport, post(server));
             first.awaitHead();
             RecordingListener waiting = start(transport, post(server));
@@ -94,7 +94,7 @@ class StreamLimitTest {
                         connection.stall();
                     }
                 });
-                Transport transport = Scripted.transport()) {
+                Transport transport = JdkFixtures.transport()) {
             start(transport, post(server)).awaitHead();
             RecordingListener waiting = start(transport, post(server));
             await().until(() -> server.openConnections() == 2);

@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.transport.jdk;
 
-import static dev.pinwheel.etcd.transport.jdk.Scripted.post;
-import static dev.pinwheel.etcd.transport.jdk.Scripted.start;
+import static dev.pinwheel.etcd.transport.jdk.JdkFixtures.post;
+import static dev.pinwheel.etcd.transport.jdk.JdkFixtures.start;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.embedded.wire.http2.Frame;
@@ -24,8 +24,8 @@ class UnreadRequestsTest {
     @Test
     void bodies_areNotCopiedBeforeSocketTakesThem() throws Exception {
         byte[] body = new byte[MIB];
-        try (RawServer server = Scripted.serverThatStopsReading();
-                Transport transport = Scripted.transport()) {
+        try (RawServer server = JdkFixtures.serverThatStopsReading();
+                Transport transport = JdkFixtures.transport()) {
             RecordingListener silent = start(transport, post(server));
             silent.awaitHead();
             int sent = 0;
@@ -42,8 +42,8 @@ class UnreadRequestsTest {
     @Test
     void headersOfCancelledRequests_endTheConnection() throws Exception {
         Headers large = Headers.of("token", "x".repeat(MIB / 8));
-        try (RawServer server = Scripted.serverThatStopsReading();
-                Transport transport = Scripted.transport()) {
+        try (RawServer server = JdkFixtures.serverThatStopsReading();
+                Transport transport = JdkFixtures.transport()) {
             RecordingListener silent = start(transport, post(server));
             silent.awaitHead();
             for (int i = 0; i < 8 * 30 && !silent.isEnded(); i++) {
@@ -70,7 +70,7 @@ class UnreadRequestsTest {
                             }
                             peer.stall();
                         }));
-                Transport transport = Scripted.transport()) {
+                Transport transport = JdkFixtures.transport()) {
             start(transport, post(server)).awaitHead();
             RecordingListener first = start(transport, post(server).body(body));
             RecordingListener second = start(transport, post(server).body(body));

@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.transport.jdk;
 
-import static dev.pinwheel.etcd.transport.jdk.Scripted.post;
-import static dev.pinwheel.etcd.transport.jdk.Scripted.start;
+import static dev.pinwheel.etcd.transport.jdk.JdkFixtures.post;
+import static dev.pinwheel.etcd.transport.jdk.JdkFixtures.start;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.spi.Transport;
@@ -50,7 +50,7 @@ class VirtualCallerTest {
 
         public static void main(String[] arguments) throws Exception {
             try (RawServer server = RawServer.plain(Http2Peer.speaking(OneCarrier::answerAllButFirst));
-                    Transport transport = Scripted.transport()) {
+                    Transport transport = JdkFixtures.transport()) {
                 start(transport, post(server)).awaitHead();
                 CountDownLatch isRunning = new CountDownLatch(1);
                 CountDownLatch isCarrierLost = new CountDownLatch(1);
@@ -77,7 +77,7 @@ class VirtualCallerTest {
 
         private static void answerAllButFirst(Http2Peer peer) throws IOException {
             peer.head(peer.awaitRequest(), 0);
-            Scripted.answerAll(peer);
+            JdkFixtures.answerAll(peer);
         }
 
         private static void startVirtual(Runnable task) throws ReflectiveOperationException {

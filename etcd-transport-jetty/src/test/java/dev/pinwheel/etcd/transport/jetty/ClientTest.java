@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.transport.jetty;
 
-import static dev.pinwheel.etcd.transport.jetty.Given.LONG_TIMEOUT;
+import static dev.pinwheel.etcd.transport.jetty.JettyFixtures.LONG_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.ClientBuilder;

@@ -43,7 +43,7 @@ class CustomizersTest {
             destination -> new RoundRobinConnectionPool(destination, 1));
 
     @AutoClose
-    private final Fixture fixture = Given.fixture();
+    private final Fixture fixture = JettyFixtures.fixture();
 
     private final AtomicInteger thrown = new AtomicInteger();
 
@@ -132,7 +132,7 @@ class CustomizersTest {
     @CsvSource({"PRIOR_KNOWLEDGE, false, false", "PRIOR_KNOWLEDGE, true, true", "OFF, false, true"})
     void threadsAreReserved_onlyForACustomizerOrV2(Http2 mode, boolean isCustomized, boolean expected)
             throws Exception {
-        TransportConfig config = Given.config().http2(mode).build();
+        TransportConfig config = JettyFixtures.config().http2(mode).build();
         List<Consumer<HttpClient>> customizers = isCustomized ? List.of(unused -> {}) : List.of();
         HttpClient client = NativeClient.start(config, new TransportThreads(config.threads()), customizers);
         try {
@@ -155,6 +155,6 @@ class CustomizersTest {
     private Transport transport(Http2 mode, Consumer<HttpClient> customizer) {
         return fixture.closing(new JettyTransportFactory()
                 .customize(customizer)
-                .create(Given.config().http2(mode).build()));
+                .create(JettyFixtures.config().http2(mode).build()));
     }
 }

@@ -29,9 +29,9 @@ class FailuresTest {
     @Test
     void uriWithoutHost_failsWithOther_notSent() throws Exception {
         // T6.4
-        try (Transport transport = Given.transport()) {
+        try (Transport transport = JettyFixtures.transport()) {
             TransportException failure =
-                    Given.execute(transport, get(URI.create("http:///path"))).awaitFailure();
+                    JettyFixtures.execute(transport, get(URI.create("http:///path"))).awaitFailure();
             assertThat(failure.kind()).isEqualTo(Kind.OTHER);
             assertThat(failure.requestNotSent()).isTrue();
         }
@@ -41,8 +41,8 @@ class FailuresTest {
     void headerWithoutColon_failsWithProtocol() throws Exception {
         // T5.2
         try (RawServer server = RawServer.plain(answeringAndStalling("HTTP/1.1 200 OK\r\nno colon here\r\n\r\n"));
-                Transport transport = Given.transport()) {
-            assertThat(Given.execute(transport, get(server.uri("/")))
+                Transport transport = JettyFixtures.transport()) {
+            assertThat(JettyFixtures.execute(transport, get(server.uri("/")))
                             .awaitFailure()
                             .kind())
                     .isEqualTo(Kind.PROTOCOL);

@@ -71,6 +71,6 @@ final class GrpcListener implements ResponseListener {
 
     /** Waits for the end; throws the exchange's failure. */
     String status() throws Exception {
-        return status.get(Given.LONG_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        return status.get(JettyFixtures.LONG_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 }

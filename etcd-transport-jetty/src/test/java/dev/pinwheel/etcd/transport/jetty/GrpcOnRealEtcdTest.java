@@ -60,7 +60,7 @@ class GrpcOnRealEtcdTest {
     }
 
     private static Transport transport(UnaryOperator<TransportConfig.Builder> options) {
-        return Given.transport(common -> options.apply(common).http2(Http2.PRIOR_KNOWLEDGE));
+        return JettyFixtures.transport(common -> options.apply(common).http2(Http2.PRIOR_KNOWLEDGE));
     }
 
     private static void assertCalls(Transport transport, URI endpoint) throws Exception {

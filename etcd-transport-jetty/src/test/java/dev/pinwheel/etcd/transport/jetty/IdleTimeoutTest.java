@@ -34,7 +34,7 @@ class IdleTimeoutTest {
     private final List<SocketEndPoint> sockets = new CopyOnWriteArrayList<>();
     private final Semaphore asked = new Semaphore(0);
     private final Semaphore mayAnswer = new Semaphore(0);
-    private final Fixture fixture = Given.fixture(new JettyTransportFactory().customize(this::observe));
+    private final Fixture fixture = JettyFixtures.fixture(new JettyTransportFactory().customize(this::observe));
 
     @AfterEach
     void close() {

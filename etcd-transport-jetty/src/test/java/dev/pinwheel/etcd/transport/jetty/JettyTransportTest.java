@@ -45,7 +45,7 @@ import org.junit.jupiter.api.Test;
 
 /** The factory, and tests of rules T that need access to Jetty's own client. */
 class JettyTransportTest {
-    private static final TransportConfig DEFAULTS = Given.config().build();
+    private static final TransportConfig DEFAULTS = JettyFixtures.config().build();
 
     @Test
     void serviceLoader_findsFactory() {
@@ -101,7 +101,7 @@ class JettyTransportTest {
         JettyTransportFactory factory = new JettyTransportFactory()
                 .customize(client ->
                         client.getRequestListeners().addBeginListener(request -> sent.complete((HttpRequest) request)));
-        try (Fixture fixture = Given.fixture(factory)) {
+        try (Fixture fixture = JettyFixtures.fixture(factory)) {
             RawServer server = fixture.plain(Scripts.answeringAndStalling(
                     Scripts.responseHead("200 OK", "X-Etcd-Index: 1", "Transfer-Encoding: chunked")));
 
@@ -115,7 +115,7 @@ class JettyTransportTest {
 
     @Test
     void slowLookup_doesNotBlockExecute_andCanBeCancelled() throws Exception {
-        cancelLookup(Given.LONG_TIMEOUT);
+        cancelLookup(JettyFixtures.LONG_TIMEOUT);
     }
 
     @Test
@@ -132,7 +132,7 @@ class JettyTransportTest {
                 .customize(
                         client -> client.setSocketAddressResolver(new HangingResolver(client, asked, neverResolves)));
         try (Transport transport = factory.create(DEFAULTS)) {
-            RecordingListener listener = Given.execute(transport, get(URI.create("http://hangs.test/")));
+            RecordingListener listener = JettyFixtures.execute(transport, get(URI.create("http://hangs.test/")));
             Timeouts.DEFAULT.await(asked, "the name is looked up");
             assertThat(listener.isEnded()).isFalse();
             listener.cancel();
@@ -168,7 +168,7 @@ class JettyTransportTest {
                 .customize(client -> ((NegotiatingTransport) client.getHttpClientTransport())
                         .getClientConnector()
                         .setSslContextFactory(new SlowTls(idleTimeout.multipliedBy(5))));
-        try (Fixture fixture = Given.fixture(factory)) {
+        try (Fixture fixture = JettyFixtures.fixture(factory)) {
             RawServer server = fixture.tls(fixture.certificates().server(), answering(ok("x")));
             Transport transport = fixture.transport(options -> options.connectionIdleTimeout(idleTimeout));
             assertThat(fixture.execute(transport, get(server.uri("/"))).awaitBody())
@@ -193,7 +193,7 @@ class JettyTransportTest {
                                 return super.newSSLEngine(host, port);
                             }
                         }));
-        try (Fixture fixture = Given.fixture(factory);
+        try (Fixture fixture = JettyFixtures.fixture(factory);
                 LogSearch warnings = LogSearch.forTexts("Could not create EndPoint")) {
             RawServer server = fixture.tls(fixture.certificates().server(), answering(ok("x")));
             Transport transport = fixture.transport();
@@ -230,14 +230,14 @@ class JettyTransportTest {
     void closeInsideCallback_returnsSoon() throws Exception {
         // T4.6
         try (RawServer server = RawServer.plain(answering(ok("x")))) {
-            Transport transport = Given.transport();
+            Transport transport = JettyFixtures.transport();
             Duration[] took = new Duration[1];
             RecordingListener listener = RecordingListener.unlimited().on(Signal.HEADERS, () -> {
                 long started = System.nanoTime();
                 transport.close();
                 took[0] = Duration.ofNanos(System.nanoTime() - started);
             });
-            Given.execute(transport, get(server.uri("/")), listener);
+            JettyFixtures.execute(transport, get(server.uri("/")), listener);
             assertThat(listener.awaitFailure().kind()).isEqualTo(Kind.CLOSED);
             assertThat(took[0]).isLessThan(Duration.ofSeconds(1));
             Timeouts.DEFAULT.awaitSoon(server.ended(), "the server sees the end");

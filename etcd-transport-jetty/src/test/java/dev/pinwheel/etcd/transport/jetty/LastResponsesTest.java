@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LastResponsesTest {
     private static final int CALLS = 50;
 
-    private final Fixture fixture = Given.fixture();
+    private final Fixture fixture = JettyFixtures.fixture();
 
     @AfterEach
     void close() {

@@ -31,7 +31,7 @@ class LoweredStreamLimitTest {
     private final Semaphore refused = new Semaphore(0);
     private final Semaphore mayMakeRoom = new Semaphore(0);
     private final List<String> paths = new CopyOnWriteArrayList<>();
-    private final Fixture fixture = Given.fixture(new JettyTransportFactory().customize(client -> {
+    private final Fixture fixture = JettyFixtures.fixture(new JettyTransportFactory().customize(client -> {
         client.getRequestListeners().addBeginListener(this::awaitLowerLimit);
         client.getRequestListeners().addFailureListener((request, failure) -> refused.release());
     }));
@@ -94,7 +94,7 @@ class LoweredStreamLimitTest {
     private void awaitLowerLimit(Request request) {
         if (request.getPath().equals("/late")) {
             begun.release();
-            lowered.orTimeout(Given.LONG_TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
+            lowered.orTimeout(JettyFixtures.LONG_TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
         }
     }
 

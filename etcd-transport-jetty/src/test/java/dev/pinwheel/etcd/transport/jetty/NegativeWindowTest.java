@@ -27,7 +27,7 @@ class NegativeWindowTest {
     }
 
     private static int sizeOfNextFrame(int lastPart, int update) throws InterruptedException {
-        try (Fixture fixture = Given.fixture()) {
+        try (Fixture fixture = JettyFixtures.fixture()) {
             RawServer server = fixture.plain(Http2Peer.speaking(peer -> {
                 peer.stopUpdatingStreams();
                 int stream = peer.await(Frame.DATA).stream();

@@ -29,8 +29,8 @@ class QuietLoggersTest {
         http.setLevel(Level.FINE);
         io.setLevel(Level.FINE);
 
-        Given.transport().close();
-        Given.transport().close();
+        JettyFixtures.transport().close();
+        JettyFixtures.transport().close();
 
         assertThat(List.of(http.getLevel(), io.getLevel())).containsOnly(Level.INFO);
         assertThat(log.lines())
@@ -44,7 +44,7 @@ class QuietLoggersTest {
         http.setLevel(Level.INFO);
         io.setLevel(Level.WARNING);
 
-        Given.transport().close();
+        JettyFixtures.transport().close();
 
         assertThat(List.of(http.getLevel(), io.getLevel())).containsExactly(Level.INFO, Level.WARNING);
         assertThat(log.lines()).isEmpty();

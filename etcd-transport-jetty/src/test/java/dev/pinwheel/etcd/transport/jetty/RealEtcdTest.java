@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.transport.jetty;
 
 import static dev.pinwheel.etcd.tck.fixture.Requests.get;
 import static dev.pinwheel.etcd.tck.fixture.Requests.request;
-import static dev.pinwheel.etcd.transport.jetty.Given.execute;
+import static dev.pinwheel.etcd.transport.jetty.JettyFixtures.execute;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.embedded.tls.CertificateAuthority;
@@ -62,6 +62,6 @@ class RealEtcdTest {
     }
 
     private static Transport transport(TlsConfig tls) {
-        return Given.transport(options -> options.http2(Http2.NEGOTIATE).tls(tls));
+        return JettyFixtures.transport(options -> options.http2(Http2.NEGOTIATE).tls(tls));
     }
 }

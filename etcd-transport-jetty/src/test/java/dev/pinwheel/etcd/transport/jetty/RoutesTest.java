@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Rules T9.2 and T9.3, as far as the certification cannot see them. */
 class RoutesTest {
-    private final Fixture fixture = Given.fixture();
+    private final Fixture fixture = JettyFixtures.fixture();
 
     @AfterEach
     void close() {
@@ -45,7 +45,7 @@ class RoutesTest {
                             }
                         }));
         CompletableFuture<HttpClient> client = new CompletableFuture<>();
-        TransportConfig config = Given.config().http2(mode).build();
+        TransportConfig config = JettyFixtures.config().http2(mode).build();
         Transport transport = fixture.closing(
                 new JettyTransportFactory().customize(client::complete).create(config));
         for (int generation = 0; generation < 10; generation++) {
@@ -65,7 +65,7 @@ class RoutesTest {
         Transport transport = fixture.closing(new JettyTransportFactory()
                 .customize(client -> client.setSocketAddressResolver((host, port, context, found) ->
                         found.succeeded(List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), port)))))
-                .create(Given.config().build()));
+                .create(JettyFixtures.config().build()));
         Route elsewhere = new Route(Optional.of(InetAddress.getByName("127.0.0.2")), 0);
         URI uri = URI.create("http://etcd.invalid:" + server.uri("/").getPort() + "/");
         fixture.execute(

@@ -22,7 +22,7 @@ class TlsCloseTest {
     @Test
     @Tag("slow")
     void resetAfterWholeResponse_isComplete() throws Exception {
-        try (Fixture fixture = Given.fixture()) {
+        try (Fixture fixture = JettyFixtures.fixture()) {
             Transport transport = fixture.transport(
                     options -> options.tls(fixture.certificates().client()));
             for (int i = 0; i < ROUNDS; i++) {
@@ -33,7 +33,7 @@ class TlsCloseTest {
 
     @Test
     void resetWithinResponse_isConnectionLost() throws Exception {
-        try (Fixture fixture = Given.fixture()) {
+        try (Fixture fixture = JettyFixtures.fixture()) {
             Transport transport = fixture.transport(
                     options -> options.tls(fixture.certificates().client()));
             String cut = ok("xy").substring(0, ok("xy").length() - 1);
@@ -51,6 +51,6 @@ class TlsCloseTest {
             connection.reset();
             connection.write(response);
         });
-        return Given.execute(transport, get(server.uri("/")));
+        return JettyFixtures.execute(transport, get(server.uri("/")));
     }
 }

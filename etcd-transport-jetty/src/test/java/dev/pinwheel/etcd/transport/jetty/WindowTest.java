@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 class WindowTest {
     private static final int BODY_LIMIT = 50_000_000;
 
-    private final Fixture fixture = Given.fixture();
+    private final Fixture fixture = JettyFixtures.fixture();
     private final Transport transport =
             fixture.transport(options -> options.http2(Http2.PRIOR_KNOWLEDGE).bodyLimit(BODY_LIMIT));
     private final List<String> seen = new CopyOnWriteArrayList<>();

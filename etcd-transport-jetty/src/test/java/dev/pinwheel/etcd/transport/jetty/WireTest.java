@@ -44,7 +44,7 @@ class WireTest {
                     peer.data(stream, Http2Peer.END_STREAM, peer.path(stream));
                     peer.stall();
                 });
-        try (Fixture fixture = Given.fixture()) {
+        try (Fixture fixture = JettyFixtures.fixture()) {
             Certificates certificates = fixture.certificates();
             RawServer server = mode == Http2.OFF
                     ? fixture.plain(echo)
@@ -71,7 +71,7 @@ class WireTest {
                         return buffer;
                     }
                 }));
-        try (Fixture fixture = Given.fixture(factory)) {
+        try (Fixture fixture = JettyFixtures.fixture(factory)) {
             RawServer server = fixture.plain(answering(ok("")));
             Transport transport = fixture.transport(options -> options.http2(Http2.OFF));
             fixture.execute(transport, get(server.uri("/" + "x".repeat(length))))
@@ -88,8 +88,8 @@ class WireTest {
         // T6.2
         String target = "/v2/keys//double//a/../b/./c/%2e%2e/d?";
         try (RawServer server = RawServer.plain(answering(ok("")));
-                Transport transport = Given.transport()) {
-            Given.execute(transport, get(server.uri(target))).awaitBody();
+                Transport transport = JettyFixtures.transport()) {
+            JettyFixtures.execute(transport, get(server.uri(target))).awaitBody();
             assertThat(server.requests())
                     .containsExactly(new ReceivedRequest(
                             "GET " + target + " HTTP/1.1", Headers.of("Host", server.authority()), ""));
@@ -100,12 +100,12 @@ class WireTest {
     void hostWithUnderscore_isSentVerbatim() throws Exception {
         // T6.2
         try (RawServer server = RawServer.plain(answering(ok("")));
-                Transport transport = Given.transport()) {
+                Transport transport = JettyFixtures.transport()) {
             String authority = "etcd_1.test:" + server.uri("/").getPort();
             HttpRequest request = HttpRequest.builder("GET", URI.create("http://" + authority + "/"))
                     .route(new Route(Optional.of(InetAddress.getLoopbackAddress()), 0))
                     .build();
-            Given.execute(transport, request).awaitBody();
+            JettyFixtures.execute(transport, request).awaitBody();
             assertThat(server.requests())
                     .containsExactly(new ReceivedRequest("GET / HTTP/1.1", Headers.of("Host", authority), ""));
         }
@@ -116,9 +116,9 @@ class WireTest {
     void bytesAfterAResponse_preventReuse() throws Exception {
         // T4.5
         try (RawServer server = RawServer.plain(answering(ok("x") + "HTTP/1.1 2"));
-                Transport transport = Given.transport()) {
-            Given.execute(transport, get(server.uri("/"))).awaitBody("x");
-            Given.execute(transport, get(server.uri("/"))).awaitBody("x");
+                Transport transport = JettyFixtures.transport()) {
+            JettyFixtures.execute(transport, get(server.uri("/"))).awaitBody("x");
+            JettyFixtures.execute(transport, get(server.uri("/"))).awaitBody("x");
             assertThat(server.accepted().availablePermits()).as("connections").isEqualTo(2);
         }
     }
@@ -128,8 +128,8 @@ class WireTest {
         // T6.3
         Headers given = Headers.of("X-A", "1", "x-a", "2");
         try (RawServer server = RawServer.plain(answering(ok("")));
-                Transport transport = Given.transport()) {
-            Given.execute(transport, request("PROPFIND", server.uri("/"), given, "abc"))
+                Transport transport = JettyFixtures.transport()) {
+            JettyFixtures.execute(transport, request("PROPFIND", server.uri("/"), given, "abc"))
                     .awaitBody();
             assertThat(server.requests())
                     .containsExactly(new ReceivedRequest(

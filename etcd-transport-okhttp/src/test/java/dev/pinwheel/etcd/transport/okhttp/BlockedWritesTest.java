@@ -24,7 +24,7 @@ class BlockedWritesTest {
     private static final int LARGE = 24 * 1024 * 1024; // More than the buffers of the sockets.
 
     private final UploadWriter writer = new UploadWriter();
-    private final Fixture fixture = Given.fixture(builder -> builder.eventListener(writer));
+    private final Fixture fixture = OkHttpFixtures.fixture(builder -> builder.eventListener(writer));
 
     @AfterEach
     void close() {

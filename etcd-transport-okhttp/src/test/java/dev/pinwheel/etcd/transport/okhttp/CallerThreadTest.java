@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rule T2.8: demand, cancellations and interrupts that come from other threads. */
 class CallerThreadTest {
-    private final Fixture fixture = Given.fixture();
+    private final Fixture fixture = OkHttpFixtures.fixture();
     private final AtomicBoolean interrupted = new AtomicBoolean();
 
     @AfterEach
@@ -105,7 +105,7 @@ class CallerThreadTest {
     @ParameterizedTest
     @ValueSource(strings = {"http", "https", "https, HTTP/2 asked for"})
     void interruption_isCancelled_andKeepsTheFlag(String scheme) throws Exception {
-        interruptCaller(scheme, Given.LONG_TIMEOUT);
+        interruptCaller(scheme, OkHttpFixtures.LONG_TIMEOUT);
     }
 
     @ParameterizedTest
@@ -194,7 +194,7 @@ class CallerThreadTest {
             }
             return chain.proceed(chain.request());
         };
-        try (Fixture slow = Given.fixture(
+        try (Fixture slow = OkHttpFixtures.fixture(
                 builder -> (isOnTheNetwork ? builder.networkInterceptors() : builder.interceptors()).add(waiting))) {
             RawServer server = slow.plain(Http2Peer.speaking(peer -> {
                 int first = peer.awaitRequest();
@@ -223,10 +223,10 @@ class CallerThreadTest {
         Proxy proxy = new Proxy(
                 type,
                 new InetSocketAddress(silent.uri("/").getHost(), silent.uri("/").getPort()));
-        try (Fixture proxied = Given.fixture(builder -> builder.proxy(proxy))) {
+        try (Fixture proxied = OkHttpFixtures.fixture(builder -> builder.proxy(proxy))) {
             Transport transport = proxied.transport(options -> options.http2(Http2.PRIOR_KNOWLEDGE)
                     .tls(proxied.certificates().client())
-                    .connectTimeout(Given.LONG_TIMEOUT.multipliedBy(2)));
+                    .connectTimeout(OkHttpFixtures.LONG_TIMEOUT.multipliedBy(2)));
             RecordingListener listener = proxied.unlimited();
             Thread caller = call(transport, get(URI.create("https://" + silent.authority())), listener);
             proxied.timeouts().await(silent.accepted(), "the exchange connects");
@@ -240,7 +240,7 @@ class CallerThreadTest {
 
     @Test
     void interruptionOfAHandshakeForHttp2_isCancelled() throws Exception {
-        interruptHandshake(Given.LONG_TIMEOUT);
+        interruptHandshake(OkHttpFixtures.LONG_TIMEOUT);
     }
 
     @Test
@@ -263,7 +263,7 @@ class CallerThreadTest {
     private Transport http2() {
         return fixture.transport(options -> options.http2(Http2.PRIOR_KNOWLEDGE)
                 .tls(fixture.certificates().client())
-                .connectTimeout(Given.LONG_TIMEOUT.multipliedBy(2)));
+                .connectTimeout(OkHttpFixtures.LONG_TIMEOUT.multipliedBy(2)));
     }
 
     /** The flag tells the listener that the caller, and not someone else, has ended the exchange. */
@@ -291,7 +291,7 @@ class CallerThreadTest {
 
     @Test
     void interruptionWhileStalledByDemand_isCancelled() throws Exception {
-        interruptStalledCaller(Given.LONG_TIMEOUT);
+        interruptStalledCaller(OkHttpFixtures.LONG_TIMEOUT);
     }
 
     @Test

@@ -28,7 +28,7 @@ class CancelledWaitTest {
     private static final URI UNRESOLVED = URI.create("http://hangs.test/");
 
     private final CompletableFuture<List<InetAddress>> lookup = new CompletableFuture<>();
-    private final Fixture fixture = Given.fixture(builder -> builder.dns(
+    private final Fixture fixture = OkHttpFixtures.fixture(builder -> builder.dns(
             host -> host.equals(UNRESOLVED.getHost()) ? lookup.join() : List.of(InetAddress.getByName(host))));
     private final Transport transport = fixture.transport(options -> options.http2(Http2.PRIOR_KNOWLEDGE));
 

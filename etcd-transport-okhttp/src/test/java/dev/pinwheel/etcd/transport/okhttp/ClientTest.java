@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.transport.okhttp;
 
 import static dev.pinwheel.etcd.tck.server.Scripts.answering;
 import static dev.pinwheel.etcd.tck.server.Scripts.ok;
-import static dev.pinwheel.etcd.transport.okhttp.Given.LONG_TIMEOUT;
+import static dev.pinwheel.etcd.transport.okhttp.OkHttpFixtures.LONG_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.ClientBuilder;

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** Exchanges that begin while another one connects to the same server. */
 class ConnectQueueTest {
-    private final Fixture fixture = Given.fixture();
+    private final Fixture fixture = OkHttpFixtures.fixture();
 
     @AfterEach
     void close() {
@@ -30,7 +30,7 @@ class ConnectQueueTest {
     private Transport transport() {
         return fixture.transport(options -> options.http2(Http2.PRIOR_KNOWLEDGE)
                 .tls(fixture.certificates().client())
-                .connectTimeout(Given.LONG_TIMEOUT.multipliedBy(2)));
+                .connectTimeout(OkHttpFixtures.LONG_TIMEOUT.multipliedBy(2)));
     }
 
     @Test

@@ -50,7 +50,7 @@ class ConnectTest {
 
     @Test
     void slowLookup_doesNotBlockExecute_andCanBeCancelled() throws Exception {
-        cancelLookup(Given.LONG_TIMEOUT);
+        cancelLookup(OkHttpFixtures.LONG_TIMEOUT);
     }
 
     @Test
@@ -63,7 +63,7 @@ class ConnectTest {
         // T4.3
         CountDownLatch never = new CountDownLatch(1);
         Semaphore asked = new Semaphore(0);
-        try (Fixture fixture = Given.fixture(builder -> builder.dns(host -> {
+        try (Fixture fixture = OkHttpFixtures.fixture(builder -> builder.dns(host -> {
             asked.release();
             try {
                 never.await();
@@ -85,7 +85,7 @@ class ConnectTest {
     @Test
     void resolverThrows_failsWithConnectFailed() throws Exception {
         // T5.2
-        try (Fixture fixture = Given.fixture(builder -> builder.dns(host -> {
+        try (Fixture fixture = OkHttpFixtures.fixture(builder -> builder.dns(host -> {
             throw new IllegalStateException("no resolver today");
         }))) {
             TransportException failure = fixture.execute(fixture.transport(), get(URI.create("http://any.test/")))
@@ -106,7 +106,7 @@ class ConnectTest {
                 "this test needs OkHttp 5");
         InetAddress dead = InetAddress.getByAddress("two.test", new byte[] {127, 0, 0, 2});
         InetAddress alive = InetAddress.getByAddress("two.test", new byte[] {127, 0, 0, 1});
-        try (Fixture fixture = Given.fixture(builder -> builder.dns(host -> List.of(dead, alive)))) {
+        try (Fixture fixture = OkHttpFixtures.fixture(builder -> builder.dns(host -> List.of(dead, alive)))) {
             RawServer server = fixture.plain(answering(ok("x")));
             URI uri = URI.create("http://two.test:" + server.uri("/").getPort() + "/");
             assertThat(fixture.execute(fixture.transport(), get(uri)).awaitBody())
@@ -135,7 +135,7 @@ class ConnectTest {
     @Tag("real-time")
     void connectTimeout_coversTheHandshake() throws Exception {
         // T5.2
-        try (Fixture fixture = Given.fixture()) {
+        try (Fixture fixture = OkHttpFixtures.fixture()) {
             RawServer server = fixture.plain(connection -> connection.stall());
             Transport transport = fixture.transport(
                     options -> options.tls(fixture.certificates().client()).connectTimeout(Duration.ofMillis(300)));
@@ -156,7 +156,7 @@ class ConnectTest {
     void slowResponse_isNotEndedByTheConnectTimeout(boolean reused) throws Exception {
         // T6.5
         Semaphore mayAnswer = new Semaphore(0);
-        try (Fixture fixture = Given.fixture()) {
+        try (Fixture fixture = OkHttpFixtures.fixture()) {
             RawServer server = fixture.tls(fixture.certificates().server(), connection -> {
                 while (connection.readRequest().target().equals("/warm")) {
                     connection.write(ok("x"));
@@ -179,7 +179,7 @@ class ConnectTest {
     @Test
     void connectTimeoutOfZero_isNoTimeout() throws Exception {
         // T5.2
-        try (Fixture fixture = Given.fixture()) {
+        try (Fixture fixture = OkHttpFixtures.fixture()) {
             RawServer server = fixture.plain(connection -> connection.stall());
             Transport transport = fixture.transport(
                     options -> options.tls(fixture.certificates().client()).connectTimeout(Duration.ZERO));
@@ -194,7 +194,7 @@ class ConnectTest {
     @Tag("real-time")
     void cancelAroundTheBeginningOfTheHandshake_isNotForgotten(RepetitionInfo repetition) throws Exception {
         // T4.3
-        try (Fixture fixture = Given.fixture()) {
+        try (Fixture fixture = OkHttpFixtures.fixture()) {
             RawServer server = fixture.plain(connection -> connection.stall());
             Transport transport = fixture.transport(
                     options -> options.tls(fixture.certificates().client()));
@@ -214,7 +214,7 @@ class ConnectTest {
     void cancelBeforeOkHttpKnowsTheSocket_closesIt() throws Exception {
         // T4.3
         CompletableFuture<RecordingListener> exchange = new CompletableFuture<>();
-        try (Fixture fixture = Given.fixture(builder -> builder.socketFactory(new SuppliedSockets(() -> {
+        try (Fixture fixture = OkHttpFixtures.fixture(builder -> builder.socketFactory(new SuppliedSockets(() -> {
             exchange.join().cancel();
             return new Socket();
         })))) {
@@ -235,7 +235,7 @@ class ConnectTest {
         // T4.4
         CompletableFuture<RecordingListener> exchange = new CompletableFuture<>();
         try (Socket socket = new CancellingSocket(exchange);
-                Fixture fixture = Given.fixture(builder -> builder.socketFactory(new SuppliedSockets(() -> socket)))) {
+                Fixture fixture = OkHttpFixtures.fixture(builder -> builder.socketFactory(new SuppliedSockets(() -> socket)))) {
             RawServer server = fixture.plain(connection -> connection.stall());
             Transport transport = fixture.transport(options -> options.http2(Http2.PRIOR_KNOWLEDGE));
             RecordingListener listener = fixture.execute(transport, get(server.uri("/")));
@@ -275,7 +275,7 @@ class ConnectTest {
     @RepeatedTest(40)
     @Tag("real-time")
     void closeWhileConnecting_leavesNoSocketOpen(RepetitionInfo repetition) throws Exception {
-        try (Fixture fixture = Given.fixture()) {
+        try (Fixture fixture = OkHttpFixtures.fixture()) {
             RawServer server = fixture.plain(connection -> connection.stall());
             Transport transport = fixture.transport(
                     options -> options.tls(fixture.certificates().client()));

@@ -65,7 +65,7 @@ class ConnectionPermitsTest {
     void limitReached_exchangesWaitInOrder() throws Exception {
         // T7.1
         Semaphore mayAnswer = new Semaphore(0);
-        try (Fixture fixture = Given.fixture()) {
+        try (Fixture fixture = OkHttpFixtures.fixture()) {
             RawServer server = fixture.plain(connection -> {
                 while (true) {
                     connection.readRequest();
@@ -95,7 +95,7 @@ class ConnectionPermitsTest {
     void noPermitIsLost_howeverExchangesEnd(RepetitionInfo repetition) throws Exception {
         // T7.1
         Random random = new Random(repetition.getCurrentRepetition());
-        try (Fixture fixture = Given.fixture()) {
+        try (Fixture fixture = OkHttpFixtures.fixture()) {
             RawServer server = fixture.plain(connection -> {
                 while (true) {
                     connection.readRequest();

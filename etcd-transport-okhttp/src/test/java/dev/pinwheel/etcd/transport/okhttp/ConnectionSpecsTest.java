@@ -37,8 +37,8 @@ class ConnectionSpecsTest {
                         .endpoints(etcd.endpoints())
                         .tls(Tls.of(ca.clientContext(), ca.trustManager()))
                         .transport(limited)
-                        .responseTimeout(Given.LONG_TIMEOUT)
-                        .deadline(Given.LONG_TIMEOUT)
+                        .responseTimeout(OkHttpFixtures.LONG_TIMEOUT)
+                        .deadline(OkHttpFixtures.LONG_TIMEOUT)
                         .build()) {
             assertThat(client.kv().get("key")).isEmpty();
             assertThat(used).containsOnly(TlsVersion.TLS_1_2);

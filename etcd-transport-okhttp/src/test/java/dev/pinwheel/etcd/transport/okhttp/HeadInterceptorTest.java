@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Responses that OkHttp would act on, or accept although they are malformed. */
 class HeadInterceptorTest {
-    private final Fixture fixture = Given.fixture();
+    private final Fixture fixture = OkHttpFixtures.fixture();
 
     @AfterEach
     void close() throws InterruptedException {

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** HTTP/2 where OkHttp would repeat a request, or where an interrupt might harm others. */
 class Http2Test {
-    private final Fixture fixture = Given.fixture();
+    private final Fixture fixture = OkHttpFixtures.fixture();
 
     @AfterEach
     void close() throws InterruptedException {

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rules T6.2 and T6.3: requests are sent without changes, or refused. */
 class NativeRequestTest {
-    private final Fixture fixture = Given.fixture();
+    private final Fixture fixture = OkHttpFixtures.fixture();
     private RawServer server;
 
     @BeforeEach

@@ -84,7 +84,7 @@ class OkHttpTransportFactoryTest {
     void customEventListener_isCalled_andSendingIsStillNoticed() throws Exception {
         // T5.3
         List<String> heard = new CopyOnWriteArrayList<>();
-        try (Fixture fixture = Given.fixture(builder -> builder.eventListener(new EventListener() {
+        try (Fixture fixture = OkHttpFixtures.fixture(builder -> builder.eventListener(new EventListener() {
             @Override
             public void requestHeadersStart(Call call) {
                 heard.add(call.request().method());
@@ -101,7 +101,7 @@ class OkHttpTransportFactoryTest {
 
     @Test
     void customInterceptor_doesNotHideTheStatusFromTheListener() throws Exception {
-        try (Fixture fixture = Given.fixture(builder -> builder.addInterceptor(chain -> chain.proceed(
+        try (Fixture fixture = OkHttpFixtures.fixture(builder -> builder.addInterceptor(chain -> chain.proceed(
                 chain.request().newBuilder().header("X-Trace", "7").build())))) {
             RawServer server = fixture.plain(answering(ok("x").replace("200 OK", "412 Precondition Failed")));
             assertThat(fixture.execute(fixture.transport(), put(server.uri("/"), "value=1"))

@@ -29,7 +29,7 @@ class OpenRequestBodyTest {
     @ValueSource(booleans = {false, true})
     void endedExchange_doesNotKeepConnection(boolean isCancelled) throws Exception {
         // T7.4
-        try (Fixture fixture = Given.fixture()) {
+        try (Fixture fixture = OkHttpFixtures.fixture()) {
             RawServer server = fixture.plain(Http2Peer.speaking(peer -> {
                 int stream = peer.awaitRequest();
                 if (isCancelled) {
@@ -57,7 +57,7 @@ class OpenRequestBodyTest {
     @Test
     void partBeyondASmallWindow_arrives() throws Exception {
         // T8.3
-        try (Fixture fixture = Given.fixture()) {
+        try (Fixture fixture = OkHttpFixtures.fixture()) {
             Frame smallWindow = Frame.ofSetting(Frame.INITIAL_WINDOW_SIZE, 1_000);
             RawServer server = fixture.plain(Http2Peer.speaking(smallWindow, peer -> {
                 peer.emptyResponse(peer.awaitRequest());
@@ -89,7 +89,7 @@ class OpenRequestBodyTest {
                 mayRelease.acquireUninterruptibly();
             }
         };
-        try (Fixture fixture = Given.fixture(builder -> builder.eventListener(slowWriter))) {
+        try (Fixture fixture = OkHttpFixtures.fixture(builder -> builder.eventListener(slowWriter))) {
             RawServer server = fixture.plain(Http2Peer.speaking(peer -> {
                 peer.head(peer.awaitRequest(), 0);
                 peer.stall();
@@ -125,7 +125,7 @@ class OpenRequestBodyTest {
                 released.release();
             }
         };
-        try (Fixture fixture = Given.fixture(builder -> builder.eventListener(releases))) {
+        try (Fixture fixture = OkHttpFixtures.fixture(builder -> builder.eventListener(releases))) {
             closeDuringExchange(fixture);
 
             fixture.timeouts().await(released, "OkHttp has released the connection");
@@ -140,7 +140,7 @@ class OpenRequestBodyTest {
                 throw new IllegalStateException("thrown by the test");
             }
         };
-        try (Fixture fixture = Given.fixture(builder -> builder.eventListener(throwing))) {
+        try (Fixture fixture = OkHttpFixtures.fixture(builder -> builder.eventListener(throwing))) {
             closeDuringExchange(fixture).awaitFailure(Kind.CLOSED);
         }
     }

@@ -29,7 +29,7 @@ class ProxySettingsTest {
     })
     void customizer_decidesWhoReceivesTheRequest(String proxy, String selector, String receiver) throws Exception {
         ProxySelector before = ProxySelector.getDefault();
-        try (Fixture servers = Given.fixture()) {
+        try (Fixture servers = OkHttpFixtures.fixture()) {
             ProxySelector.setDefault(ProxySelector.of(startProxy(servers, "jvm")));
             Consumer<OkHttpClient.Builder> customizer = builder -> {
                 switch (proxy) {
@@ -44,7 +44,7 @@ class ProxySettingsTest {
                     default -> {}
                 }
             };
-            try (Fixture fixture = Given.fixture(customizer)) {
+            try (Fixture fixture = OkHttpFixtures.fixture(customizer)) {
                 fixture.get(servers.plain(answering(ok("etcd")))).awaitBody(receiver);
             }
         } finally {

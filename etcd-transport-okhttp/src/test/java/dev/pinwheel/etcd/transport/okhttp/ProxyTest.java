@@ -77,7 +77,7 @@ class ProxyTest {
 
     private static void assertPassesValues(RawServer proxy, Consumer<OkHttpClient.Builder> customizer)
             throws InterruptedException {
-        try (Fixture fixture = Given.fixture(customizer)) {
+        try (Fixture fixture = OkHttpFixtures.fixture(customizer)) {
             Transport transport = fixture.transport(options -> options.http2(Http2.PRIOR_KNOWLEDGE));
             // More than the 4 MiB that "HTT" would be as the length of a frame.
             for (int i = 0; i < 400; i++) {

@@ -46,7 +46,7 @@ class RealEtcdTest {
     private static final byte[] RENEW_LEASE_1 = {0, 0, 0, 0, 2, 8, 1};
 
     private final AtomicInteger connections = new AtomicInteger();
-    private final Fixture fixture = Given.fixture(builder -> builder.eventListener(new EventListener() {
+    private final Fixture fixture = OkHttpFixtures.fixture(builder -> builder.eventListener(new EventListener() {
         @Override
         public void connectEnd(Call call, InetSocketAddress address, Proxy proxy, @Nullable Protocol protocol) {
             connections.incrementAndGet();

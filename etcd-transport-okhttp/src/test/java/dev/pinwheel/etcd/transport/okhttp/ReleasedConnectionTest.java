@@ -36,7 +36,7 @@ class ReleasedConnectionTest {
                 released.release();
             }
         };
-        try (Fixture fixture = Given.fixture(builder -> builder.eventListener(slowWriter))) {
+        try (Fixture fixture = OkHttpFixtures.fixture(builder -> builder.eventListener(slowWriter))) {
             RawServer server = fixture.plain(Http2Peer.speaking(peer -> {
                 peer.emptyResponse(peer.awaitRequest());
                 peer.awaitPingAck();

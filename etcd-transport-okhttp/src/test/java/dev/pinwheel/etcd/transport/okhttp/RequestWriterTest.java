@@ -69,7 +69,7 @@ class RequestWriterTest {
                 writers.add(Thread.currentThread());
             }
         };
-        try (Fixture fixture = Given.fixture(builder -> builder.addInterceptor(interceptor)
+        try (Fixture fixture = OkHttpFixtures.fixture(builder -> builder.addInterceptor(interceptor)
                 .addNetworkInterceptor(interceptor)
                 .eventListener(writes))) {
             RawServer server = fixture.tls(fixture.certificates().server().agreeingTo("h2"), answering);
@@ -94,7 +94,7 @@ class RequestWriterTest {
                 throw thrown;
             }
         };
-        try (Fixture fixture = Given.fixture(builder -> builder.eventListener(throwing))) {
+        try (Fixture fixture = OkHttpFixtures.fixture(builder -> builder.eventListener(throwing))) {
             RawServer server = fixture.plain(answering);
 
             TransportException failure = fixture.executeOnCaller(http2(fixture), put(server.uri("/"), "value=1"))
@@ -127,7 +127,7 @@ class RequestWriterTest {
             isNextThreadLate.set(chain.request().method().equals("PUT"));
             return chain.proceed(chain.request());
         };
-        try (Fixture fixture = Given.fixture(builder -> builder.addNetworkInterceptor(beforeWriter))) {
+        try (Fixture fixture = OkHttpFixtures.fixture(builder -> builder.addNetworkInterceptor(beforeWriter))) {
             RawServer server = fixture.plain(answering);
             Transport transport = fixture.transport(
                     options -> options.http2(Http2.PRIOR_KNOWLEDGE).threads(threads));
@@ -162,7 +162,7 @@ class RequestWriterTest {
         // T4.2
         Semaphore isDeaf = new Semaphore(0);
         UploadWriter writer = new UploadWriter();
-        try (Fixture fixture = Given.fixture(builder -> builder.eventListener(writer))) {
+        try (Fixture fixture = OkHttpFixtures.fixture(builder -> builder.eventListener(writer))) {
             RawServer server = fixture.plain(deafInAnUpload(false, isDeaf));
             Transport transport = http2(fixture);
             RecordingListener watch = fixture.execute(transport, get(server.uri("/")));
@@ -188,7 +188,7 @@ class RequestWriterTest {
     void blockedWriter_onACustomizersSocket_doesNotHoldTheClose() throws Exception {
         Semaphore isDeaf = new Semaphore(0);
         UploadWriter writer = new UploadWriter();
-        try (Fixture fixture = Given.fixture(
+        try (Fixture fixture = OkHttpFixtures.fixture(
                 builder -> builder.socketFactory(SocketFactory.getDefault()).eventListener(writer))) {
             RawServer server =
                     fixture.tls(fixture.certificates().server().agreeingTo("h2"), deafInAnUpload(true, isDeaf));

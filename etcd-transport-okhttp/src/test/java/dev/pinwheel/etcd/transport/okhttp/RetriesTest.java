@@ -45,7 +45,7 @@ class RetriesTest {
     @ParameterizedTest
     @FieldSource("RETRIES")
     void put_whoseResponseIsLost_isSentOnce(Consumer<OkHttpClient.Builder> retries) throws Exception {
-        try (Fixture fixture = Given.fixture(retries)) {
+        try (Fixture fixture = OkHttpFixtures.fixture(retries)) {
             RawServer server = losingSecondResponse(fixture);
             Transport transport = fixture.transport();
             fixture.execute(transport, get(server.uri("/"))).awaitBody();
@@ -62,7 +62,7 @@ class RetriesTest {
     @ParameterizedTest
     @FieldSource("RETRIES")
     void put_aboveAGoAway_keepsTheProof(Consumer<OkHttpClient.Builder> retries) throws Exception {
-        try (Fixture fixture = Given.fixture(retries)) {
+        try (Fixture fixture = OkHttpFixtures.fixture(retries)) {
             RawServer server = fixture.plain(Http2Peer.speaking(peer -> {
                 int first = peer.awaitRequest();
                 peer.emptyResponse(first);
@@ -82,7 +82,7 @@ class RetriesTest {
 
     @Test
     void put_thatWasAnswered_isNotSentAgain() throws Exception {
-        try (Fixture fixture = Given.fixture(builder -> builder.addInterceptor(chain -> {
+        try (Fixture fixture = OkHttpFixtures.fixture(builder -> builder.addInterceptor(chain -> {
             chain.proceed(chain.request()).close();
             return chain.proceed(chain.request());
         }))) {
@@ -106,7 +106,7 @@ class RetriesTest {
             }
             return Dns.SYSTEM.lookup("127.0.0.1");
         };
-        try (Fixture fixture = Given.fixture(builder -> builder.dns(failingOnce).addInterceptor(RetriesTest::retry))) {
+        try (Fixture fixture = OkHttpFixtures.fixture(builder -> builder.dns(failingOnce).addInterceptor(RetriesTest::retry))) {
             RawServer server = fixture.plain(answering(ok("x")));
             URI named = URI.create("http://localhost:" + server.uri("/").getPort() + "/");
 
@@ -118,7 +118,7 @@ class RetriesTest {
 
     @Test
     void get_whoseResponseIsLost_isRepeated() throws Exception {
-        try (Fixture fixture = Given.fixture(builder -> builder.addInterceptor(RetriesTest::retry))) {
+        try (Fixture fixture = OkHttpFixtures.fixture(builder -> builder.addInterceptor(RetriesTest::retry))) {
             RawServer server = losingSecondResponse(fixture);
             Transport transport = fixture.transport();
             fixture.execute(transport, get(server.uri("/"))).awaitBody();
@@ -131,7 +131,7 @@ class RetriesTest {
 
     @Test
     void responseOfAnInterceptor_failsTheExchange() throws Exception {
-        try (Fixture fixture = Given.fixture(builder -> builder.addInterceptor(RetriesTest::unavailable))) {
+        try (Fixture fixture = OkHttpFixtures.fixture(builder -> builder.addInterceptor(RetriesTest::unavailable))) {
             RawServer server = fixture.plain(answering(ok("x")));
 
             TransportException failure = fixture.get(server).awaitFailure(Kind.OTHER);
@@ -142,7 +142,7 @@ class RetriesTest {
 
     @Test
     void put_afterAGetOfAnInterceptor_isSentOnce() throws Exception {
-        try (Fixture fixture = Given.fixture(
+        try (Fixture fixture = OkHttpFixtures.fixture(
                 builder -> builder.addInterceptor(RetriesTest::withToken).addInterceptor(RetriesTest::retry))) {
             RawServer server = losingSecondResponse(fixture);
 
@@ -156,7 +156,7 @@ class RetriesTest {
 
     @Test
     void put_ifTheGetOfAnInterceptorFails_wasNotSent() throws Exception {
-        try (Fixture fixture = Given.fixture(builder -> builder.addInterceptor(RetriesTest::withToken))) {
+        try (Fixture fixture = OkHttpFixtures.fixture(builder -> builder.addInterceptor(RetriesTest::withToken))) {
             RawServer server = fixture.plain(ServerConnection::readRequest);
 
             TransportException failure = fixture.execute(fixture.transport(), put(server.uri("/"), "value=1"))
@@ -170,7 +170,7 @@ class RetriesTest {
     @Test
     void put_doesNotGetTheResponseToAGetOfAnInterceptor() throws Exception {
         try (Fixture fixture =
-                Given.fixture(builder -> builder.addInterceptor(chain -> chain.proceed(tokenRequest(chain))))) {
+                OkHttpFixtures.fixture(builder -> builder.addInterceptor(chain -> chain.proceed(tokenRequest(chain))))) {
             RawServer server = fixture.plain(answering(ok("x")));
 
             TransportException failure = fixture.execute(fixture.transport(), put(server.uri("/"), "value=1"))
@@ -185,7 +185,7 @@ class RetriesTest {
     void put_afterAnInterceptorHasConnected_getsNoSurplusResponse() throws Exception {
         try (RawServer tokens =
                         RawServer.plain(answering(responseHead("200 OK", "Connection: close", "Content-Length: 0")));
-                Fixture fixture = Given.fixture(builder -> builder.addInterceptor(chain -> {
+                Fixture fixture = OkHttpFixtures.fixture(builder -> builder.addInterceptor(chain -> {
                     chain.proceed(new Request.Builder()
                                     .url(tokens.uri("/").toString())
                                     .build())

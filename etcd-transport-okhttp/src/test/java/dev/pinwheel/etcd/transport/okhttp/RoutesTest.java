@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** Rule T9.2 with a customizer. */
 class RoutesTest {
-    private final Fixture fixture = Given.fixture();
+    private final Fixture fixture = OkHttpFixtures.fixture();
 
     @AfterEach
     void close() {
@@ -29,7 +29,7 @@ class RoutesTest {
         Transport transport = fixture.closing(new OkHttpTransportFactory()
                 .customize(client -> client.dns(host -> List.of(InetAddress.getLoopbackAddress())))
                 .create(TransportConfig.builder()
-                        .connectTimeout(Given.LONG_TIMEOUT)
+                        .connectTimeout(OkHttpFixtures.LONG_TIMEOUT)
                         .build()));
         Route elsewhere = new Route(Optional.of(InetAddress.getByName("127.0.0.2")), 0);
         URI uri = URI.create("http://etcd.invalid:" + server.uri("/").getPort() + "/");

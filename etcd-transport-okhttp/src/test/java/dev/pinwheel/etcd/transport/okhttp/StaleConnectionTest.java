@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class StaleConnectionTest {
     private static final int TRIES = 5;
 
-    private final Fixture fixture = Given.fixture();
+    private final Fixture fixture = OkHttpFixtures.fixture();
     private final Semaphore mayEnd = new Semaphore(0);
     private final Semaphore hasSpoken = new Semaphore(0);
     private final Queue<Thread> scripts = new ConcurrentLinkedQueue<>();
@@ -54,7 +54,7 @@ class StaleConnectionTest {
     }
 
     /** How a server leaves a connection. */
-    private enum Leaving {
+    private enum ServerClose {
         FIN,
         RST,
         UNASKED_ANSWER;
@@ -69,9 +69,9 @@ class StaleConnectionTest {
     }
 
     static Stream<Arguments> waysToLeave() {
-        return Stream.of(Leaving.values())
+        return Stream.of(ServerClose.values())
                 .flatMap(leaving -> Stream.of(false, true)
-                        .filter(tls -> !tls || leaving != Leaving.FIN)
+                        .filter(tls -> !tls || leaving != ServerClose.FIN)
                         .flatMap(tls -> Stream.of("GET", "PUT").map(method -> Arguments.of(leaving, tls, method))));
     }
 
@@ -86,7 +86,7 @@ class StaleConnectionTest {
     @ParameterizedTest
     @MethodSource("waysToLeave")
     @Tag("slow")
-    void staleConnection_requestIsSentOnceOnAnother(Leaving leaving, boolean tls, String method) throws Exception {
+    void staleConnection_requestIsSentOnceOnAnother(ServerClose leaving, boolean tls, String method) throws Exception {
         assertSentOnce(leaving, tls, method, TRIES);
     }
 
@@ -95,17 +95,17 @@ class StaleConnectionTest {
     @ValueSource(strings = {"GET", "PUT"})
     @Tag("slow")
     void endedTlsSession_requestIsSentOnceOnAnother(String method) throws Exception {
-        assertSentOnce(Leaving.FIN, true, method, 2);
+        assertSentOnce(ServerClose.FIN, true, method, 2);
     }
 
-    private void assertSentOnce(Leaving leaving, boolean tls, String method, int tries) throws Exception { // T5.3, T7.4
+    private void assertSentOnce(ServerClose leaving, boolean tls, String method, int tries) throws Exception { // T5.3, T7.4
         RawServer server = server(tls, connection -> {
             scripts.add(Thread.currentThread());
             connection.readRequest();
             connection.write(ok("x"));
             mayEnd.acquire();
             leaving.leave(connection);
-            if (leaving == Leaving.UNASKED_ANSWER) {
+            if (leaving == ServerClose.UNASKED_ANSWER) {
                 hasSpoken.release();
                 connection.stall();
             }
@@ -115,7 +115,7 @@ class StaleConnectionTest {
             HttpRequest next = method.equals("GET") ? get(server.uri("/" + i)) : put(server.uri("/" + i), "value=1");
             assertThat(fixture.execute(transport, next).awaitBody()).isEqualTo("x");
             mayEnd.release();
-            if (leaving == Leaving.UNASKED_ANSWER) {
+            if (leaving == ServerClose.UNASKED_ANSWER) {
                 fixture.timeouts().await(hasSpoken, "the server has spoken");
             } else {
                 awaitClosed();

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rule T8.13, and connections that end before the server's settings. */
 class StreamLimitTest {
-    private final Fixture fixture = Given.fixture();
+    private final Fixture fixture = OkHttpFixtures.fixture();
 
     @AfterEach
     void close() {
@@ -82,7 +82,7 @@ class StreamLimitTest {
                 }))
                 .create(TransportConfig.builder()
                         .http2(Http2.PRIOR_KNOWLEDGE)
-                        .connectTimeout(Given.LONG_TIMEOUT)
+                        .connectTimeout(OkHttpFixtures.LONG_TIMEOUT)
                         .build()));
         for (int i = 0; i < 4; i++) {
             fixture.execute(

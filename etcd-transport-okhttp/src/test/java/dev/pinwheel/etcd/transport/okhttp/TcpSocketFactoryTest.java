@@ -22,7 +22,7 @@ class TcpSocketFactoryTest {
     void close_closesEverySocket_andPreventsNewOnes(boolean isHttp2) throws Exception {
         // T4.6
         TcpSocketFactory sockets = new TcpSocketFactory(isHttp2);
-        try (Fixture fixture = Given.fixture()) {
+        try (Fixture fixture = OkHttpFixtures.fixture()) {
             RawServer server = fixture.plain(ServerConnection::stall);
             Socket connected = sockets.createSocket();
             connected.connect(new InetSocketAddress(
@@ -40,7 +40,7 @@ class TcpSocketFactoryTest {
     @Test
     void interruptedWriteOnHttp2_leavesTheSharedSocketOpen() throws Exception {
         // T2.8
-        try (Fixture fixture = Given.fixture();
+        try (Fixture fixture = OkHttpFixtures.fixture();
                 TcpSocketFactory sockets = new TcpSocketFactory(true)) {
             RawServer server = fixture.plain(ServerConnection::stall);
             Socket shared = sockets.createSocket();

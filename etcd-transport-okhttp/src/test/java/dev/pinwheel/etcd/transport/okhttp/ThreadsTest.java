@@ -30,7 +30,7 @@ import org.junit.jupiter.api.condition.JRE;
 class ThreadsTest {
     private static final int WATCHES = 1_000;
 
-    private final Fixture fixture = Given.fixture();
+    private final Fixture fixture = OkHttpFixtures.fixture();
 
     @AfterEach
     void close() throws InterruptedException {
@@ -61,7 +61,7 @@ class ThreadsTest {
     void connect_runsOnAThreadOfTheTransport() throws Exception {
         // T7.5
         List<String> threads = new CopyOnWriteArrayList<>();
-        try (Fixture observed = Given.fixture(builder -> builder.eventListener(new EventListener() {
+        try (Fixture observed = OkHttpFixtures.fixture(builder -> builder.eventListener(new EventListener() {
             @Override
             public void connectStart(Call call, InetSocketAddress address, Proxy proxy) {
                 threads.add(Thread.currentThread().getName());

@@ -43,7 +43,7 @@ class TlsProviderTest {
     });
 
     @AutoClose
-    private final Fixture fixture = Given.fixture();
+    private final Fixture fixture = OkHttpFixtures.fixture();
 
     @AutoClose
     private final ClientLog log = new ClientLog();

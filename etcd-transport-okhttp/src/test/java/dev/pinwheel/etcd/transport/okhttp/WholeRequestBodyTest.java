@@ -22,7 +22,7 @@ class WholeRequestBodyTest {
     @ValueSource(ints = {1_001, 50_000})
     void bodyBeyondASmallWindow_arrives(int length) throws Exception {
         // T6.7
-        try (Fixture fixture = Given.fixture()) {
+        try (Fixture fixture = OkHttpFixtures.fixture()) {
             Frame smallWindow = Frame.ofSetting(Frame.INITIAL_WINDOW_SIZE, 1_000);
             RawServer server = fixture.plain(Http2Peer.speaking(smallWindow, peer -> {
                 peer.emptyResponse(peer.awaitRequest());
@@ -43,7 +43,7 @@ class WholeRequestBodyTest {
     @Test
     void socketOfACustomizer_sendsWithoutDelay() throws Exception {
         try (Socket socket = new Socket();
-                Fixture fixture = Given.fixture(builder -> builder.socketFactory(new SuppliedSockets(() -> socket)))) {
+                Fixture fixture = OkHttpFixtures.fixture(builder -> builder.socketFactory(new SuppliedSockets(() -> socket)))) {
             RawServer server =
                     fixture.plain(Http2Peer.speaking(Frame.ofSetting(Frame.INITIAL_WINDOW_SIZE, 65_535), peer -> {
                         peer.emptyResponse(peer.awaitRequest());

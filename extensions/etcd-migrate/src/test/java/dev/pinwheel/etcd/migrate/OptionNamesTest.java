@@ -9,7 +9,7 @@ import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.embedded.fault.Fault;
 import dev.pinwheel.etcd.embedded.request.Requests;
-import dev.pinwheel.etcd.migrate.command.Printed;
+import dev.pinwheel.etcd.migrate.command.OutputSamples;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.kv.Put;
@@ -167,6 +167,6 @@ class OptionNamesTest extends WithCluster {
 
     /** Returns what the command prints while a copy is waiting because of this failure. */
     static String printed(String failure) {
-        return Printed.progressAndSummary(Progress.START.withProblem(Optional.of(failure)));
+        return OutputSamples.progressAndSummary(Progress.START.withProblem(Optional.of(failure)));
     }
 }

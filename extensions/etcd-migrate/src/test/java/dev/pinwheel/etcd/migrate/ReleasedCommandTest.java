@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.migrate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pinwheel.etcd.migrate.command.Printed;
+import dev.pinwheel.etcd.migrate.command.OutputSamples;
 import dev.pinwheel.etcd.v2.keys.SetOptions;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -64,9 +64,9 @@ class ReleasedCommandTest extends WithCluster {
         note("if no key is left", json("--delete-source"));
         note("for wrong arguments", json("--timeout=0"));
         note("after a failure", json("--overwrite"));
-        noteFields(Printed.progressAndSummary(Progress.START));
-        noteFields(Printed.progressAndSummary(Progress.START.withProblem(Optional.of("no leader"))));
-        noteFields(Printed.deleting());
+        noteFields(OutputSamples.progressAndSummary(Progress.START));
+        noteFields(OutputSamples.progressAndSummary(Progress.START.withProblem(Optional.of("no leader"))));
+        noteFields(OutputSamples.deleting());
 
         assertThat(Stream.of("status ", "json ")
                         .flatMap(kind -> released(kind).stream().map(line -> kind + line))

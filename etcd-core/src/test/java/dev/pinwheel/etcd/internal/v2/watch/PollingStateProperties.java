@@ -13,7 +13,7 @@ import static dev.pinwheel.etcd.internal.v2.watch.WatchRun.Kind.STRANGER;
 import static dev.pinwheel.etcd.internal.v2.watch.WatchRun.Kind.TIME_UP;
 import static dev.pinwheel.etcd.internal.v2.watch.WatchRun.Kind.WRITE;
 
-import dev.pinwheel.etcd.internal.v2.watch.WatchRun.Act;
+import dev.pinwheel.etcd.internal.v2.watch.WatchRun.ScriptStep;
 import dev.pinwheel.etcd.internal.v2.watch.WatchRun.Kind;
 import dev.pinwheel.etcd.internal.v2.watch.WatchRun.Seen;
 import dev.pinwheel.etcd.v2.keys.OnGap;
@@ -35,7 +35,7 @@ class PollingStateProperties {
 
     /** A cluster, a watch, and what happens to them. */
     record Script(
-            int members, int history, String key, WatchOptions options, int start, List<Act> before, List<Act> acts) {
+            int members, int history, String key, WatchOptions options, int start, List<ScriptStep> before, List<ScriptStep> acts) {
 
         /** The run, begun after what was before. A start below zero is the present. */
         WatchRun begin() {
@@ -96,11 +96,11 @@ class PollingStateProperties {
                 Tuple.of(1, RESTORE));
     }
 
-    private static Arbitrary<Act> acts(Arbitrary<Kind> kinds) {
+    private static Arbitrary<ScriptStep> acts(Arbitrary<Kind> kinds) {
         return Combinators.combine(
                         kinds,
                         Arbitraries.integers().between(0, 100),
                         Arbitraries.integers().between(0, 100))
-                .as(Act::new);
+                .as(ScriptStep::new);
     }
 }

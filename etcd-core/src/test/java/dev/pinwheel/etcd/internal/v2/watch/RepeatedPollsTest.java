@@ -1,10 +1,10 @@
 package dev.pinwheel.etcd.internal.v2.watch;
 
-import static dev.pinwheel.etcd.internal.client.HashingCluster.State.CUT_OFF;
-import static dev.pinwheel.etcd.internal.client.HashingCluster.State.DOWN;
-import static dev.pinwheel.etcd.internal.client.HashingCluster.State.HEALTHY;
-import static dev.pinwheel.etcd.internal.client.HashingCluster.State.STOPPED;
-import static dev.pinwheel.etcd.internal.client.HashingCluster.State.WITHHOLDING;
+import static dev.pinwheel.etcd.internal.client.SlowAuthCluster.State.CUT_OFF;
+import static dev.pinwheel.etcd.internal.client.SlowAuthCluster.State.DOWN;
+import static dev.pinwheel.etcd.internal.client.SlowAuthCluster.State.HEALTHY;
+import static dev.pinwheel.etcd.internal.client.SlowAuthCluster.State.STOPPED;
+import static dev.pinwheel.etcd.internal.client.SlowAuthCluster.State.WITHHOLDING;
 import static dev.pinwheel.etcd.internal.client.ScriptedClients.warm;
 import static dev.pinwheel.etcd.internal.client.VirtualTime.assertTakes;
 import static dev.pinwheel.etcd.internal.client.VirtualTime.await;
@@ -16,8 +16,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.WatchPosition.ApiVersion;
-import dev.pinwheel.etcd.internal.client.HashingCluster;
-import dev.pinwheel.etcd.internal.client.HashingCluster.Sent;
+import dev.pinwheel.etcd.internal.client.SlowAuthCluster;
+import dev.pinwheel.etcd.internal.client.SlowAuthCluster.Sent;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v2.keys.WatchEvent;
 import dev.pinwheel.etcd.v2.keys.WatchOptions;
@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RepeatedPollsTest {
     private static final WatchOptions FROM_7 = WatchOptions.from(new WatchPosition(ApiVersion.V2, "", 7));
 
-    private final HashingCluster cluster = new HashingCluster();
+    private final SlowAuthCluster cluster = new SlowAuthCluster();
     private final List<CompletableFuture<WatchEvent>> firstEvents = new ArrayList<>();
 
     /** Each test closes its client, which has to end all waits. */

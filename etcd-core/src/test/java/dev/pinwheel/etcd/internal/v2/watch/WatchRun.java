@@ -43,7 +43,7 @@ final class WatchRun {
     }
 
     /** One thing that happens; the numbers choose the key, the member and the like. */
-    record Act(Kind kind, int one, int two) {}
+    record ScriptStep(Kind kind, int one, int two) {}
 
     /** The situations that a run has met. Shows that a property tests all of them. */
     enum Seen {
@@ -92,11 +92,11 @@ final class WatchRun {
         return events;
     }
 
-    void play(List<Act> script) {
+    void play(List<ScriptStep> script) {
         script.forEach(this::play);
     }
 
-    void play(Act act) {
+    void play(ScriptStep act) {
         switch (act.kind()) {
             case WRITE -> {
                 if (!isFrozen) {
@@ -167,7 +167,7 @@ final class WatchRun {
                 .isEqualTo(cluster.store().index() + 1);
     }
 
-    static void write(ModelStore store, Act act) {
+    static void write(ModelStore store, ScriptStep act) {
         int what = act.one();
         String key = KEYS.get(act.two() % KEYS.size());
         switch (what % 11) {

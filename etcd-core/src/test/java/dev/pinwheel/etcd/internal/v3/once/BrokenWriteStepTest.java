@@ -52,7 +52,7 @@ class BrokenWriteStepTest {
         @Override
         public Bytes guardKey() {
             return Bytes.utf8(
-                    goodCopies.getAndDecrement() > 0 ? "lock" : "" + WholeCallTest.<RuntimeException>raise(cause));
+                    goodCopies.getAndDecrement() > 0 ? "lock" : "" + MultiRequestOutcomeTest.<RuntimeException>raise(cause));
         }
 
         @Override
@@ -87,7 +87,7 @@ class BrokenWriteStepTest {
 
         @Override
         public boolean equals(Object other) {
-            return other instanceof BrokenLock && WholeCallTest.<RuntimeException>raise(cause) != null;
+            return other instanceof BrokenLock && MultiRequestOutcomeTest.<RuntimeException>raise(cause) != null;
         }
 
         @Override

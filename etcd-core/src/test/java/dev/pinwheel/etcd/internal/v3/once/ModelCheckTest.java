@@ -3,7 +3,7 @@ package dev.pinwheel.etcd.internal.v3.once;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.internal.v3.once.ModelStore.Kind;
-import dev.pinwheel.etcd.internal.v3.once.ModelWorld.Disaster;
+import dev.pinwheel.etcd.internal.v3.once.ModelWorld.RareFault;
 import dev.pinwheel.etcd.internal.v3.once.ModelWorld.Setup;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -22,13 +22,13 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Tag("slow")
 class ModelCheckTest {
-    private static final Set<Disaster> LOSS = EnumSet.of(Disaster.GUARD_DELETED, Disaster.COMPACTED);
-    private static final Set<Disaster> RESTORE =
-            EnumSet.of(Disaster.BACKED_UP, Disaster.RESTORED, Disaster.WRITTEN_BY_OTHERS);
-    private static final Set<Disaster> REFUSED_FENCE = EnumSet.of(Disaster.FENCE_REFUSED, Disaster.COMPACTED);
+    private static final Set<RareFault> LOSS = EnumSet.of(RareFault.GUARD_DELETED, RareFault.COMPACTED);
+    private static final Set<RareFault> RESTORE =
+            EnumSet.of(RareFault.BACKED_UP, RareFault.RESTORED, RareFault.WRITTEN_BY_OTHERS);
+    private static final Set<RareFault> REFUSED_FENCE = EnumSet.of(RareFault.FENCE_REFUSED, RareFault.COMPACTED);
 
-    private static final Set<Disaster> FULL = EnumSet.of(Disaster.OUT_OF_SPACE, Disaster.COMPACTED);
-    private static final Set<Disaster> PROXY = EnumSet.of(Disaster.FALSE_REFUSAL, Disaster.REPEATED_BY_PROXY);
+    private static final Set<RareFault> FULL = EnumSet.of(RareFault.OUT_OF_SPACE, RareFault.COMPACTED);
+    private static final Set<RareFault> PROXY = EnumSet.of(RareFault.FALSE_REFUSAL, RareFault.REPEATED_BY_PROXY);
 
     private final Fingerprint.Seen seen = new Fingerprint.Seen();
     private final Deque<ModelWorld.Step> path = new ArrayDeque<>();
@@ -43,13 +43,13 @@ class ModelCheckTest {
 
     @Test
     void writes_whateverHappens_takeEffectOnceOrNotAtAll() {
-        long states = explore(new Setup(Rules.ALL, List.of(Kind.PLAIN, Kind.PLAIN), 2, LOSS))
-                + explore(new Setup(Rules.ALL, List.of(Kind.PLAIN, Kind.PLAIN), 2, RESTORE))
-                + explore(new Setup(Rules.ALL, List.of(Kind.CONDITIONAL), 2, LOSS))
-                + explore(new Setup(Rules.ALL, List.of(Kind.CONDITIONAL, Kind.PLAIN), 2, Set.of()))
-                + explore(new Setup(Rules.ALL, List.of(Kind.BOTH_BRANCHES_WRITE), 2, REFUSED_FENCE))
-                + explore(new Setup(Rules.ALL, List.of(Kind.PLAIN, Kind.PLAIN), 2, FULL))
-                + explore(new Setup(Rules.ALL, List.of(Kind.PLAIN, Kind.PLAIN), 2, PROXY));
+        long states = explore(new Setup(ProtocolVariant.ALL, List.of(Kind.PLAIN, Kind.PLAIN), 2, LOSS))
+                + explore(new Setup(ProtocolVariant.ALL, List.of(Kind.PLAIN, Kind.PLAIN), 2, RESTORE))
+                + explore(new Setup(ProtocolVariant.ALL, List.of(Kind.CONDITIONAL), 2, LOSS))
+                + explore(new Setup(ProtocolVariant.ALL, List.of(Kind.CONDITIONAL, Kind.PLAIN), 2, Set.of()))
+                + explore(new Setup(ProtocolVariant.ALL, List.of(Kind.BOTH_BRANCHES_WRITE), 2, REFUSED_FENCE))
+                + explore(new Setup(ProtocolVariant.ALL, List.of(Kind.PLAIN, Kind.PLAIN), 2, FULL))
+                + explore(new Setup(ProtocolVariant.ALL, List.of(Kind.PLAIN, Kind.PLAIN), 2, PROXY));
         System.out.println("exactly-once writes: explored " + states + " states");
         assertThat(states).isGreaterThan(50_000);
     }
@@ -60,17 +60,17 @@ class ModelCheckTest {
     void twoWritesOfEachKind(Kind first) {
         long states = 0;
         for (Kind second : Kind.values()) {
-            for (Set<Disaster> disasters : List.of(LOSS, RESTORE, REFUSED_FENCE, FULL, PROXY)) {
-                states += explore(new Setup(Rules.ALL, List.of(first, second), 2, disasters));
+            for (Set<RareFault> disasters : List.of(LOSS, RESTORE, REFUSED_FENCE, FULL, PROXY)) {
+                states += explore(new Setup(ProtocolVariant.ALL, List.of(first, second), 2, disasters));
             }
         }
-        states += explore(new Setup(Rules.ALL, List.of(first), 3, LOSS));
+        states += explore(new Setup(ProtocolVariant.ALL, List.of(first), 3, LOSS));
         System.out.println("exactly-once writes, first " + first + ": explored " + states + " states");
     }
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "ALL")
-    void protocolWithoutOneRule_isFoundWrong(Rules rules) {
+    void protocolWithoutOneRule_isFoundWrong(ProtocolVariant rules) {
         assertThat(Stream.of(PROXY, LOSS, RESTORE, FULL)
                         .flatMap(disasters ->
                                 violation(new Setup(rules, List.of(Kind.CONDITIONAL, Kind.PLAIN), 2, disasters)))

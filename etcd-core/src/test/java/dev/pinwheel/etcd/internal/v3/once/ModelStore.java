@@ -41,7 +41,7 @@ record ModelStore(int revision, List<List<Change>> guards, int compacted, boolea
     /** What etcd answers, and its state afterwards. */
     record Processed(ModelStore store, GuardObservation answer) {}
 
-    Processed process(Copy copy, Rules rules) {
+    Processed process(Copy copy, ProtocolVariant rules) {
         ModelStore store = this;
         while (store.guards.size() <= copy.name()) {
             store = store.with(store.guards.size(), List.of());
@@ -49,17 +49,17 @@ record ModelStore(int revision, List<List<Change>> guards, int compacted, boolea
         return store.answer(copy, rules);
     }
 
-    private Processed answer(Copy copy, Rules rules) {
+    private Processed answer(Copy copy, ProtocolVariant rules) {
         long guard = number(guards.get(copy.name()), rules);
         boolean isSame = guard == copy.guard();
         return switch (copy.request()) {
             case MAKE_GUARD -> {
-                GuardMark made = rules == Rules.NEW_GUARD_LOOKS_LIKE_A_WRITE ? GuardMark.APPLIED : GuardMark.MADE;
+                GuardMark made = rules == ProtocolVariant.NEW_GUARD_LOOKS_LIKE_A_WRITE ? GuardMark.APPLIED : GuardMark.MADE;
                 yield guard == 0 ? change(copy, made, rules) : found(copy, rules);
             }
             case WRITE -> write(copy, isSame, rules);
             case RESET_GUARD, FENCE -> {
-                if (rules == Rules.FENCE_ONLY_READS && isSame) {
+                if (rules == ProtocolVariant.FENCE_ONLY_READS && isSame) {
                     yield new Processed(this, new Changed(guard, GuardMark.FENCED));
                 }
                 yield isSame ? change(copy, GuardMark.FENCED, rules) : found(copy, rules);
@@ -69,7 +69,7 @@ record ModelStore(int revision, List<List<Change>> guards, int compacted, boolea
         };
     }
 
-    private Processed write(Copy copy, boolean isSame, Rules rules) {
+    private Processed write(Copy copy, boolean isSame, ProtocolVariant rules) {
         boolean writes = condition || copy.kind() != Kind.CONDITIONAL;
         if (!isSame || !writes) {
             return found(copy, rules);
@@ -78,20 +78,20 @@ record ModelStore(int revision, List<List<Change>> guards, int compacted, boolea
         List<Effect> more = new ArrayList<>(effects);
         more.add(new Effect(copy.write(), revision + 1, isOtherwise));
         ModelStore written = new ModelStore(revision, guards, compacted, condition, List.copyOf(more));
-        return rules == Rules.WRITE_ONLY_COMPARES
+        return rules == ProtocolVariant.WRITE_ONLY_COMPARES
                 ? new Processed(
                         new ModelStore(revision + 1, guards, compacted, condition, written.effects),
                         new Changed(revision + 1, GuardMark.APPLIED))
                 : written.change(copy, isOtherwise ? GuardMark.APPLIED_OTHERWISE : GuardMark.APPLIED, rules);
     }
 
-    private Processed change(Copy copy, GuardMark mark, Rules rules) {
+    private Processed change(Copy copy, GuardMark mark, ProtocolVariant rules) {
         ModelStore changed = changed(copy.name(), mark);
         long number = mark == GuardMark.MISSING ? changed.revision : number(changed.guards.get(copy.name()), rules);
         return new Processed(changed, new Changed(number, mark));
     }
 
-    private Processed found(Copy copy, Rules rules) {
+    private Processed found(Copy copy, ProtocolVariant rules) {
         List<Change> history = guards.get(copy.name());
         long number = number(history, rules);
         return new Processed(
@@ -103,7 +103,7 @@ record ModelStore(int revision, List<List<Change>> guards, int compacted, boolea
     }
 
     /** Deletes a guard that has changed, if it exists. */
-    private Processed deleted(Copy copy, Rules rules) {
+    private Processed deleted(Copy copy, ProtocolVariant rules) {
         List<Change> history = guards.get(copy.name());
         long number = number(history, rules);
         if (number == 0) {
@@ -118,7 +118,7 @@ record ModelStore(int revision, List<List<Change>> guards, int compacted, boolea
                         : new Found(changed.revision, number, mark));
     }
 
-    private GuardObservation firstChange(Copy copy, Rules rules) {
+    private GuardObservation firstChange(Copy copy, ProtocolVariant rules) {
         if (copy.guard() < compacted) {
             return Plain.COMPACTED;
         }
@@ -136,10 +136,10 @@ record ModelStore(int revision, List<List<Change>> guards, int compacted, boolea
     }
 
     /** What a condition on the guard compares: the revision of its last change, or 0 if it is missing. */
-    private static long number(List<Change> history, Rules rules) {
+    private static long number(List<Change> history, ProtocolVariant rules) {
         if (history.isEmpty() || last(history).mark() == GuardMark.MISSING) {
             return 0;
-        } else if (rules != Rules.VERSIONS_INSTEAD_OF_REVISIONS) {
+        } else if (rules != ProtocolVariant.VERSIONS_INSTEAD_OF_REVISIONS) {
             return last(history).revision();
         }
         int version = 0;
@@ -154,7 +154,7 @@ record ModelStore(int revision, List<List<Change>> guards, int compacted, boolea
     }
 
     boolean hasGuard(int name) {
-        return name < guards.size() && number(guards.get(name), Rules.ALL) > 0;
+        return name < guards.size() && number(guards.get(name), ProtocolVariant.ALL) > 0;
     }
 
     ModelStore delete(int name) {

@@ -37,7 +37,7 @@ record ModelWorld(
         int sent,
         List<WriteTask> told,
         int vouched,
-        Set<Disaster> past) {
+        Set<RareFault> past) {
     private static final int OTHER_WRITES = 4;
     private static final Comparator<Copy> ORDER = Comparator.comparing(Copy::request)
             .thenComparing(Copy::name)
@@ -45,7 +45,7 @@ record ModelWorld(
             .thenComparing(Copy::write);
 
     /** What can happen beside late, lost and refused requests, each once. */
-    enum Disaster {
+    enum RareFault {
         GUARD_DELETED,
         COMPACTED,
         BACKED_UP,
@@ -65,7 +65,7 @@ record ModelWorld(
      *
      * @param copies how many copies of each request the client sends; the last one is answered
      */
-    record Setup(Rules rules, List<Kind> writes, int copies, Set<Disaster> disasters) {
+    record Setup(ProtocolVariant rules, List<Kind> writes, int copies, Set<RareFault> disasters) {
         boolean hasConditions() {
             return writes.contains(Kind.CONDITIONAL) || writes.contains(Kind.BOTH_BRANCHES_WRITE);
         }
@@ -89,7 +89,7 @@ record ModelWorld(
                 0,
                 List.of(),
                 0,
-                EnumSet.noneOf(Disaster.class));
+                EnumSet.noneOf(RareFault.class));
     }
 
     /** Passes on everything that can happen next, with its name. */
@@ -110,7 +110,7 @@ record ModelWorld(
         if (setup.hasConditions()) {
             steps.accept(new Step("condition", "changed"), with(store.withCondition(!store.condition()), late));
         }
-        for (Disaster disaster : setup.disasters()) {
+        for (RareFault disaster : setup.disasters()) {
             if (!past.contains(disaster) && isPossible(disaster)) {
                 steps.accept(new Step(disaster, ""), after(disaster));
             }
@@ -133,18 +133,18 @@ record ModelWorld(
         if (request == Request.WRITE) {
             steps.accept(new Step(copy, Plain.REFUSED), answered(Plain.REFUSED, setup));
             behindProxy(copy, setup, steps);
-        } else if (request == Request.RESET_GUARD && setup.disasters().contains(Disaster.FALSE_REFUSAL)) {
+        } else if (request == Request.RESET_GUARD && setup.disasters().contains(RareFault.FALSE_REFUSAL)) {
             steps.accept(new Step(copy, Plain.REFUSED), answered(Plain.REFUSED, setup));
         } else if (request == Request.FENCE
-                && setup.disasters().contains(Disaster.FENCE_REFUSED)
-                && !past.contains(Disaster.FENCE_REFUSED)) {
+                && setup.disasters().contains(RareFault.FENCE_REFUSED)
+                && !past.contains(RareFault.FENCE_REFUSED)) {
             steps.accept(
-                    new Step(copy, Plain.REFUSED), after(Disaster.FENCE_REFUSED).answered(Plain.REFUSED, setup));
+                    new Step(copy, Plain.REFUSED), after(RareFault.FENCE_REFUSED).answered(Plain.REFUSED, setup));
         }
-        if (setup.disasters().contains(Disaster.OUT_OF_SPACE)
+        if (setup.disasters().contains(RareFault.OUT_OF_SPACE)
                 && request != Request.DELETE_GUARD
                 && request != Request.READ_HISTORY) {
-            ModelWorld full = after(Disaster.OUT_OF_SPACE);
+            ModelWorld full = after(RareFault.OUT_OF_SPACE);
             steps.accept(new Step(copy, Plain.OUT_OF_SPACE), full.answered(Plain.OUT_OF_SPACE, setup));
             steps.accept(
                     new Step(copy, "applied, but answered with a refusal"),
@@ -157,17 +157,17 @@ record ModelWorld(
     }
 
     private void behindProxy(Copy copy, Setup setup, BiConsumer<Step, ModelWorld> steps) {
-        if (setup.disasters().contains(Disaster.FALSE_REFUSAL) && !past.contains(Disaster.FALSE_REFUSAL)) {
+        if (setup.disasters().contains(RareFault.FALSE_REFUSAL) && !past.contains(RareFault.FALSE_REFUSAL)) {
             steps.accept(
-                    new Step(copy, Disaster.FALSE_REFUSAL),
-                    after(Disaster.FALSE_REFUSAL).with(store, lateWith(copy)).answered(Plain.REFUSED, setup));
+                    new Step(copy, RareFault.FALSE_REFUSAL),
+                    after(RareFault.FALSE_REFUSAL).with(store, lateWith(copy)).answered(Plain.REFUSED, setup));
         }
-        if (setup.disasters().contains(Disaster.REPEATED_BY_PROXY) && !past.contains(Disaster.REPEATED_BY_PROXY)) {
+        if (setup.disasters().contains(RareFault.REPEATED_BY_PROXY) && !past.contains(RareFault.REPEATED_BY_PROXY)) {
             ModelStore.Processed second =
                     store.process(copy, setup.rules()).store().process(copy, setup.rules());
             steps.accept(
-                    new Step(copy, Disaster.REPEATED_BY_PROXY),
-                    after(Disaster.REPEATED_BY_PROXY).with(second.store(), late).answered(second.answer(), setup));
+                    new Step(copy, RareFault.REPEATED_BY_PROXY),
+                    after(RareFault.REPEATED_BY_PROXY).with(second.store(), late).answered(second.answer(), setup));
         }
     }
 
@@ -192,7 +192,7 @@ record ModelWorld(
         more.add(next.task());
         boolean needsReset = next.task() instanceof NotApplied end
                 && end.needsReset()
-                && setup.rules() != Rules.NO_RESET_AFTER_A_REFUSAL;
+                && setup.rules() != ProtocolVariant.NO_RESET_AFTER_A_REFUSAL;
         WriteState following = needsReset
                 ? WriteState.beginAfterRefusal(next.guardRevision())
                 : WriteState.begin(next.guardRevision());
@@ -202,7 +202,7 @@ record ModelWorld(
     }
 
     private int newName(Setup setup) {
-        return setup.rules() == Rules.NAME_OF_A_LOST_GUARD_IS_USED_AGAIN ? name : name + 1;
+        return setup.rules() == ProtocolVariant.NAME_OF_A_LOST_GUARD_IS_USED_AGAIN ? name : name + 1;
     }
 
     private ModelWorld with(WriteState state, int guard, int copies, List<WriteTask> results) {
@@ -213,18 +213,18 @@ record ModelWorld(
         return new ModelWorld(next, backup, List.copyOf(copies), client, name, sent, told, vouched, past);
     }
 
-    private boolean isPossible(Disaster disaster) {
+    private boolean isPossible(RareFault disaster) {
         return switch (disaster) {
             case GUARD_DELETED -> store.hasGuard(name);
             case COMPACTED, BACKED_UP -> true;
             case RESTORED -> backup.isPresent();
-            case WRITTEN_BY_OTHERS -> past.contains(Disaster.RESTORED);
+            case WRITTEN_BY_OTHERS -> past.contains(RareFault.RESTORED);
             case FENCE_REFUSED, FALSE_REFUSAL, REPEATED_BY_PROXY, OUT_OF_SPACE -> false; // Are part of a request.
         };
     }
 
-    private ModelWorld after(Disaster disaster) {
-        Set<Disaster> more = EnumSet.of(disaster);
+    private ModelWorld after(RareFault disaster) {
+        Set<RareFault> more = EnumSet.of(disaster);
         more.addAll(past);
         ModelStore next = switch (disaster) {
             case GUARD_DELETED -> store.delete(name);
@@ -233,11 +233,11 @@ record ModelWorld(
             case WRITTEN_BY_OTHERS -> store.grow(OTHER_WRITES);
             case BACKED_UP, FENCE_REFUSED, FALSE_REFUSAL, REPEATED_BY_PROXY, OUT_OF_SPACE -> store;
         };
-        boolean isRestored = disaster == Disaster.RESTORED; // All members were stopped, so nothing is under way.
-        int firstVouched = disaster == Disaster.FALSE_REFUSAL ? told.size() + 1 : vouched;
+        boolean isRestored = disaster == RareFault.RESTORED; // All members were stopped, so nothing is under way.
+        int firstVouched = disaster == RareFault.FALSE_REFUSAL ? told.size() + 1 : vouched;
         return new ModelWorld(
                 next,
-                disaster == Disaster.BACKED_UP ? Optional.of(store) : backup,
+                disaster == RareFault.BACKED_UP ? Optional.of(store) : backup,
                 isRestored ? List.of() : late,
                 client,
                 name,
@@ -248,7 +248,7 @@ record ModelWorld(
     }
 
     /** Returns what is wrong; empty if every result agrees with the history. */
-    Optional<String> violation(Rules rules) {
+    Optional<String> violation(ProtocolVariant rules) {
         for (int i = 0; i < told.size() + 1; i++) {
             List<Effect> effects = new ArrayList<>();
             for (Effect effect : store.effects()) {
@@ -266,16 +266,16 @@ record ModelWorld(
         return Optional.empty();
     }
 
-    private boolean isRight(WriteTask result, List<Effect> effects, Rules rules) {
+    private boolean isRight(WriteTask result, List<Effect> effects, ProtocolVariant rules) {
         if (result instanceof Unknown) {
-            boolean isDeleted = past.contains(Disaster.GUARD_DELETED)
-                    || past.contains(Disaster.FENCE_REFUSED)
-                    || past.contains(Disaster.OUT_OF_SPACE);
-            return isDeleted && past.contains(Disaster.COMPACTED);
+            boolean isDeleted = past.contains(RareFault.GUARD_DELETED)
+                    || past.contains(RareFault.FENCE_REFUSED)
+                    || past.contains(RareFault.OUT_OF_SPACE);
+            return isDeleted && past.contains(RareFault.COMPACTED);
         } else if (result instanceof Applied applied) {
             return effects.size() == 1
                     && effects.get(0).isOtherwise() == applied.isOtherwise()
-                    && (rules == Rules.VERSIONS_INSTEAD_OF_REVISIONS
+                    && (rules == ProtocolVariant.VERSIONS_INSTEAD_OF_REVISIONS
                             || effects.get(0).revision() == applied.revision());
         }
         return effects.isEmpty();

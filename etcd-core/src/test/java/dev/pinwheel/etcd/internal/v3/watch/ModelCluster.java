@@ -25,7 +25,7 @@ import java.util.Set;
 final class ModelCluster {
 
     /** What can happen. */
-    enum Act {
+    enum StepKind {
         /** A transaction writes some keys of the range, hidden ones, or only keys outside of it. */
         WRITE,
         /** The member that the watch uses catches up by one revision. */
@@ -109,7 +109,7 @@ final class ModelCluster {
         return seen;
     }
 
-    void play(Act act, int number) {
+    void play(StepKind act, int number) {
         switch (act) {
             case WRITE -> write(WRITES.get(number % WRITES.size()));
             case APPLY -> stream.apply(revision());

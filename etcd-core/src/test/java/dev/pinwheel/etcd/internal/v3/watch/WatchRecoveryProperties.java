@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.watch;
 
-import dev.pinwheel.etcd.internal.v3.watch.ModelCluster.Act;
+import dev.pinwheel.etcd.internal.v3.watch.ModelCluster.StepKind;
 import dev.pinwheel.etcd.internal.v3.watch.ModelCluster.Seen;
 import dev.pinwheel.etcd.internal.v3.watch.ModelStream.Release;
 import dev.pinwheel.etcd.v3.watch.WatchOptions;
@@ -19,13 +19,13 @@ import net.jqwik.api.statistics.Statistics;
 class WatchRecoveryProperties {
 
     /** Something that happens, with a number that decides the details. */
-    record Happening(Act act, int number) {}
+    record ScriptStep(StepKind act, int number) {}
 
     @Property(tries = 3_000) // V1, V4
     void everyChange_isDeliveredOnceInOrder_orInAGap(
             @ForAll("options") WatchOptions options,
             @ForAll Release release,
-            @ForAll("happenings") List<Happening> happenings) {
+            @ForAll("happenings") List<ScriptStep> happenings) {
         ModelCluster cluster = new ModelCluster(options, release);
         happenings.forEach(one -> cluster.play(one.act(), one.number()));
         cluster.settle();
@@ -47,25 +47,25 @@ class WatchRecoveryProperties {
     }
 
     @Provide
-    Arbitrary<List<Happening>> happenings() {
-        Arbitrary<Act> acts = Arbitraries.frequency(
-                Tuple.of(30, Act.WRITE),
-                Tuple.of(35, Act.APPLY),
-                Tuple.of(150, Act.STEP),
-                Tuple.of(6, Act.LOSE_STREAM),
-                Tuple.of(10, Act.FALL_BEHIND),
-                Tuple.of(3, Act.OVERFLOW),
-                Tuple.of(2, Act.NOTIFY),
-                Tuple.of(25, Act.PROGRESS),
-                Tuple.of(4, Act.REPEAT),
-                Tuple.of(5, Act.COMPACT),
-                Tuple.of(2, Act.OLD_READ),
-                Tuple.of(1, Act.RESTORE),
-                Tuple.of(1, Act.OTHER_CLUSTER),
-                Tuple.of(2, Act.RESUME));
+    Arbitrary<List<ScriptStep>> happenings() {
+        Arbitrary<StepKind> acts = Arbitraries.frequency(
+                Tuple.of(30, StepKind.WRITE),
+                Tuple.of(35, StepKind.APPLY),
+                Tuple.of(150, StepKind.STEP),
+                Tuple.of(6, StepKind.LOSE_STREAM),
+                Tuple.of(10, StepKind.FALL_BEHIND),
+                Tuple.of(3, StepKind.OVERFLOW),
+                Tuple.of(2, StepKind.NOTIFY),
+                Tuple.of(25, StepKind.PROGRESS),
+                Tuple.of(4, StepKind.REPEAT),
+                Tuple.of(5, StepKind.COMPACT),
+                Tuple.of(2, StepKind.OLD_READ),
+                Tuple.of(1, StepKind.RESTORE),
+                Tuple.of(1, StepKind.OTHER_CLUSTER),
+                Tuple.of(2, StepKind.RESUME));
         return Combinators.combine(
                         acts, Arbitraries.integers().between(0, 314).withDistribution(RandomDistribution.uniform()))
-                .as(Happening::new)
+                .as(ScriptStep::new)
                 .list()
                 .ofMinSize(1)
                 .ofMaxSize(250)

@@ -18,13 +18,13 @@ final class Comparison {
             "string", Pattern.compile("[\\s\\S]*"),
             "nonempty", Pattern.compile("[\\s\\S]+"));
 
-    private final Names names;
+    private final ScenarioVariables names;
     private final Set<String> optional;
     private final Object before;
     private final List<String> differences = new ArrayList<>();
 
     /** @param before what {@code $plus} adds to */
-    Comparison(Names names, Set<String> optional, Object before) {
+    Comparison(ScenarioVariables names, Set<String> optional, Object before) {
         this.names = names;
         this.optional = optional;
         this.before = before;

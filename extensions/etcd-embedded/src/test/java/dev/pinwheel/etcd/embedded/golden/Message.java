@@ -12,7 +12,7 @@ import java.util.StringJoiner;
 record Message(String method, String target, Map<String, String> headers, Optional<byte[]> body) {
 
     /** Builds the request of a step. */
-    static Message of(Map<String, Object> request, Names names) {
+    static Message of(Map<String, Object> request, ScenarioVariables names) {
         String method = (String) request.get("method");
         String target = names.expand((String) request.get("path"));
         if (request.containsKey("query")) {
@@ -44,7 +44,7 @@ record Message(String method, String target, Map<String, String> headers, Option
         return new Message(method, target, headers, body.map(text -> text.getBytes(StandardCharsets.UTF_8)));
     }
 
-    private static String form(Object parameters, Names names) {
+    private static String form(Object parameters, ScenarioVariables names) {
         StringJoiner form = new StringJoiner("&");
         ((Map<?, ?>) names.resolve(parameters)).forEach((name, value) -> {
             for (Object item : value instanceof List<?> list ? list : List.of(value)) {

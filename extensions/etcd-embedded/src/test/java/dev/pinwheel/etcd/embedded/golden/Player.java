@@ -27,7 +27,7 @@ final class Player implements AutoCloseable {
     private final SettableClock clock;
     private final URI endpoint;
     private final Map<String, OpenResponse> watches = new HashMap<>();
-    private Names names = new Names(0);
+    private ScenarioVariables names = new ScenarioVariables(0);
 
     Player(EmbeddedEtcd etcd, SettableClock clock) {
         this.etcd = etcd;
@@ -46,7 +46,7 @@ final class Player implements AutoCloseable {
     }
 
     void begin() throws IOException {
-        names = new Names(index());
+        names = new ScenarioVariables(index());
     }
 
     private long index() throws IOException {

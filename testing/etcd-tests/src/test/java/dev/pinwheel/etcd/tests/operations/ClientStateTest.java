@@ -36,7 +36,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 /** Events, log lines and statistics: rules O3 and O4. */
 @Isolated("the tests read the log of all clients")
 class ClientStateTest {
-    private final HeardEvents events = new HeardEvents();
+    private final RecordingClientListener events = new RecordingClientListener();
 
     @AutoClose
     private final ClientLog log = new ClientLog();

@@ -18,7 +18,7 @@ import dev.pinwheel.etcd.tck.server.TlsOptions;
 import dev.pinwheel.etcd.testing.EtcdVersions;
 import dev.pinwheel.etcd.testing.RealEtcd;
 import dev.pinwheel.etcd.testing.Relay;
-import dev.pinwheel.etcd.tests.support.Face;
+import dev.pinwheel.etcd.tests.support.ApiStyle;
 import dev.pinwheel.etcd.tests.support.Responder;
 import dev.pinwheel.etcd.tests.support.Timeouts;
 import dev.pinwheel.etcd.tests.support.Transports;
@@ -295,8 +295,8 @@ class AddressMistakesTest {
     /** The same with the v2 API only, blocking and asynchronous. */
     private static void assertExplainedByV2(Mistake mistake, String... titles) throws Exception {
         for (String transport : Transports.ALL) {
-            for (Face face : Face.values()) {
-                if (!Transports.EVERY_COMBINATION && (face == Face.BLOCKING) != transport.equals("jetty")) {
+            for (ApiStyle face : ApiStyle.values()) {
+                if (!Transports.EVERY_COMBINATION && (face == ApiStyle.BLOCKING) != transport.equals("jetty")) {
                     continue; // By default, one transport makes a blocking call and the others asynchronous ones.
                 }
                 EtcdV2Client.Builder builder = Transports.client().transport(transport);

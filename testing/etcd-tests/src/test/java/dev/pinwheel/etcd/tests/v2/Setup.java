@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.tests.v2;
 
 import dev.pinwheel.etcd.Credentials;
-import dev.pinwheel.etcd.tests.support.Face;
+import dev.pinwheel.etcd.tests.support.ApiStyle;
 import dev.pinwheel.etcd.tests.support.Transports;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import java.util.ArrayList;
@@ -10,11 +10,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** A combination of server, transport and API (blocking or asynchronous) for tests that run with several. */
-record Setup(Cluster.Kind servers, String transport, Face face) {
+record Setup(Cluster.Kind servers, String transport, ApiStyle face) {
     /** By default, each kind of server and each API once. */
     private static final List<Setup> SELECTED = List.of(
-            new Setup(Cluster.Kind.EMBEDDED, "okhttp", Face.BLOCKING),
-            new Setup(Cluster.Kind.REAL, "jetty", Face.ASYNCHRONOUS));
+            new Setup(Cluster.Kind.EMBEDDED, "okhttp", ApiStyle.BLOCKING),
+            new Setup(Cluster.Kind.REAL, "jetty", ApiStyle.ASYNCHRONOUS));
 
     /** Returns the setups, each with a cluster of one member. JUnit closes the cluster after the tests. */
     static Stream<Running> ofOne() {
@@ -30,7 +30,7 @@ record Setup(Cluster.Kind servers, String transport, Face face) {
         List<Setup> setups = new ArrayList<>();
         for (Cluster.Kind servers : Cluster.Kind.all()) {
             for (String transport : Transports.ALL) {
-                for (Face face : Face.values()) {
+                for (ApiStyle face : ApiStyle.values()) {
                     setups.add(new Setup(servers, transport, face));
                 }
             }
@@ -57,7 +57,7 @@ record Setup(Cluster.Kind servers, String transport, Face face) {
             return setup.servers();
         }
 
-        Face face() {
+        ApiStyle face() {
             return setup.face();
         }
 

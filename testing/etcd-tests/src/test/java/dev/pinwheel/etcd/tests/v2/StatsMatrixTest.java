@@ -3,7 +3,7 @@ package dev.pinwheel.etcd.tests.v2;
 import static dev.pinwheel.etcd.tests.support.Timeouts.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pinwheel.etcd.tests.support.Face;
+import dev.pinwheel.etcd.tests.support.ApiStyle;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v2.RawRequest;
 import dev.pinwheel.etcd.v2.RawResponse;
@@ -143,7 +143,7 @@ class StatsMatrixTest {
 
     @Test
     void version() {
-        Versions versions = running.face() == Face.BLOCKING
+        Versions versions = running.face() == ApiStyle.BLOCKING
                 ? etcd.version()
                 : etcd.async().version().join();
 
@@ -168,7 +168,7 @@ class StatsMatrixTest {
     }
 
     private RawResponse call(RawRequest request) {
-        return running.face() == Face.BLOCKING
+        return running.face() == ApiStyle.BLOCKING
                 ? etcd.call(request)
                 : etcd.async().call(request).join();
     }

@@ -151,8 +151,8 @@ class BrokenLeaseStepsTest {
 
     @Test
     void revocations_goOnAfterABrokenOne() {
-        try (LeaseMishapsTest.Warnings warnings =
-                LeaseMishapsTest.Warnings.collect("an internal client task threw an exception")) {
+        try (LeaseEdgeCasesTest.Warnings warnings =
+                LeaseEdgeCasesTest.Warnings.collect("an internal client task threw an exception")) {
             Lease first = client.leases().grant(TTL);
             etcd.faults()
                     .always()

@@ -147,9 +147,9 @@ class RegistrationsOnRealEtcdTest {
     @Test
     void roleThatMayOnlyWrite_keepsWorkingWithOneWarning() {
         try (RealEtcdCommand etcd = RealEtcdCommand.start(V3Clients.VERSION, "--auth");
-                EtcdClient root = LeaseMishapsTest.client(etcd, "root", "root");
-                EtcdClient app = LeaseMishapsTest.client(etcd, "app", "app");
-                LeaseMishapsTest.Warnings warnings = LeaseMishapsTest.Warnings.collect("lacks read permission")) {
+                EtcdClient root = LeaseEdgeCasesTest.client(etcd, "root", "root");
+                EtcdClient app = LeaseEdgeCasesTest.client(etcd, "app", "app");
+                LeaseEdgeCasesTest.Warnings warnings = LeaseEdgeCasesTest.Warnings.collect("lacks read permission")) {
             root.auth().roles().add("app");
             root.auth().roles().grant("app", PermissionType.WRITE, KeyRange.prefix("app/"));
             root.auth().users().add("app", "app");

@@ -15,7 +15,7 @@ import dev.pinwheel.etcd.examples.WatchesExample;
 import dev.pinwheel.etcd.spi.Capability;
 import dev.pinwheel.etcd.spi.TransportFactory;
 import dev.pinwheel.etcd.testing.RealEtcdCommand;
-import dev.pinwheel.etcd.tests.support.History;
+import dev.pinwheel.etcd.tests.support.GatewayCompaction;
 import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Delete;
@@ -134,7 +134,7 @@ class RangeWatchOnRealEtcdTest {
             Kv kv = client.withNamespace(transport + "/gap/").kv();
             long first = kv.put("a", "1").header().revision();
             WatchPosition last = kv.put("a", "2").position();
-            History.compact(etcd.endpoints().get(0), last.revision());
+            GatewayCompaction.compact(etcd.endpoints().get(0), last.revision());
 
             try (Watcher watcher = kv.watch(KeyRange.all(), WatchOptions.after(first - 1))) {
                 assertThatThrownBy(() -> next(watcher))

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.testing.RealEtcd;
-import dev.pinwheel.etcd.tests.support.History;
+import dev.pinwheel.etcd.tests.support.GatewayCompaction;
 import dev.pinwheel.etcd.tests.support.MemberFailure;
 import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
@@ -116,7 +116,7 @@ class WatchesUnderFaultsTest {
                 writer.kv().put("sleep/" + i % 7, "" + i);
             }
             long last = writer.kv().delete(Delete.key("sleep/3")).header().revision();
-            History.compact(other, last);
+            GatewayCompaction.compact(other, last);
             sleeper.resume();
 
             Map<String, String> seen = new TreeMap<>(Map.of("sleep/first", "1"));

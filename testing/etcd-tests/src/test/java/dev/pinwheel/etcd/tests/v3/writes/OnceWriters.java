@@ -3,8 +3,8 @@ package dev.pinwheel.etcd.tests.v3.writes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.EtcdException;
-import dev.pinwheel.etcd.tests.support.History;
-import dev.pinwheel.etcd.tests.v3.writes.ToldWrites.Step;
+import dev.pinwheel.etcd.tests.support.GatewayCompaction;
+import dev.pinwheel.etcd.tests.v3.writes.ReportedOutcomes.Step;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.AsyncKv;
 import dev.pinwheel.etcd.v3.kv.Condition;
@@ -30,7 +30,7 @@ final class OnceWriters {
 
     private final EtcdClient client;
     private final EtcdClient observer;
-    private final ToldWrites told = new ToldWrites();
+    private final ReportedOutcomes told = new ReportedOutcomes();
     private final PlainPuts plain = new PlainPuts();
     private final ValueHistory history;
     private final ValueHistory plainHistory;
@@ -85,8 +85,8 @@ final class OnceWriters {
                         step,
                         value,
                         () -> once.putIfAbsent(DATA + "new/" + step.number(), value)
-                                ? ToldWrites.APPLIED
-                                : ToldWrites.NOT_APPLIED);
+                                ? ReportedOutcomes.APPLIED
+                                : ReportedOutcomes.NOT_APPLIED);
             case 2 -> told.write(step, value, () -> eitherBranch(once, value));
             case 3 -> told.write(step, value, () -> increment(once, value));
             case 4 -> joined(limited.async().kv().exactlyOnce().joined(), step, value);
@@ -115,7 +115,7 @@ final class OnceWriters {
                     tx.get(COUNTER).map(KeyValue::value).map(Integer::parseInt).orElse(0);
             return tx.put(COUNTER, Integer.toString(count + 1)).put(COUNTS + value, value);
         });
-        return ToldWrites.APPLIED;
+        return ReportedOutcomes.APPLIED;
     }
 
     private void joined(AsyncKv joining, Step step, String value) {
@@ -144,7 +144,7 @@ final class OnceWriters {
         long before = compactable;
         compactable = readHistory();
         if (before > compacted) { // etcd refuses to compact twice.
-            History.compact(endpoint, before);
+            GatewayCompaction.compact(endpoint, before);
             compacted = before;
         }
     }

@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.internal.v2.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pinwheel.etcd.internal.v2.watch.WatchRun.Act;
+import dev.pinwheel.etcd.internal.v2.watch.WatchRun.ScriptStep;
 import dev.pinwheel.etcd.internal.v2.watch.WatchRun.Kind;
 import dev.pinwheel.etcd.v2.keys.Action;
 import dev.pinwheel.etcd.v2.keys.WatchEvent;
@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** The smallest histories by which a watch that is a little simpler loses an event; found by the properties. */
-class WatchTrapTest {
+class WatchCounterexamplesTest {
     private final ModelCluster cluster = new ModelCluster(2, 20);
     private final ModelStore store = cluster.store();
 
@@ -75,9 +75,9 @@ class WatchTrapTest {
         WatchRun run = waiting("/a", WatchOptions.after(0));
         store.set("/a", "sent, and lost on the way");
         cluster.applyAll();
-        run.play(new Act(Kind.RESET, 0, 0));
-        run.play(new Act(Kind.CLIENT, 0, 0));
-        run.play(new Act(Kind.RESET, 0, 0));
+        run.play(new ScriptStep(Kind.RESET, 0, 0));
+        run.play(new ScriptStep(Kind.CLIENT, 0, 0));
+        run.play(new ScriptStep(Kind.RESET, 0, 0));
 
         run.settle();
 
@@ -102,7 +102,7 @@ class WatchTrapTest {
         cluster.applyAll();
         WatchRun run = new WatchRun(cluster, key, options);
         while (!(run.watch().phase() instanceof Phase.Waiting)) {
-            run.play(new Act(Kind.CLIENT, 0, 0));
+            run.play(new ScriptStep(Kind.CLIENT, 0, 0));
         }
         return run;
     }

@@ -10,11 +10,11 @@ import java.time.Duration;
 import java.util.function.UnaryOperator;
 
 /** Creates what many tests need. */
-final class Given {
+final class ApacheFixtures {
     /** A limit in time that only a hang reaches. It is below the default idle timeout of connections. */
     static final Duration LONG_TIMEOUT = Duration.ofSeconds(30);
 
-    private Given() {}
+    private ApacheFixtures() {}
 
     /** The connect timeout is longer than any wait, so it cannot hide a cancellation that has no effect. */
     static TransportConfig.Builder config() {

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * Members with the v2 API in {@link VirtualTime}. Each has one core, which hashes the password of each request, also
  * after the client has given that up. The store stays at index 7.
  */
-public final class HashingCluster {
+public final class SlowAuthCluster {
     private static final Duration HASH_TIME = Duration.ofMillis(70);
 
     /** How a member reacts. */

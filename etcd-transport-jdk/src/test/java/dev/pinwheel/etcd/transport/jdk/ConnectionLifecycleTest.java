@@ -23,14 +23,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** When connections begin, take another request, and end. */
-class ConnectionLifeTest {
+class ConnectionLifecycleTest {
     private static final int CONNECTION = 0;
     private static final int SECONDS = 30; // Less than the default idle timeout.
 
     private final RecordingThreadFactory threads = new RecordingThreadFactory();
 
     private TransportConfig.Builder config() {
-        return Scripted.config().threads(threads);
+        return JdkFixtures.config().threads(threads);
     }
 
     private static RecordingListener post(Transport transport, RawServer server) {

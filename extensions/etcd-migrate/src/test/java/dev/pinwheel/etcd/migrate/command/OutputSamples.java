@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 import org.awaitility.Awaitility;
 
 /** The JSON of phases that can be too short for a running command to print them. */
-public final class Printed {
-    private Printed() {}
+public final class OutputSamples {
+    private OutputSamples() {}
 
     public static String progressAndSummary(Progress progress) {
         return json(output -> {

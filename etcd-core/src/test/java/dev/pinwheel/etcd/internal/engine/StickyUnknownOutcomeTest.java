@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Once an attempt of a write is in doubt, no way of ending its call forgets that (F3.3). */
-class LastingDoubtTest {
+class StickyUnknownOutcomeTest {
     private static final Duration DEADLINE = Duration.ofSeconds(5);
     private static final Reaction NOT_ETCD = text(404, "text/plain", "404 page not found\n");
 

@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Calls of several requests, whose outcome speaks of all of them (E5, K3). */
-class WholeCallTest {
+class MultiRequestOutcomeTest {
     private static final Duration SOON = Duration.ofSeconds(30);
 
     private final ScriptedEtcd etcd = new ScriptedEtcd();
@@ -251,7 +251,7 @@ class WholeCallTest {
         assertThatThrownBy(() -> kv.transact(tx -> {
                     tx.get("a");
                     tx.put(Put.of("b", "1"));
-                    return isFirst.next() ? kv.put("a", "conflict") : WholeCallTest.<RuntimeException>raise(checked);
+                    return isFirst.next() ? kv.put("a", "conflict") : MultiRequestOutcomeTest.<RuntimeException>raise(checked);
                 }))
                 .isSameAs(checked);
         assertThat(etcd.store().entries()).isEqualTo(Map.of("a", "conflict"));

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
 /** What can go wrong with leases and locks, apart from the cluster. */
 @Tag("real-etcd")
 @Tag("more-etcd")
-class LeaseMishapsTest {
+class LeaseEdgeCasesTest {
     private static final Duration HANG = Duration.ofSeconds(50);
 
     private record Report(String what, Throwable openedHere) {}

@@ -9,14 +9,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The variables of a scenario: its first index, and captured values. */
-final class Names {
+final class ScenarioVariables {
     private static final Pattern TOKEN = Pattern.compile("\\$\\{([^}]*)}");
     private static final Pattern INDEX = Pattern.compile("([+-]\\d+)(?::0(\\d+))?");
 
     private final Map<String, Object> captured = new HashMap<>();
     private final long base;
 
-    Names(long base) {
+    ScenarioVariables(long base) {
         this.base = base;
     }
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class ProofsAndNamesTest {
+class UnprocessedAndRoutingTest {
 
     @Test
     void unprocessed_provesSomethingOnlyFromAFactory() {

@@ -7,13 +7,13 @@ import java.util.function.Consumer;
 import okhttp3.OkHttpClient;
 
 /** Creates what many tests need. */
-final class Given {
+final class OkHttpFixtures {
     /** Timeouts that only a hang reaches. The long one is below the default idle timeout of connections. */
     private static final Timeouts TIMEOUTS = new Timeouts(3);
 
     static final Duration LONG_TIMEOUT = TIMEOUTS.longTimeout();
 
-    private Given() {}
+    private OkHttpFixtures() {}
 
     static Fixture fixture() {
         return fixture(builder -> {});

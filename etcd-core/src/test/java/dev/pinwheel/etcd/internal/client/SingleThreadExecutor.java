@@ -6,13 +6,13 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** An executor with one thread of a runtime, which starts with the first task. */
-public final class OneThread implements Executor, AutoCloseable {
+public final class SingleThreadExecutor implements Executor, AutoCloseable {
     private final Inbox<Runnable> tasks;
     private final Thread thread;
     private final AtomicBoolean isStarted = new AtomicBoolean();
     private volatile boolean isClosed;
 
-    public OneThread(ClientRuntime runtime, String name) {
+    public SingleThreadExecutor(ClientRuntime runtime, String name) {
         tasks = new Inbox<>(runtime);
         thread = runtime.threads(name).newThread(this::runTasks);
     }

@@ -10,13 +10,13 @@ import java.time.Duration;
 import java.util.function.UnaryOperator;
 
 /** Creates what many tests need. */
-final class Given {
+final class JettyFixtures {
     /** Timeouts that only a hang reaches. The long one is below the default idle timeout of connections. */
     private static final Timeouts TIMEOUTS = new Timeouts(3);
 
     static final Duration LONG_TIMEOUT = TIMEOUTS.longTimeout();
 
-    private Given() {}
+    private JettyFixtures() {}
 
     /** The connect timeout is longer than any wait, so it cannot hide a cancellation that has no effect. */
     static TransportConfig.Builder config() {

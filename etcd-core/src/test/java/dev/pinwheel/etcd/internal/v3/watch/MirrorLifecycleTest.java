@@ -13,7 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pinwheel.etcd.ClientListener;
 import dev.pinwheel.etcd.GapReason;
 import dev.pinwheel.etcd.RefusedException;
-import dev.pinwheel.etcd.internal.client.OneThread;
+import dev.pinwheel.etcd.internal.client.SingleThreadExecutor;
 import dev.pinwheel.etcd.internal.client.ScriptedEtcd;
 import dev.pinwheel.etcd.internal.client.ScriptedStream;
 import dev.pinwheel.etcd.internal.client.ScriptedTransport;
@@ -33,7 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** How long a mirror lives, and what it does if its watch falls silent or ends. */
-class MirrorLifeTest {
+class MirrorLifecycleTest {
     private static final KeyRange RANGE = KeyRange.key("a");
 
     private final List<String> reports = new CopyOnWriteArrayList<>();
@@ -93,7 +93,7 @@ class MirrorLifeTest {
     @Test // E13
     void slowListeners_yieldTheirThreadBetweenCalls() throws InterruptedException {
         List<String> ran = new ArrayList<>();
-        try (OneThread single = new OneThread(runtime(), "mine");
+        try (SingleThreadExecutor single = new SingleThreadExecutor(runtime(), "mine");
                 EtcdClient confined = etcd.builder().callbackExecutor(single).build();
                 Mirror mirror = confined.kv().mirror(RANGE)) {
             ScriptedStream server = requested(etcd).send(created(FIRST, 1));

@@ -5,7 +5,7 @@ import dev.pinwheel.etcd.internal.v3.once.GuardObservation.Plain;
 import dev.pinwheel.etcd.internal.v3.once.WriteTask.Request;
 
 /** The protocol, or the protocol without one of its rules. */
-enum Rules {
+enum ProtocolVariant {
     ALL,
     WRITE_ONLY_COMPARES,
     FENCE_ONLY_READS,

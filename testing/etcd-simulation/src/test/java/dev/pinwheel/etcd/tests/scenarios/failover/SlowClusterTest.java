@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A cluster that is slow but healthy fails no call, and takes no hold away. The judge demands no success there. */
-class SlowDayTest {
+class SlowClusterTest {
     private static final Duration TTL = Duration.ofSeconds(5);
 
     static Stream<Arguments> slowDays() {

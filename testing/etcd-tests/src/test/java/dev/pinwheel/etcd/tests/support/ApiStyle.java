@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /** The blocking and the asynchronous API behind the same interfaces, so that one test covers both. */
-public enum Face {
+public enum ApiStyle {
     BLOCKING,
     ASYNCHRONOUS;
 

@@ -13,8 +13,8 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 
 /** What the tests with a scripted server have in common. */
-final class Scripted {
-    private Scripted() {}
+final class JdkFixtures {
+    private JdkFixtures() {}
 
     static TransportConfig.Builder config() {
         return TransportConfig.builder().http2(Http2.PRIOR_KNOWLEDGE).connectTimeout(Duration.ZERO);

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Collects the changes of a client's state. */
-final class HeardEvents implements ClientListener {
+final class RecordingClientListener implements ClientListener {
     private final List<String> events = new CopyOnWriteArrayList<>();
 
     /** Waits for exactly these events since the last call. */

@@ -8,8 +8,8 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 
 /** Deletes the history of a real etcd through its JSON gateway. */
-public final class History {
-    private History() {}
+public final class GatewayCompaction {
+    private GatewayCompaction() {}
 
     /** Deletes everything before a revision. */
     public static void compact(URI endpoint, long revision) {

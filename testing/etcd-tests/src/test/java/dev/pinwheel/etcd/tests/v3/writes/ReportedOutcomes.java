@@ -17,14 +17,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /** What writers were told about their writes, to be compared with the history of the cluster. Thread-safe. */
-final class ToldWrites {
+final class ReportedOutcomes {
     /** Stands for the revision of a write that was applied, if its writer does not get the revision. */
     static final long APPLIED = 0;
 
     /** Stands for the revision of a write whose conditions did not hold. */
     static final long NOT_APPLIED = -1;
 
-    private final Queue<Told> all = new ConcurrentLinkedQueue<>();
+    private final Queue<ReportedOutcome> all = new ConcurrentLinkedQueue<>();
     private final AtomicInteger count = new AtomicInteger();
     private final AtomicInteger failed = new AtomicInteger();
     private final AtomicInteger settledLater = new AtomicInteger();
@@ -38,7 +38,7 @@ final class ToldWrites {
      * @param value differs from that of all other writes
      * @param wasApplied empty if the writer has cancelled the write, and so was told nothing
      */
-    private record Told(Step step, String value, long revision, Optional<CompletableFuture<Boolean>> wasApplied) {
+    private record ReportedOutcome(Step step, String value, long revision, Optional<CompletableFuture<Boolean>> wasApplied) {
 
         /** Returns whether the history agrees. {@code found} is empty if the history does not have the value. */
         private boolean isRight(Optional<Long> found, Optional<Boolean> applied) {
@@ -92,7 +92,7 @@ final class ToldWrites {
     }
 
     private void add(Step step, String value, long revision, Optional<CompletableFuture<Boolean>> wasApplied) {
-        all.add(new Told(step, value, revision, wasApplied));
+        all.add(new ReportedOutcome(step, value, revision, wasApplied));
         count.incrementAndGet();
     }
 
@@ -107,7 +107,7 @@ final class ToldWrites {
         Map<Integer, Revisions> writers = new HashMap<>();
         List<String> wrong = new ArrayList<>();
         List<String> unknown = new ArrayList<>();
-        for (Told told : all) {
+        for (ReportedOutcome told : all) {
             Optional<Boolean> applied = told.outcome();
             Optional<Long> found = Optional.ofNullable(unexplained.remove(told.value()));
             if (applied.isEmpty() && told.wasApplied().isPresent()) {
