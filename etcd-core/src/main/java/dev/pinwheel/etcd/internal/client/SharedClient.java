@@ -75,7 +75,7 @@ abstract class SharedClient implements ClusterClient {
 
     @Override
     public void addListener(ClientListener listener) {
-        calls.options().requireOpen();
+        calls.context().requireOpen();
         calls.events().add(requireNonNull(listener, "listener"));
     }
 

@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.internal.client;
 
 import dev.pinwheel.etcd.ClientStats;
 import dev.pinwheel.etcd.internal.cluster.Cluster;
-import dev.pinwheel.etcd.internal.engine.CallOptions;
+import dev.pinwheel.etcd.internal.engine.CallContext;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Engine;
 import dev.pinwheel.etcd.internal.failover.CallKind;
@@ -55,7 +55,7 @@ record V2Parts(
                 calls,
                 new Cluster(engine, protocol, config.cluster()),
                 KeysOperations.of(json, unconditionalSets),
-                new OpenWatches(CallOptions.of(engine)),
+                new OpenWatches(CallContext.of(engine)),
                 members,
                 new AuthOperations(json),
                 new StatsOperations(json));

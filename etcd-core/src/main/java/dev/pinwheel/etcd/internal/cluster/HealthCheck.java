@@ -32,8 +32,8 @@ record HealthCheck(Calls calls, ClusterProtocol protocol, Probes probes) {
 
     /** Waits for DNS resolution and the cluster ID, but for at most a quarter of the remaining time. */
     private CompletableFuture<Boolean> prepared(Optional<Deadline> until) {
-        CompletableFuture<Boolean> ready = calls.options().prepare();
-        Pauses pauses = calls.options().environment().pauses();
+        CompletableFuture<Boolean> ready = calls.context().prepare();
+        Pauses pauses = calls.context().environment().pauses();
         return until.isEmpty() ? ready : pauses.completeAfter(until.get().left().dividedBy(4), ready, true);
     }
 
@@ -42,7 +42,7 @@ record HealthCheck(Calls calls, ClusterProtocol protocol, Probes probes) {
      * result of an address that responded.
      */
     private CompletableFuture<EndpointHealth> check(URI endpoint, Optional<Deadline> until) {
-        List<URI> targets = calls.options().ringHolder().current().targetsOf(endpoint);
+        List<URI> targets = calls.context().ringHolder().current().targetsOf(endpoint);
         CompletableFuture<EndpointHealth> best = new CompletableFuture<>();
         CompletableFuture<List<EndpointHealth>> asked = Futures.forAll(
                 targets,

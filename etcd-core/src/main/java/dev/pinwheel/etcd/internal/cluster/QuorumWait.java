@@ -51,14 +51,14 @@ public final class QuorumWait {
     }
 
     private boolean isAnswered() {
-        Protocol protocol = calls.options().protocol();
+        Protocol protocol = calls.context().protocol();
         ApiCall<EndpointHealth> probe =
                 new ApiCall<>(protocol.probe(Probe.QUORUM), (request, response) -> protocol.health(response));
         Deadline until = calls.newDeadline()
                 .filter(usual -> usual.allowed().compareTo(deadline.left()) < 0)
                 .orElse(deadline);
         try {
-            EndpointHealth health = calls.await(options -> probe.start(options.withDeadline(Optional.of(until))));
+            EndpointHealth health = calls.await(context -> probe.start(context.withDeadline(Optional.of(until))));
             reason = health.endpoint() + ": " + health.description();
             return health.isHealthy();
         } catch (CallCancelledException cancelled) {
@@ -75,7 +75,7 @@ public final class QuorumWait {
     }
 
     private Steps<Boolean> pause(Duration time) {
-        Pauses pauses = calls.options().environment().pauses();
+        Pauses pauses = calls.context().environment().pauses();
         return BackgroundWork.of(
                 "awaitAvailable",
                 () -> pauses.completeAfter(time, new CompletableFuture<>(), true),

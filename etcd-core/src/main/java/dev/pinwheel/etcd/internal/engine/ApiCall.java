@@ -26,43 +26,43 @@ public record ApiCall<T>(Request request, ResponseReader<T> reader) implements S
     }
 
     @Override
-    public CompletableFuture<T> start(CallOptions options) {
-        return start(options, UnaryOperator.identity());
+    public CompletableFuture<T> start(CallContext context) {
+        return start(context, UnaryOperator.identity());
     }
 
     /** Starts the call with a function that can replace the request before each attempt. */
-    public CompletableFuture<T> start(CallOptions options, UnaryOperator<Request> beforeAttempt) {
-        options.requireSendable(request);
-        if (options.isInterrupted()) {
+    public CompletableFuture<T> start(CallContext context, UnaryOperator<Request> beforeAttempt) {
+        context.requireSendable(request);
+        if (context.isInterrupted()) {
             return CompletableFuture.failedFuture(CallExceptions.interruptedBefore(request));
         }
 
-        Call call = new Call(options, request);
+        Call call = new Call(context, request);
         call.beforeEachAttempt(beforeAttempt);
         CallFuture<T> future = new CallFuture<>(() -> call.cancel("its future was cancelled"));
-        options.onInterrupt(call::cancel);
-        call.start(result -> deliver(future, result, options));
+        context.onInterrupt(call::cancel);
+        call.start(result -> deliver(future, result, context));
         return future;
     }
 
     /**
      * Completes the future with the result of the {@link Call} that sent this request. The response is decoded on the
-     * {@link CallOptions#callbacks} executor.
+     * {@link CallContext#callbacks} executor.
      */
-    public void deliver(CallFuture<T> future, CallResult result, CallOptions options) {
-        options.callbacks().execute(() -> {
+    public void deliver(CallFuture<T> future, CallResult result, CallContext context) {
+        context.callbacks().execute(() -> {
             try {
-                complete(future, result, options);
+                complete(future, result, context);
             } catch (Throwable thrown) {
                 future.fail(thrown);
             }
         });
     }
 
-    private void complete(CallFuture<T> future, CallResult result, CallOptions options) {
+    private void complete(CallFuture<T> future, CallResult result, CallContext context) {
         if (!(result instanceof Response response)) {
             future.fail(
-                    options.isInterrupted()
+                    context.isInterrupted()
                             ? CallExceptions.interrupted(request, result)
                             : CallExceptions.of(request, result));
             return;
@@ -71,14 +71,14 @@ public record ApiCall<T>(Request request, ResponseReader<T> reader) implements S
             future.succeed(reader.read(request, response));
         } catch (UnreadableResponseException unreadable) {
             // The endpoint has sent an invalid response, so later calls start at the next endpoint (F5.2).
-            options.ringHolder().moveOnFrom(response.endpoint());
+            context.ringHolder().moveOnFrom(response.endpoint());
             Futures.whenDone(
-                    ResponseDiagnosis.of(response, unreadable, options),
+                    ResponseDiagnosis.of(response, unreadable, context),
                     (invalid, failure) -> {
                         if (failure == null) {
-                            deliver(future, invalid, options);
+                            deliver(future, invalid, context);
                         } else {
-                            options.callbacks().execute(() -> future.fail(failure));
+                            context.callbacks().execute(() -> future.fail(failure));
                         }
                     },
                     future::fail);

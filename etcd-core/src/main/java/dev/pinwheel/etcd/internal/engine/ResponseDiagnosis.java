@@ -25,15 +25,15 @@ final class ResponseDiagnosis {
      * server further requests to find out why.
      */
     static CompletableFuture<InvalidResponse> of(
-            Response response, UnreadableResponseException unreadable, CallOptions options) {
-        Protocol.Diagnosis diagnosis = options.protocol().diagnosis(response).orElse(null);
+            Response response, UnreadableResponseException unreadable, CallContext context) {
+        Protocol.Diagnosis diagnosis = context.protocol().diagnosis(response).orElse(null);
         if (diagnosis == null) {
             String hint = OtherServers.hint(response.endpoint(), response.headers(), response.bodyStart());
             return CompletableFuture.completedFuture(
                     InvalidResponse.of(response, unreadable.fault() + hint, unreadable.getCause()));
         }
-        Optional<Deadline> deadline = options.deadline().or(() -> Optional.of(Deadline.in(options.runtime(), TIMEOUT)));
-        CallOptions toServer = options.probing(response.endpoint()).withDeadline(deadline);
+        Optional<Deadline> deadline = context.deadline().or(() -> Optional.of(Deadline.in(context.runtime(), TIMEOUT)));
+        CallContext toServer = context.probing(response.endpoint()).withDeadline(deadline);
         return Futures.forAll(
                         diagnosis.requests(),
                         request -> new Call(toServer, request).start().thenApply(ResponseDiagnosis::text))

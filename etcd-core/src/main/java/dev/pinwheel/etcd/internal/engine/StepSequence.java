@@ -16,20 +16,20 @@ final class StepSequence<T> {
     record Link<A, T>(Steps<A> first, Function<A, Steps<T>> next, Function<EtcdException, Steps<T>> orElse)
             implements Steps<T> {
         @Override
-        public CompletableFuture<T> start(CallOptions options) {
-            StepSequence<T> sequence = new StepSequence<>(options);
+        public CompletableFuture<T> start(CallContext context) {
+            StepSequence<T> sequence = new StepSequence<>(context);
             sequence.run(this);
             return sequence.result;
         }
     }
 
-    private final CallOptions options;
+    private final CallContext context;
     private final CallFuture<T> result = new CallFuture<>(this::beforeCancel, () -> this.running.cancel(true));
     private volatile CompletableFuture<?> running = result;
     private volatile boolean isAbandoned;
 
-    private StepSequence(CallOptions options) {
-        this.options = options;
+    private StepSequence(CallContext context) {
+        this.context = context;
     }
 
     private <A> void run(Link<A, T> link) {
@@ -61,7 +61,7 @@ final class StepSequence<T> {
         if (isAbandoned) {
             return CompletableFuture.failedFuture(new CancellationException());
         }
-        CompletableFuture<A> started = step.start(options);
+        CompletableFuture<A> started = step.start(context);
         running = started;
         if (isAbandoned) {
             started.cancel(true); // The sequence was cancelled while the step was starting.

@@ -12,14 +12,14 @@ import java.util.function.Function;
 public interface Steps<T> {
 
     /**
-     * Starts the operation. The returned future is completed on the {@linkplain CallOptions#callbacks callback
+     * Starts the operation. The returned future is completed on the {@linkplain CallContext#callbacks callback
      * executor}. Cancelling the future aborts the operation.
      */
-    CompletableFuture<T> start(CallOptions options);
+    CompletableFuture<T> start(CallContext context);
 
     /** Returns a final step, which sends nothing and yields this result. */
     static <T> Steps<T> done(T result) {
-        return options -> CompletableFuture.completedFuture(result);
+        return context -> CompletableFuture.completedFuture(result);
     }
 
     /** Returns an operation that runs this one and then converts its result. */

@@ -10,7 +10,7 @@ public final class ViewText {
     /** Returns a string such as {@code EtcdV2Client at [http://a:2379]}. */
     public static String of(Class<?> api, Calls calls) {
         return api.getSimpleName() + " at "
-                + Targets.endpointsOf(calls.options().ringHolder().current().endpoints());
+                + Targets.endpointsOf(calls.context().ringHolder().current().endpoints());
     }
 
     /** Returns a string such as {@code Kv at [http://a:2379] in the namespace "shop/"}. */

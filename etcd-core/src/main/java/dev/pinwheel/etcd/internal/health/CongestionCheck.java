@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.internal.health;
 
 import dev.pinwheel.etcd.internal.engine.Call;
-import dev.pinwheel.etcd.internal.engine.CallOptions;
+import dev.pinwheel.etcd.internal.engine.CallContext;
 import dev.pinwheel.etcd.internal.engine.Connection;
 import dev.pinwheel.etcd.internal.engine.Purpose;
 import dev.pinwheel.etcd.internal.failover.FailoverPolicy;
@@ -27,7 +27,7 @@ final class CongestionCheck {
      */
     private static final int OVERTAKES_NEEDED = 2;
 
-    private final CallOptions options;
+    private final CallContext context;
     private final Connection connection;
     private final ResponseStats quorum;
     private final long probeSentAt;
@@ -36,11 +36,11 @@ final class CongestionCheck {
     private volatile boolean wasOvertaken;
 
     /** Creates the check for a quorum probe that is about to be sent. */
-    CongestionCheck(CallOptions options, Connection connection) {
-        this.options = options;
+    CongestionCheck(CallContext context, Connection connection) {
+        this.context = context;
         this.connection = connection;
         this.quorum = connection.stats().of(Probe.QUORUM);
-        this.probeSentAt = options.runtime().nanoTime();
+        this.probeSentAt = context.runtime().nanoTime();
         this.headStart = FailoverPolicy.headStart(quorum);
     }
 
@@ -56,38 +56,38 @@ final class CongestionCheck {
     void onProbeEnded(boolean hasFailed) {
         if (wasOvertaken) {
             // If the member is very slow, the probe times out before a second request can overtake it.
-            quorum.ruleOutCongestion(probeSentAt, options.runtime().nanoTime());
+            quorum.ruleOutCongestion(probeSentAt, context.runtime().nanoTime());
         }
         probeEnded.complete(true);
         // Only a quick rejection shows that the link is clear. A healthy member also rejects probes during an election,
         // and the next probe may be queued like this one.
-        if (hasFailed && options.runtime().nanoTime() - probeSentAt < FailoverPolicy.MIN_STEP) {
+        if (hasFailed && context.runtime().nanoTime() - probeSentAt < FailoverPolicy.MIN_STEP) {
             quorum.ruleOutCongestion(probeSentAt, probeSentAt);
         }
     }
 
     private void schedule(int round) {
-        options.timer().after(Duration.ofNanos(headStart), () -> run(round)).cancelWhenDone(probeEnded);
+        context.timer().after(Duration.ofNanos(headStart), () -> run(round)).cancelWhenDone(probeEnded);
     }
 
     private void run(int round) {
         if (probeEnded.isDone() || quorum.lastAt() - probeSentAt > 0) {
             return;
         }
-        if (!quorum.mayBeCongested(options.runtime().nanoTime())) {
+        if (!quorum.mayBeCongested(context.runtime().nanoTime())) {
             schedule(round); // Data may start to arrive later.
             return;
         }
         Call later = new Call(
-                options.probing(connection.target(), Purpose.MONITOR_PROBE, TIMEOUT),
-                options.protocol().localProbe(),
+                context.probing(connection.target(), Purpose.MONITOR_PROBE, TIMEOUT),
+                context.protocol().localProbe(),
                 Optional.of(connection));
         Futures.onSuccess(later.start(), result -> {
             wasOvertaken = true;
             if (round < OVERTAKES_NEEDED) {
                 schedule(round + 1);
             } else if (!probeEnded.isDone()) {
-                quorum.ruleOutCongestion(probeSentAt, options.runtime().nanoTime() - round * headStart);
+                quorum.ruleOutCongestion(probeSentAt, context.runtime().nanoTime() - round * headStart);
             }
         });
         Futures.onSuccess(probeEnded, ended -> later.cancel("the quorum probe has ended"));

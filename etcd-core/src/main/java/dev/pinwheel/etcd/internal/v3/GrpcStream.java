@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.internal.v3;
 
-import dev.pinwheel.etcd.internal.engine.CallOptions;
+import dev.pinwheel.etcd.internal.engine.CallContext;
 import dev.pinwheel.etcd.internal.engine.MessageStream;
 import dev.pinwheel.etcd.internal.engine.StreamTargets;
 import dev.pinwheel.etcd.internal.protocol.AttemptResult;
@@ -73,11 +73,11 @@ public final class GrpcStream {
     private volatile boolean isClosed;
 
     /** Opens a stream. No message arrives before {@link #fetch}. */
-    GrpcStream(CallOptions options, URI endpoint, Request request, GrpcMessageReader reader, Listener listener) {
-        this.targets = options.streamTargets();
+    GrpcStream(CallContext context, URI endpoint, Request request, GrpcMessageReader reader, Listener listener) {
+        this.targets = context.streamTargets();
         this.reader = reader;
         this.listener = listener;
-        this.stream = new MessageStream(options, endpoint, request, new Parts());
+        this.stream = new MessageStream(context, endpoint, request, new Parts());
         stream.open();
     }
 

@@ -10,10 +10,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pinwheel.etcd.DeadlineExceededException;
-import dev.pinwheel.etcd.internal.client.SingleThreadExecutor;
 import dev.pinwheel.etcd.internal.client.ScriptedClients;
 import dev.pinwheel.etcd.internal.client.ScriptedEtcd;
 import dev.pinwheel.etcd.internal.client.ScriptedTransport;
+import dev.pinwheel.etcd.internal.client.SingleThreadExecutor;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.AsyncKv;
 import dev.pinwheel.etcd.v3.kv.Get;

@@ -9,13 +9,13 @@ import org.junit.jupiter.api.Test;
 
 class StepsTest {
 
-    @SuppressWarnings("NullAway") // These steps make no calls, and only pass the options on.
+    @SuppressWarnings("NullAway") // These steps make no calls, and only pass the context on.
     private static <T> CompletableFuture<T> start(Steps<T> steps) {
         return steps.start(null);
     }
 
     private final Queue<CompletableFuture<Integer>> running = new ArrayDeque<>();
-    private final Steps<Integer> step = options -> {
+    private final Steps<Integer> step = context -> {
         CompletableFuture<Integer> started = new CompletableFuture<>();
         running.add(started);
         return started;

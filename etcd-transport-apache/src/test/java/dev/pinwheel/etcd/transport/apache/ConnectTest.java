@@ -146,7 +146,8 @@ class ConnectTest {
         assumeLoopback("127.0.0.2");
         // T5.2
         try (RawServer server = RawServer.plain(answering(ok("x")));
-                Transport transport = ApacheFixtures.transport(resolving("127.0.0.2", "127.0.0.1"), options -> options)) {
+                Transport transport =
+                        ApacheFixtures.transport(resolving("127.0.0.2", "127.0.0.1"), options -> options)) {
             RecordingListener listener = RecordingListener.unlimited();
             run(transport, "http", server.uri("/").getPort(), listener, onCaller);
             assertThat(listener.awaitBody()).isEqualTo("x");

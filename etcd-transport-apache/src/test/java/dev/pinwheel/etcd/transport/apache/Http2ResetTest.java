@@ -98,7 +98,8 @@ class Http2ResetTest {
         first.on(Signal.HEADERS, () -> {
             // The I/O thread is busy here, so all these requests wait in its queue.
             for (int i = 0; i < 3 * limit; i++) {
-                ApacheFixtures.execute(transport, put(server.uri("/cancelled"), "x")).cancel();
+                ApacheFixtures.execute(transport, put(server.uri("/cancelled"), "x"))
+                        .cancel();
             }
             clientIsReady.release();
         });

@@ -45,8 +45,8 @@ class ConnectorTest {
     @Test
     void hugeConnectTimeout_doesNotOverflow() throws Exception {
         Certificates certificates = Certificates.ofAnotherAuthority();
-        try (RawServer server =
-                        RawServer.tls(certificates.server().agreeingTo("h2"), Http2Peer.speaking(JdkFixtures::answerAll));
+        try (RawServer server = RawServer.tls(
+                        certificates.server().agreeingTo("h2"), Http2Peer.speaking(JdkFixtures::answerAll));
                 JdkTransport transport = new JdkTransport(JdkFixtures.config()
                         .tls(certificates.client())
                         .connectTimeout(Duration.ofMillis(Long.MAX_VALUE))

@@ -30,8 +30,8 @@ class DirectMemoryTest {
     void callersOverTls_keepNoLargeBuffers() throws Exception {
         Certificates certificates = Certificates.ofAnotherAuthority();
         ExecutorService callers = Executors.newFixedThreadPool(THREADS); // Starts a thread for each task.
-        try (RawServer server =
-                        RawServer.tls(certificates.server().agreeingTo("h2"), Http2Peer.speaking(JdkFixtures::answerAll));
+        try (RawServer server = RawServer.tls(
+                        certificates.server().agreeingTo("h2"), Http2Peer.speaking(JdkFixtures::answerAll));
                 Transport transport = new JdkTransport(
                         JdkFixtures.config().tls(certificates.client()).build())) {
             HttpRequest request = JdkFixtures.post(server).build();

@@ -30,8 +30,8 @@ class FailuresTest {
     void uriWithoutHost_failsWithOther_notSent() throws Exception {
         // T6.4
         try (Transport transport = JettyFixtures.transport()) {
-            TransportException failure =
-                    JettyFixtures.execute(transport, get(URI.create("http:///path"))).awaitFailure();
+            TransportException failure = JettyFixtures.execute(transport, get(URI.create("http:///path")))
+                    .awaitFailure();
             assertThat(failure.kind()).isEqualTo(Kind.OTHER);
             assertThat(failure.requestNotSent()).isTrue();
         }

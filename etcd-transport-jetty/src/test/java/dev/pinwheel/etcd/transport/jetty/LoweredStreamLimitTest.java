@@ -94,7 +94,8 @@ class LoweredStreamLimitTest {
     private void awaitLowerLimit(Request request) {
         if (request.getPath().equals("/late")) {
             begun.release();
-            lowered.orTimeout(JettyFixtures.LONG_TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
+            lowered.orTimeout(JettyFixtures.LONG_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                    .join();
         }
     }
 

@@ -235,7 +235,8 @@ class ConnectTest {
         // T4.4
         CompletableFuture<RecordingListener> exchange = new CompletableFuture<>();
         try (Socket socket = new CancellingSocket(exchange);
-                Fixture fixture = OkHttpFixtures.fixture(builder -> builder.socketFactory(new SuppliedSockets(() -> socket)))) {
+                Fixture fixture =
+                        OkHttpFixtures.fixture(builder -> builder.socketFactory(new SuppliedSockets(() -> socket)))) {
             RawServer server = fixture.plain(connection -> connection.stall());
             Transport transport = fixture.transport(options -> options.http2(Http2.PRIOR_KNOWLEDGE));
             RecordingListener listener = fixture.execute(transport, get(server.uri("/")));

@@ -106,7 +106,8 @@ class RetriesTest {
             }
             return Dns.SYSTEM.lookup("127.0.0.1");
         };
-        try (Fixture fixture = OkHttpFixtures.fixture(builder -> builder.dns(failingOnce).addInterceptor(RetriesTest::retry))) {
+        try (Fixture fixture =
+                OkHttpFixtures.fixture(builder -> builder.dns(failingOnce).addInterceptor(RetriesTest::retry))) {
             RawServer server = fixture.plain(answering(ok("x")));
             URI named = URI.create("http://localhost:" + server.uri("/").getPort() + "/");
 
@@ -169,8 +170,8 @@ class RetriesTest {
 
     @Test
     void put_doesNotGetTheResponseToAGetOfAnInterceptor() throws Exception {
-        try (Fixture fixture =
-                OkHttpFixtures.fixture(builder -> builder.addInterceptor(chain -> chain.proceed(tokenRequest(chain))))) {
+        try (Fixture fixture = OkHttpFixtures.fixture(
+                builder -> builder.addInterceptor(chain -> chain.proceed(tokenRequest(chain))))) {
             RawServer server = fixture.plain(answering(ok("x")));
 
             TransportException failure = fixture.execute(fixture.transport(), put(server.uri("/"), "value=1"))

@@ -98,7 +98,8 @@ class StaleConnectionTest {
         assertSentOnce(ServerClose.FIN, true, method, 2);
     }
 
-    private void assertSentOnce(ServerClose leaving, boolean tls, String method, int tries) throws Exception { // T5.3, T7.4
+    private void assertSentOnce(ServerClose leaving, boolean tls, String method, int tries)
+            throws Exception { // T5.3, T7.4
         RawServer server = server(tls, connection -> {
             scripts.add(Thread.currentThread());
             connection.readRequest();

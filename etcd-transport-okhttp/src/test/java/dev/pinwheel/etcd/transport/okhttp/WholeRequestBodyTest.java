@@ -43,7 +43,8 @@ class WholeRequestBodyTest {
     @Test
     void socketOfACustomizer_sendsWithoutDelay() throws Exception {
         try (Socket socket = new Socket();
-                Fixture fixture = OkHttpFixtures.fixture(builder -> builder.socketFactory(new SuppliedSockets(() -> socket)))) {
+                Fixture fixture =
+                        OkHttpFixtures.fixture(builder -> builder.socketFactory(new SuppliedSockets(() -> socket)))) {
             RawServer server =
                     fixture.plain(Http2Peer.speaking(Frame.ofSetting(Frame.INITIAL_WINDOW_SIZE, 65_535), peer -> {
                         peer.emptyResponse(peer.awaitRequest());

@@ -26,6 +26,6 @@ public final class GuestReads {
             }
             throw failure;
         });
-        return options -> options.hasV2Password() ? read.start(options) : asGuest.start(options);
+        return context -> context.hasV2Password() ? read.start(context) : asGuest.start(context);
     }
 }

@@ -1,8 +1,8 @@
 package dev.pinwheel.etcd.internal.v2.stats;
 
 import dev.pinwheel.etcd.internal.engine.ApiCall;
+import dev.pinwheel.etcd.internal.engine.CallContext;
 import dev.pinwheel.etcd.internal.engine.CallFuture;
-import dev.pinwheel.etcd.internal.engine.CallOptions;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.failover.FailoverPolicy;
 import dev.pinwheel.etcd.internal.runtime.Durations;
@@ -24,13 +24,13 @@ final class HedgedSearch {
     private static final Duration MAX_DELAY = Duration.ofNanos(FailoverPolicy.MIN_STEP);
 
     private final ApiCall<Optional<LeaderStats>> call;
-    private final CallOptions options;
+    private final CallContext context;
     private final CompletableFuture<LeaderStats> search;
     private volatile @Nullable LeaderStats foundByHedge;
 
-    HedgedSearch(ApiCall<Optional<LeaderStats>> call, CallOptions options, CompletableFuture<LeaderStats> search) {
+    HedgedSearch(ApiCall<Optional<LeaderStats>> call, CallContext context, CompletableFuture<LeaderStats> search) {
         this.call = call;
-        this.options = options;
+        this.context = context;
         this.search = search;
     }
 
@@ -43,20 +43,20 @@ final class HedgedSearch {
                     if (found == null) {
                         result.finish(stats, failure);
                     } else {
-                        options.callbacks().execute(() -> result.succeed(found));
+                        context.callbacks().execute(() -> result.succeed(found));
                     }
                 },
                 result::fail);
-        Duration delay = options.deadline()
+        Duration delay = context.deadline()
                 .map(deadline -> Durations.min(MAX_DELAY, deadline.left().dividedBy(2)))
                 .orElse(MAX_DELAY);
-        options.timer().after(delay, () -> others.forEach(this::ask)).cancelWhenDone(search);
+        context.timer().after(delay, () -> others.forEach(this::ask)).cancelWhenDone(search);
         return result;
     }
 
     private void ask(URI endpoint) {
         CompletableFuture<Optional<LeaderStats>> hedge =
-                new Calls(options.at(endpoint), options::deadline, false).startInBackground(call);
+                new Calls(context.at(endpoint), context::deadline, false).startInBackground(call);
         Futures.whenDone(search, (stats, failure) -> hedge.cancel(true));
         Futures.onSuccess(hedge, response -> response.ifPresent(this::onFound));
     }

@@ -23,12 +23,12 @@ import java.util.concurrent.CompletableFuture;
 record LeaderSearch(ApiCall<Optional<LeaderStats>> call, Iterator<URI> untried, List<EndpointFailure> failures) {
 
     static Steps<LeaderStats> of(ApiCall<Optional<LeaderStats>> call) {
-        return options -> {
-            List<URI> all = options.ringHolder().current().fromPin();
+        return context -> {
+            List<URI> all = context.ringHolder().current().fromPin();
             CompletableFuture<LeaderStats> inOrder = new LeaderSearch(call, all.iterator(), new ArrayList<>())
                     .askNext(List.of())
-                    .start(options);
-            return new HedgedSearch(call, options, inOrder).start(all.subList(1, all.size()));
+                    .start(context);
+            return new HedgedSearch(call, context, inOrder).start(all.subList(1, all.size()));
         };
     }
 
@@ -43,7 +43,7 @@ record LeaderSearch(ApiCall<Optional<LeaderStats>> call, Iterator<URI> untried, 
         URI endpoint = untried.next();
         EndpointFailure follower =
                 new EndpointFailure.ServerFailure(Targets.endpointOf(endpoint), "403: not current leader", 403);
-        Steps<Optional<LeaderStats>> ask = options -> call.start(options.at(endpoint));
+        Steps<Optional<LeaderStats>> ask = context -> call.start(context.at(endpoint));
         return ask.then(found -> found.isPresent() ? Steps.done(found.get()) : askNext(List.of(follower)), failure -> {
             if (failure instanceof ClusterException unanswered) {
                 return askNext(unanswered.failures());

@@ -40,7 +40,7 @@ final class SnapshotMessages implements GrpcStream.Listener, AutoCloseable {
     private final GrpcStream stream;
 
     SnapshotMessages(GrpcStreams streams, URI endpoint, Request request) {
-        runtime = streams.options().runtime();
+        runtime = streams.context().runtime();
         reader = new WaitingThreads(runtime);
         stream = streams.open(endpoint, request, this);
         stream.fetch(PREFETCH_CHUNKS);

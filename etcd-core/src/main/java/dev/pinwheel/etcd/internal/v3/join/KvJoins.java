@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.internal.v3.join;
 
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.internal.engine.ApiCall;
-import dev.pinwheel.etcd.internal.engine.CallOptions;
+import dev.pinwheel.etcd.internal.engine.CallContext;
 import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.internal.v3.kv.Guard;
@@ -55,9 +55,9 @@ public final class KvJoins implements Joins {
         JoinedCall.Work<Get.Result> work = new JoinedCall.Work<>(view, get, alone, Get.Result.class);
         long size =
                 (long) view.namespace().prefix().length() + get.range().start().length();
-        return options -> {
-            Scope scope = new Scope(view.namespace(), List.of(), get.isSerializable(), magnitude(options));
-            return gets.start(new JoinedCall<>(gets, work, options, scope, Optional.empty(), size), Optional.empty());
+        return context -> {
+            Scope scope = new Scope(view.namespace(), List.of(), get.isSerializable(), magnitude(context));
+            return gets.start(new JoinedCall<>(gets, work, context, scope, Optional.empty(), size), Optional.empty());
         };
     }
 
@@ -66,18 +66,18 @@ public final class KvJoins implements Joins {
         JoinedCall.Work<Put.Result> work = new JoinedCall.Work<>(view, put, view.put(put), Put.Result.class);
         Bytes key = view.namespace().outside(put.keyBytes());
         long size = (long) key.length() + put.valueBytes().length();
-        return options -> {
+        return context -> {
             Object scope = put.returnsPrevious() // Never joined: previous values could make the response too large.
                     ? new Object()
-                    : new Scope(view.namespace(), view.locks(), false, magnitude(options));
-            return puts.start(new JoinedCall<>(puts, work, options, scope, Optional.of(key), size), grants);
+                    : new Scope(view.namespace(), view.locks(), false, magnitude(context));
+            return puts.start(new JoinedCall<>(puts, work, context, scope, Optional.of(key), size), grants);
         };
     }
 
     /** Returns a bucket for the call's timeout. The timeouts in one bucket differ by less than a factor of two. */
-    private static int magnitude(CallOptions options) {
-        return options.deadline().isEmpty()
+    private static int magnitude(CallContext context) {
+        return context.deadline().isEmpty()
                 ? 0
-                : Long.numberOfLeadingZeros(Timer.nanos(options.deadline().get().allowed()));
+                : Long.numberOfLeadingZeros(Timer.nanos(context.deadline().get().allowed()));
     }
 }

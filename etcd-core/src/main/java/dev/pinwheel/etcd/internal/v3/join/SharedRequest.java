@@ -47,9 +47,9 @@ final class SharedRequest {
      * joins calls with similar timeouts.
      */
     SharedRequest(List<JoinedCall<?>> calls) {
-        Optional<Deadline> last = calls.get(0).options.deadline();
+        Optional<Deadline> last = calls.get(0).context.deadline();
         for (JoinedCall<?> call : calls) {
-            Optional<Deadline> own = call.options.deadline();
+            Optional<Deadline> own = call.context.deadline();
             last = own.isPresent() && own.get().endsAt() - last.orElseThrow().endsAt() > 0 ? own : last;
         }
         this.calls = calls;
@@ -94,7 +94,7 @@ final class SharedRequest {
 
     CompletableFuture<Results> start(ApiCall<Results> transaction) {
         List<ObservedCall> observed = new ArrayList<>();
-        calls.forEach(one -> one.options.observed().forEach(observed::add));
+        calls.forEach(one -> one.context.observed().forEach(observed::add));
         AtomicReference<ApiCall<Results>> sent = new AtomicReference<>(transaction);
         ApiCall<Results> call = new ApiCall<>(
                 transaction.request(),
@@ -105,11 +105,11 @@ final class SharedRequest {
             smaller.ifPresent(sent::set);
             return smaller.map(ApiCall::request).orElse(request);
         };
-        CompletableFuture<Results> response = new Calls(calls.get(0).options, () -> deadline, false)
+        CompletableFuture<Results> response = new Calls(calls.get(0).context, () -> deadline, false)
                 .withoutWaiting() // Skip waitForReady: a caller cannot withdraw its put from a transaction.
                 .withDirectExecutor()
                 .observedAs(observed)
-                .start(options -> call.start(options, beforeAttempt));
+                .start(context -> call.start(context, beforeAttempt));
         Futures.onSuccess(abandoned, all -> response.cancel(true));
         return response;
     }
@@ -141,7 +141,7 @@ final class SharedRequest {
      */
     boolean endsWith(JoinedCall<?> call) {
         return deadline.orElseThrow().endsAt()
-                        - call.options.deadline().orElseThrow().endsAt()
+                        - call.context.deadline().orElseThrow().endsAt()
                 < SAME_DEADLINE;
     }
 

@@ -56,7 +56,7 @@ record Children(KvView view, String prefix) {
         if (reads.length == 0) {
             return Steps.done(search.names());
         }
-        Steps<Found> request = options -> request(reads).start(options.withDeadline(calls.newDeadline()));
+        Steps<Found> request = context -> request(reads).start(context.withDeadline(calls.newDeadline()));
         return request.then(
                 found -> {
                     String source = LongReads.requireCluster(cluster, found.cluster());

@@ -112,9 +112,9 @@ record ConditionalWrite(Txn txn, KeyValue read, Optional<Put> put) {
             KvOperations operations, long revision, Function<Optional<KeyValue>, Steps<Boolean>> then) {
         ApiCall<Get.Result> get =
                 operations.get(Get.range(KeyRange.key(read.keyBytes())).atRevision(revision));
-        Steps<Get.Result> history = options -> {
+        Steps<Get.Result> history = context -> {
             try {
-                return get.start(options);
+                return get.start(context);
             } catch (IllegalStateException closed) { // Rethrowing it would imply that nothing was sent.
                 return CompletableFuture.failedFuture(inDoubt("the client was closed", closed));
             }

@@ -74,7 +74,7 @@ public record FutureKv(Calls calls, KvView view) implements AsyncKv {
 
     @Override
     public CompletableFuture<Void> putAll(Iterable<Put> puts) {
-        calls.options().requireOpen();
+        calls.context().requireOpen();
         Iterable<Put> fixed = puts instanceof Collection<Put> all ? List.copyOf(all) : puts;
         return calls.observeFuture(V3Names.KV_PUT_ALL, "put many keys", on -> new PutAll(on, view, fixed).start());
     }

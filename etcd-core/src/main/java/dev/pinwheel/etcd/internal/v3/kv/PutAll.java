@@ -107,7 +107,7 @@ final class PutAll {
     }
 
     private <T> Steps<T> withOwnDeadline(Steps<T> request) {
-        return options -> request.start(options.withDeadline(calls.newDeadline()));
+        return context -> request.start(context.withDeadline(calls.newDeadline()));
     }
 
     private RuntimeException afterClose(IllegalStateException closed) {

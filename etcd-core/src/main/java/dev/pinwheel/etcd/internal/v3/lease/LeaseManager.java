@@ -177,7 +177,7 @@ public final class LeaseManager implements KeyLeases {
                 id,
                 timing.renewedFirstAfter(firstRenewal),
                 renewals,
-                streams.options().timer(),
+                streams.context().timer(),
                 losses,
                 this::onLeaseLost);
         managed.add(lease);
@@ -210,7 +210,7 @@ public final class LeaseManager implements KeyLeases {
         }
         Futures.onSuccess(lease.revocable(), done -> revokeLost(lease));
         if (!lease.isIdle()) {
-            streams.options().events().leaseLost(lease.id(), lease.ttl(), reason);
+            streams.context().events().leaseLost(lease.id(), lease.ttl(), reason);
         }
     }
 
@@ -325,7 +325,7 @@ public final class LeaseManager implements KeyLeases {
 
     @Override
     public long newId() {
-        return LeaseOperations.newId(streams.options().runtime());
+        return LeaseOperations.newId(streams.context().runtime());
     }
 
     @Override

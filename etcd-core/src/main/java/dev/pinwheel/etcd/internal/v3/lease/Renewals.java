@@ -65,7 +65,7 @@ final class Renewals {
         waiting.add(new Due(lease, sentAt));
         if (isCollecting.compareAndSet(false, true)) {
             try {
-                streams.options().timer().after(BATCH_WINDOW, this::send);
+                streams.context().timer().after(BATCH_WINDOW, this::send);
             } catch (Throwable thrown) {
                 isCollecting.set(false); // Reset the flag, or no lease would ever be renewed again.
                 throw thrown;
@@ -119,7 +119,7 @@ final class Renewals {
             try {
                 GrpcStream opened = streams.open(endpoint, request, this);
                 stream = opened;
-                timeout = streams.options().timer().after(MAX_STREAM_TIME, opened::close);
+                timeout = streams.context().timer().after(MAX_STREAM_TIME, opened::close);
                 opened.send(messages.toByteArray());
                 opened.fetch(Long.MAX_VALUE);
             } catch (IllegalStateException closed) {

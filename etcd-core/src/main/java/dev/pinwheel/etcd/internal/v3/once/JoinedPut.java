@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.once;
 
 import dev.pinwheel.etcd.Bytes;
-import dev.pinwheel.etcd.internal.engine.CallOptions;
+import dev.pinwheel.etcd.internal.engine.CallContext;
 import dev.pinwheel.etcd.internal.runtime.Caller;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.internal.runtime.Futures;
@@ -24,7 +24,7 @@ final class JoinedPut extends Joinable implements PendingWrite {
     private final JoinedPuts queue;
     private final OnceRequests requests;
     private final Put put;
-    private final CallOptions options;
+    private final CallContext context;
     private final TimeLimits limits;
     private final CompletableFuture<DeferredResult> result = new CompletableFuture<>();
     private final CompletableFuture<Boolean> settled = new CompletableFuture<>();
@@ -32,11 +32,11 @@ final class JoinedPut extends Joinable implements PendingWrite {
     // Only the mailbox of JoinedPuts uses the field below.
     private Optional<StopReason> stopReason = Optional.empty();
 
-    JoinedPut(JoinedPuts queue, OnceRequests requests, Put put, CallOptions options) {
-        this(queue, requests, put, options, requests.view().namespace().outside(put.keyBytes()));
+    JoinedPut(JoinedPuts queue, OnceRequests requests, Put put, CallContext context) {
+        this(queue, requests, put, context, requests.view().namespace().outside(put.keyBytes()));
     }
 
-    private JoinedPut(JoinedPuts queue, OnceRequests requests, Put put, CallOptions options, Bytes key) {
+    private JoinedPut(JoinedPuts queue, OnceRequests requests, Put put, CallContext context, Bytes key) {
         super(
                 put.returnsPrevious() // Never joined: previous values could make the response too large.
                         ? new Object()
@@ -46,8 +46,8 @@ final class JoinedPut extends Joinable implements PendingWrite {
         this.queue = queue;
         this.requests = requests;
         this.put = put;
-        this.options = options;
-        this.limits = TimeLimits.of(options.deadline());
+        this.context = context;
+        this.limits = TimeLimits.of(context.deadline());
     }
 
     @Override
@@ -84,15 +84,15 @@ final class JoinedPut extends Joinable implements PendingWrite {
     }
 
     Optional<Deadline> deadline() {
-        return options.deadline();
+        return context.deadline();
     }
 
     Optional<Caller> caller() {
-        return options.caller();
+        return context.caller();
     }
 
-    CallOptions options() {
-        return options;
+    CallContext context() {
+        return context;
     }
 
     TimeLimits limits() {

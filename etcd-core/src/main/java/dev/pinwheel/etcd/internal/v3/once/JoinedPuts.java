@@ -4,7 +4,7 @@ import static java.util.Comparator.comparing;
 
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.RefusedException;
-import dev.pinwheel.etcd.internal.engine.CallOptions;
+import dev.pinwheel.etcd.internal.engine.CallContext;
 import dev.pinwheel.etcd.internal.runtime.Caller;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.internal.runtime.Futures;
@@ -118,7 +118,7 @@ final class JoinedPuts {
         // Never run a shared transaction on a caller's thread, because interrupting that thread would cancel all its
         // puts.
         Optional<Caller> caller = puts.size() == 1 ? first.caller() : Optional.empty();
-        List<CallOptions> served = puts.stream().map(JoinedPut::options).toList();
+        List<CallContext> served = puts.stream().map(JoinedPut::context).toList();
         return client.newWrite(first.requestsFor(puts), served, mostUrgentDeadline(puts), caller);
     }
 
@@ -208,7 +208,7 @@ final class JoinedPuts {
     }
 
     private OnceFailures failures(JoinedPut put) {
-        return new OnceFailures(put, client.guards(), client.calls().options(), put.deadline());
+        return new OnceFailures(put, client.guards(), client.calls().context(), put.deadline());
     }
 
     /**

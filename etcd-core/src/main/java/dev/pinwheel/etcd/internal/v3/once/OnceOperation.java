@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.once;
 
+import dev.pinwheel.etcd.internal.engine.CallContext;
 import dev.pinwheel.etcd.internal.engine.CallFuture;
-import dev.pinwheel.etcd.internal.engine.CallOptions;
 import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.protocol.CallExceptions;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
@@ -26,25 +26,25 @@ record OnceOperation(
         ExactlyOnce client,
         Object subject,
         Steps<?> grants,
-        Function<CallOptions, PendingWrite> newWrite,
+        Function<CallContext, PendingWrite> newWrite,
         UnaryOperator<Txn.Result> conversion)
         implements Steps<Txn.Result> {
 
     @Override
-    public CompletableFuture<Txn.Result> start(CallOptions options) {
+    public CompletableFuture<Txn.Result> start(CallContext context) {
         client.requireOpen();
-        if (options.isInterrupted()) {
+        if (context.isInterrupted()) {
             return CompletableFuture.failedFuture(CallExceptions.interruptedBefore(subject));
         }
-        CompletableFuture<?> granted = grants.start(options.withThreads(Runnable::run, Optional.empty())
-                .withDeadline(options.deadline().map(until -> forGrants(until, options))));
-        CallOptions ofWrite = TimeLimits.withStartupTime(options);
+        CompletableFuture<?> granted = grants.start(context.withThreads(Runnable::run, Optional.empty())
+                .withDeadline(context.deadline().map(until -> forGrants(until, context))));
+        CallContext ofWrite = TimeLimits.withStartupTime(context);
         PendingWrite write = newWrite.apply(ofWrite);
         // Cancelling the future runs its dependent stages, which may start new writes. So tell WriteOrder first, which
         // makes those writes wait for this one.
         CallFuture<Txn.Result> future = new CallFuture<>(
                 () -> client.order().onGivenUp(write), () -> write.giveUp(StopReason.FUTURE_CANCELLED));
-        options.onInterrupt(why -> write.giveUp(new StopReason.Cancelled(why)));
+        context.onInterrupt(why -> write.giveUp(new StopReason.Cancelled(why)));
         Timer.Task late = ofWrite.deadline()
                 .map(until ->
                         client.calls().timer().after(until.left(), () -> write.giveUp(StopReason.DEADLINE_PASSED)))
@@ -54,7 +54,7 @@ record OnceOperation(
                 (ending, never) -> {
                     late.cancel();
                     granted.cancel(true);
-                    options.callbacks().execute(() -> complete(future, ending));
+                    context.callbacks().execute(() -> complete(future, ending));
                 },
                 thrown -> {
                     Futures.log(thrown);
@@ -69,8 +69,8 @@ record OnceOperation(
      * write's deadline, so that the caller sees the grant's more informative failure. During an overload it is
      * {@link TimeLimits#forWriting}, so that load shedding judges the grants and the write by the same deadline (F22).
      */
-    private static Deadline forGrants(Deadline ofWrite, CallOptions options) {
-        return options.shared().overload().isOn()
+    private static Deadline forGrants(Deadline ofWrite, CallContext context) {
+        return context.shared().overload().isOn()
                 ? TimeLimits.of(Optional.of(ofWrite)).forWriting().orElseThrow()
                 : ofWrite.withReserve();
     }

@@ -94,7 +94,7 @@ final class OnceWrite implements PendingWrite {
         this.caller = caller;
         this.observed = observed;
         this.limits = TimeLimits.of(deadline);
-        this.failures = new OnceFailures(requests.subject(), client.guards(), calls.options(), deadline);
+        this.failures = new OnceFailures(requests.subject(), client.guards(), calls.context(), deadline);
         this.guard = new WriteGuard(client.pool(), client.lease());
         this.result = new WriteResult(requests, failures);
     }
@@ -148,7 +148,7 @@ final class OnceWrite implements PendingWrite {
     }
 
     private Overload overload() {
-        return calls.options().shared().overload();
+        return calls.context().shared().overload();
     }
 
     private void next() {
@@ -186,7 +186,7 @@ final class OnceWrite implements PendingWrite {
             case WRITE -> {
                 Steps<RequestResult> write = requests.write(guard.name(), state.guardRevision(), guard.version());
                 isCopyInFlight = true;
-                yield limited.start(options -> write.start(options.withThreads(work, caller)));
+                yield limited.start(context -> write.start(context.withThreads(work, caller)));
             }
             case RESET_GUARD, FENCE ->
                 limited.start(requests.fence(guard.name(), state.guardRevision(), guard.version()));
@@ -220,7 +220,7 @@ final class OnceWrite implements PendingWrite {
      */
     private boolean mayGrantAgain(EtcdException failure) {
         boolean isWorthWaiting = failure instanceof DeadlineExceededException
-                || (client.lease().didLastGrantTimeOut() && TimeLimits.isLongColdStart(calls.options()))
+                || (client.lease().didLastGrantTimeOut() && TimeLimits.isLongColdStart(calls.context()))
                 || calls.waitsForReadyAfter(failure)
                 || (limits.isChosen() && calls.showsElection(failure));
         return isWorthWaiting && !limits.isSendTimeOver();

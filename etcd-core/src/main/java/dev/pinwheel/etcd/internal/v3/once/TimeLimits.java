@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.once;
 
-import dev.pinwheel.etcd.internal.engine.CallOptions;
+import dev.pinwheel.etcd.internal.engine.CallContext;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.ColdStart;
 import dev.pinwheel.etcd.internal.failover.BackOff;
@@ -36,24 +36,24 @@ record TimeLimits(Optional<Deadline> deadline) {
      * sending is then the whole startup timeout, as for any other call, and the time for the fence comes on top
      * (F11.1).
      */
-    static CallOptions withStartupTime(CallOptions options) {
-        if (!isLongColdStart(options)) {
-            return options;
+    static CallContext withStartupTime(CallContext context) {
+        if (!isLongColdStart(context)) {
+            return context;
         }
-        return options.withDeadline(options.deadline().map(until -> {
-            boolean isDefault = !until.isChosen() && until.allowed().equals(startupTimeout(options));
+        return context.withDeadline(context.deadline().map(until -> {
+            boolean isDefault = !until.isChosen() && until.allowed().equals(startupTimeout(context));
             Duration left = until.left();
             return isDefault ? Deadline.in(until.runtime(), left.plus(left.dividedBy(FENCE_TIME_DIVISOR - 1))) : until;
         }));
     }
 
     /** Returns whether the client has had no response yet, and the user has raised the startup timeout. */
-    static boolean isLongColdStart(CallOptions options) {
-        return options.isColdStart() && startupTimeout(options).compareTo(ColdStart.DEFAULT_TIMEOUT) > 0;
+    static boolean isLongColdStart(CallContext context) {
+        return context.isColdStart() && startupTimeout(context).compareTo(ColdStart.DEFAULT_TIMEOUT) > 0;
     }
 
-    private static Duration startupTimeout(CallOptions options) {
-        return options.settings().timeouts().startup();
+    private static Duration startupTimeout(CallContext context) {
+        return context.settings().timeouts().startup();
     }
 
     boolean isChosen() {

@@ -115,7 +115,7 @@ public record BlockingLeases(LeaseServices services, Calls calls, String namespa
     @Override
     public List<Long> list() {
         String subject = "list leases";
-        Request probe = calls.options().protocol().probe(Probe.QUORUM);
+        Request probe = calls.context().protocol().probe(Probe.QUORUM);
         return calls.observe(V3Names.LEASE_LIST, subject, on -> on.await(LeaseOperations.list(probe, subject)));
     }
 

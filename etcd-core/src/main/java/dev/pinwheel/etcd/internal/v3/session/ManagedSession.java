@@ -117,7 +117,7 @@ final class ManagedSession {
     }
 
     private void warnIfLarge(int count) {
-        boolean logsIn = calls.options().settings().security().credentials().isPresent();
+        boolean logsIn = calls.context().settings().security().credentials().isPresent();
         if (logsIn && count > MAX_KEYS_WITH_LOGIN && !hasWarnedOfSize.getAndSet(true)) {
             LOG.log(
                     Level.WARNING,

@@ -3,7 +3,7 @@ package dev.pinwheel.etcd.internal.v3.watch;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Call;
-import dev.pinwheel.etcd.internal.engine.CallOptions;
+import dev.pinwheel.etcd.internal.engine.CallContext;
 import dev.pinwheel.etcd.internal.failover.CallKind;
 import dev.pinwheel.etcd.internal.protocol.CallResult;
 import dev.pinwheel.etcd.internal.protocol.Response;
@@ -56,9 +56,9 @@ record MemberVersion(boolean losesDeletions, boolean defersNotifications) {
      * Asks an endpoint for its version, without credentials. Calls {@code then} with {@link #UNKNOWN} if the endpoint
      * does not report a version.
      */
-    static void ask(CallOptions options, URI endpoint, Consumer<MemberVersion> then) {
+    static void ask(CallContext context, URI endpoint, Consumer<MemberVersion> then) {
         Futures.onSuccess(
-                new Call(options.probing(endpoint), STATUS.request()).start(), result -> then.accept(read(result)));
+                new Call(context.probing(endpoint), STATUS.request()).start(), result -> then.accept(read(result)));
     }
 
     private static MemberVersion read(CallResult result) {

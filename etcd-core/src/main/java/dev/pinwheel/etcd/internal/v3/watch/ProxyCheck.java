@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.watch;
 
 import dev.pinwheel.etcd.internal.engine.Call;
-import dev.pinwheel.etcd.internal.engine.CallOptions;
+import dev.pinwheel.etcd.internal.engine.CallContext;
 import dev.pinwheel.etcd.internal.failover.CallKind;
 import dev.pinwheel.etcd.internal.protocol.Request;
 import dev.pinwheel.etcd.internal.protocol.Response;
@@ -33,12 +33,12 @@ final class ProxyCheck {
 
     private static final String COMPACTED = "mvcc: required revision has been compacted";
 
-    private final CallOptions options;
+    private final CallContext context;
     private final AtomicBoolean isFound = new AtomicBoolean();
     private volatile boolean hasResponse;
 
-    ProxyCheck(CallOptions options) {
-        this.options = options;
+    ProxyCheck(CallContext context) {
+        this.context = context;
     }
 
     /** Returns true until a response has shown whether the server is etcd or a proxy. */
@@ -56,7 +56,7 @@ final class ProxyCheck {
     void onResponse(URI endpoint, WatchResponse created) {
         boolean isProxy = created.isCanceled() ? created.header().clusterId().equals("0") : created.id() < FIRST_ID;
         if (isProxy && !isFound.getAndSet(true)) {
-            options.environment().events().watchesThroughProxy(endpoint);
+            context.environment().events().watchesThroughProxy(endpoint);
         }
         hasResponse = true;
     }
@@ -71,7 +71,7 @@ final class ProxyCheck {
         byte[] message = new KvRequests(range.namespace()).get(get);
         Request read = GrpcCalls.request(V3Names.KV_RANGE, message, CallKind.READ, get);
         Futures.onSuccess(
-                new Call(options.probing(endpoint), read).start(),
+                new Call(context.probing(endpoint), read).start(),
                 result -> then.accept(result instanceof Response response && GrpcCalls.isRefusal(response, COMPACTED)));
     }
 }

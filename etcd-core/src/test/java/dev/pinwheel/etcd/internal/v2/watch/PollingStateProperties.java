@@ -13,8 +13,8 @@ import static dev.pinwheel.etcd.internal.v2.watch.WatchRun.Kind.STRANGER;
 import static dev.pinwheel.etcd.internal.v2.watch.WatchRun.Kind.TIME_UP;
 import static dev.pinwheel.etcd.internal.v2.watch.WatchRun.Kind.WRITE;
 
-import dev.pinwheel.etcd.internal.v2.watch.WatchRun.ScriptStep;
 import dev.pinwheel.etcd.internal.v2.watch.WatchRun.Kind;
+import dev.pinwheel.etcd.internal.v2.watch.WatchRun.ScriptStep;
 import dev.pinwheel.etcd.internal.v2.watch.WatchRun.Seen;
 import dev.pinwheel.etcd.v2.keys.OnGap;
 import dev.pinwheel.etcd.v2.keys.WatchOptions;
@@ -35,7 +35,13 @@ class PollingStateProperties {
 
     /** A cluster, a watch, and what happens to them. */
     record Script(
-            int members, int history, String key, WatchOptions options, int start, List<ScriptStep> before, List<ScriptStep> acts) {
+            int members,
+            int history,
+            String key,
+            WatchOptions options,
+            int start,
+            List<ScriptStep> before,
+            List<ScriptStep> acts) {
 
         /** The run, begun after what was before. A start below zero is the present. */
         WatchRun begin() {

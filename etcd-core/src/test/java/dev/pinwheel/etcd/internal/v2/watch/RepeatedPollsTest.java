@@ -1,11 +1,11 @@
 package dev.pinwheel.etcd.internal.v2.watch;
 
+import static dev.pinwheel.etcd.internal.client.ScriptedClients.warm;
 import static dev.pinwheel.etcd.internal.client.SlowAuthCluster.State.CUT_OFF;
 import static dev.pinwheel.etcd.internal.client.SlowAuthCluster.State.DOWN;
 import static dev.pinwheel.etcd.internal.client.SlowAuthCluster.State.HEALTHY;
 import static dev.pinwheel.etcd.internal.client.SlowAuthCluster.State.STOPPED;
 import static dev.pinwheel.etcd.internal.client.SlowAuthCluster.State.WITHHOLDING;
-import static dev.pinwheel.etcd.internal.client.ScriptedClients.warm;
 import static dev.pinwheel.etcd.internal.client.VirtualTime.assertTakes;
 import static dev.pinwheel.etcd.internal.client.VirtualTime.await;
 import static dev.pinwheel.etcd.internal.client.VirtualTime.inBackground;

@@ -2,8 +2,8 @@ package dev.pinwheel.etcd.internal.v2.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pinwheel.etcd.internal.v2.watch.WatchRun.ScriptStep;
 import dev.pinwheel.etcd.internal.v2.watch.WatchRun.Kind;
+import dev.pinwheel.etcd.internal.v2.watch.WatchRun.ScriptStep;
 import dev.pinwheel.etcd.v2.keys.Action;
 import dev.pinwheel.etcd.v2.keys.WatchEvent;
 import dev.pinwheel.etcd.v2.keys.WatchOptions;

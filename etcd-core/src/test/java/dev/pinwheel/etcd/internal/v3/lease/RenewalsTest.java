@@ -32,7 +32,7 @@ class RenewalsTest {
     private ManagedLease queueRenewal(long id, Duration ttl) {
         LeaseTiming timing = LeaseTiming.startingAt(runtime().nanoTime(), ttl);
         ManagedLease lease = new ManagedLease(
-                id, timing, renewals, streams.options().timer(), new LostLeases(), (lost, reason) -> {});
+                id, timing, renewals, streams.context().timer(), new LostLeases(), (lost, reason) -> {});
         renewals.add(lease, timing.sentAt());
         return lease;
     }

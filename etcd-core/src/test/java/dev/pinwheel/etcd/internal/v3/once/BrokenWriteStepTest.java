@@ -52,7 +52,9 @@ class BrokenWriteStepTest {
         @Override
         public Bytes guardKey() {
             return Bytes.utf8(
-                    goodCopies.getAndDecrement() > 0 ? "lock" : "" + MultiRequestOutcomeTest.<RuntimeException>raise(cause));
+                    goodCopies.getAndDecrement() > 0
+                            ? "lock"
+                            : "" + MultiRequestOutcomeTest.<RuntimeException>raise(cause));
         }
 
         @Override

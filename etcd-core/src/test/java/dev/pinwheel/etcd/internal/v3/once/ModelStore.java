@@ -54,7 +54,8 @@ record ModelStore(int revision, List<List<Change>> guards, int compacted, boolea
         boolean isSame = guard == copy.guard();
         return switch (copy.request()) {
             case MAKE_GUARD -> {
-                GuardMark made = rules == ProtocolVariant.NEW_GUARD_LOOKS_LIKE_A_WRITE ? GuardMark.APPLIED : GuardMark.MADE;
+                GuardMark made =
+                        rules == ProtocolVariant.NEW_GUARD_LOOKS_LIKE_A_WRITE ? GuardMark.APPLIED : GuardMark.MADE;
                 yield guard == 0 ? change(copy, made, rules) : found(copy, rules);
             }
             case WRITE -> write(copy, isSame, rules);

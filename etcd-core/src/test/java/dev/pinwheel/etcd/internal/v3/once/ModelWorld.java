@@ -139,7 +139,8 @@ record ModelWorld(
                 && setup.disasters().contains(RareFault.FENCE_REFUSED)
                 && !past.contains(RareFault.FENCE_REFUSED)) {
             steps.accept(
-                    new Step(copy, Plain.REFUSED), after(RareFault.FENCE_REFUSED).answered(Plain.REFUSED, setup));
+                    new Step(copy, Plain.REFUSED),
+                    after(RareFault.FENCE_REFUSED).answered(Plain.REFUSED, setup));
         }
         if (setup.disasters().contains(RareFault.OUT_OF_SPACE)
                 && request != Request.DELETE_GUARD
@@ -167,7 +168,9 @@ record ModelWorld(
                     store.process(copy, setup.rules()).store().process(copy, setup.rules());
             steps.accept(
                     new Step(copy, RareFault.REPEATED_BY_PROXY),
-                    after(RareFault.REPEATED_BY_PROXY).with(second.store(), late).answered(second.answer(), setup));
+                    after(RareFault.REPEATED_BY_PROXY)
+                            .with(second.store(), late)
+                            .answered(second.answer(), setup));
         }
     }
 

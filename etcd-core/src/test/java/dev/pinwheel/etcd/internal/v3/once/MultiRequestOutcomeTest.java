@@ -251,7 +251,9 @@ class MultiRequestOutcomeTest {
         assertThatThrownBy(() -> kv.transact(tx -> {
                     tx.get("a");
                     tx.put(Put.of("b", "1"));
-                    return isFirst.next() ? kv.put("a", "conflict") : MultiRequestOutcomeTest.<RuntimeException>raise(checked);
+                    return isFirst.next()
+                            ? kv.put("a", "conflict")
+                            : MultiRequestOutcomeTest.<RuntimeException>raise(checked);
                 }))
                 .isSameAs(checked);
         assertThat(etcd.store().entries()).isEqualTo(Map.of("a", "conflict"));

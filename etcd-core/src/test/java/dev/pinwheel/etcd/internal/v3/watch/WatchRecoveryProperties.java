@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.watch;
 
-import dev.pinwheel.etcd.internal.v3.watch.ModelCluster.StepKind;
 import dev.pinwheel.etcd.internal.v3.watch.ModelCluster.Seen;
+import dev.pinwheel.etcd.internal.v3.watch.ModelCluster.StepKind;
 import dev.pinwheel.etcd.internal.v3.watch.ModelStream.Release;
 import dev.pinwheel.etcd.v3.watch.WatchOptions;
 import java.util.List;

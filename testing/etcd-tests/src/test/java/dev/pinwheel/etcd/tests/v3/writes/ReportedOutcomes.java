@@ -38,7 +38,8 @@ final class ReportedOutcomes {
      * @param value differs from that of all other writes
      * @param wasApplied empty if the writer has cancelled the write, and so was told nothing
      */
-    private record ReportedOutcome(Step step, String value, long revision, Optional<CompletableFuture<Boolean>> wasApplied) {
+    private record ReportedOutcome(
+            Step step, String value, long revision, Optional<CompletableFuture<Boolean>> wasApplied) {
 
         /** Returns whether the history agrees. {@code found} is empty if the history does not have the value. */
         private boolean isRight(Optional<Long> found, Optional<Boolean> applied) {

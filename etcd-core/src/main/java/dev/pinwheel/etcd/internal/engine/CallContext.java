@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 
 /**
  * How the calls of one operation run: where, for how long, and on which threads. An operation also reaches the parts of
- * its engine through these options, so that it does not have to know {@link Engine}.
+ * its engine through this context, so that it does not have to know {@link Engine}.
  *
  * @param ringHolder holds the endpoints to try; each call records there which endpoints work
  * @param responseTimeout the timeout of each attempt; zero for none (F11)
@@ -33,7 +33,7 @@ import java.util.function.Consumer;
  *     one transaction, and none if the client has no observers
  * @param inOutage what a call does when all endpoints have failed
  */
-public record CallOptions(
+public record CallContext(
         Engine engine,
         Purpose purpose,
         RingHolder ringHolder,
@@ -57,9 +57,9 @@ public record CallOptions(
         WAIT
     }
 
-    /** Returns the options of the application's calls, without a deadline. */
-    public static CallOptions of(Engine engine) {
-        return new CallOptions(
+    /** Returns the context of the application's calls, without a deadline. */
+    public static CallContext of(Engine engine) {
+        return new CallContext(
                 engine,
                 Purpose.CLUSTER,
                 engine.ringHolder(),
@@ -75,33 +75,33 @@ public record CallOptions(
      * Returns a copy whose calls go only to this endpoint, without credentials. They never change which endpoint the
      * client's other calls try first.
      */
-    public CallOptions at(URI endpoint) {
+    public CallContext at(URI endpoint) {
         return to(Purpose.ANY_SERVER, new RingHolder(EndpointRing.of(endpoint)));
     }
 
     /**
-     * Returns the options for a probe of one endpoint or address, with the client's response timeout and without
+     * Returns the context for a probe of one endpoint or address, with the client's response timeout and without
      * credentials.
      */
-    public CallOptions probing(URI target) {
+    public CallContext probing(URI target) {
         return probing(target, Purpose.PROBE);
     }
 
     /** Like {@link #probing(URI)}, but for another kind of probe. */
-    public CallOptions probing(URI target, Purpose why) {
+    public CallContext probing(URI target, Purpose why) {
         return of(engine).to(why, new RingHolder(EndpointRing.of(target)));
     }
 
     /**
-     * Returns the options for a probe of one endpoint or address, with {@code timeout} as its only time limit. The
+     * Returns the context for a probe of one endpoint or address, with {@code timeout} as its only time limit. The
      * {@link Purpose} decides whether the probe carries credentials.
      */
-    public CallOptions probing(URI target, Purpose why, Duration timeout) {
+    public CallContext probing(URI target, Purpose why, Duration timeout) {
         return probing(target, why).within(timeout, Duration.ZERO);
     }
 
     /**
-     * Returns the options for a login on behalf of a call with these options. The login does not run on that call's
+     * Returns the context for a login on behalf of a call with this context. The login does not run on that call's
      * threads, because other calls wait for the same login.
      *
      * <p>The login always goes to the client's endpoints, even if the call is for one particular member. That member
@@ -110,8 +110,8 @@ public record CallOptions(
      * <p>If that member is one of the client's endpoints, the login tries it first. Another endpoint may belong to a
      * different cluster, whose token the member would reject.
      */
-    CallOptions forLogin() {
-        CallOptions login = withThreads(Runnable::run, Optional.empty());
+    CallContext forLogin() {
+        CallContext login = withThreads(Runnable::run, Optional.empty());
         if (purpose.isForCluster()) {
             return login.to(Purpose.LOGIN, engine.ringHolder());
         }
@@ -120,55 +120,55 @@ public record CallOptions(
         return login.to(Purpose.LOGIN_FOR_MEMBER, new RingHolder(memberFirst));
     }
 
-    CallOptions to(Purpose other, RingHolder endpoints) {
-        return new CallOptions(
+    CallContext to(Purpose other, RingHolder endpoints) {
+        return new CallContext(
                 engine, other, endpoints, responseTimeout, deadline, callbacks, caller, observed, inOutage);
     }
 
     /** Returns a copy with the given deadline. */
-    public CallOptions withDeadline(Optional<Deadline> other) {
-        return new CallOptions(
+    public CallContext withDeadline(Optional<Deadline> other) {
+        return new CallContext(
                 engine, purpose, ringHolder, responseTimeout, other, callbacks, caller, observed, inOutage);
     }
 
     /** Returns a copy with a deadline that starts now, and with the given response timeout. */
-    CallOptions within(Duration allowed, Duration forEachResponse) {
+    CallContext within(Duration allowed, Duration forEachResponse) {
         return withDeadline(Optional.of(Deadline.in(runtime(), allowed))).withResponseTimeout(forEachResponse);
     }
 
     /** Returns a copy with the given response timeout. */
-    public CallOptions withResponseTimeout(Duration other) {
-        return new CallOptions(engine, purpose, ringHolder, other, deadline, callbacks, caller, observed, inOutage);
+    public CallContext withResponseTimeout(Duration other) {
+        return new CallContext(engine, purpose, ringHolder, other, deadline, callbacks, caller, observed, inOutage);
     }
 
     /**
      * Returns a copy that completes futures on {@code forFutures}, and runs HTTP exchanges on the {@code forExchanges}
      * thread if there is one.
      */
-    public CallOptions withThreads(Executor forFutures, Optional<Caller> forExchanges) {
-        return new CallOptions(
+    public CallContext withThreads(Executor forFutures, Optional<Caller> forExchanges) {
+        return new CallContext(
                 engine, purpose, ringHolder, responseTimeout, deadline, forFutures, forExchanges, observed, inOutage);
     }
 
-    CallOptions observedAs(List<ObservedCall> calls) {
-        return new CallOptions(
+    CallContext observedAs(List<ObservedCall> calls) {
+        return new CallContext(
                 engine, purpose, ringHolder, responseTimeout, deadline, callbacks, caller, calls, inOutage);
     }
 
-    CallOptions inBackground() {
+    CallContext inBackground() {
         return with(InOutage.FAIL);
     }
 
-    CallOptions withoutWaiting() {
+    CallContext withoutWaiting() {
         return inOutage == InOutage.WAIT ? with(InOutage.TRY_BRIEFLY) : this;
     }
 
-    private CallOptions with(InOutage other) {
-        return new CallOptions(
+    private CallContext with(InOutage other) {
+        return new CallContext(
                 engine, purpose, ringHolder, responseTimeout, deadline, callbacks, caller, observed, other);
     }
 
-    // Properties that are derived from the options.
+    // Properties that are derived from the context.
 
     boolean isBackground() {
         return inOutage == InOutage.FAIL;
@@ -252,7 +252,7 @@ public record CallOptions(
         }
     }
 
-    // Accessors for the engine's parts and state, which do not depend on these options.
+    // Accessors for the engine's parts and state, which do not depend on this context.
 
     public Environment environment() {
         return engine.environment();
