@@ -1,10 +1,14 @@
 package dev.pinwheel.etcd.internal.v2.nodes;
 
 import dev.pinwheel.etcd.internal.engine.ApiCall;
+import dev.pinwheel.etcd.internal.engine.CallContext;
+import dev.pinwheel.etcd.internal.engine.CallFuture;
 import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.protocol.Request;
+import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.v2.keys.ErrorCode;
 import dev.pinwheel.etcd.v2.keys.KeysException;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Lets a guest read the root of a namespace recursively with either of the patterns "/app/*" and "/app". No path
@@ -20,12 +24,26 @@ public final class GuestReads {
         if (first.path().equals(exactPath)) {
             return read;
         }
-        Steps<T> asGuest = read.then(Steps::done, failure -> {
-            if (failure instanceof KeysException refused && refused.code() == ErrorCode.UNAUTHORIZED) {
-                return new ApiCall<>(new Request("GET", exactPath, first.query(), null, first.kind()), read.reader());
-            }
-            throw failure;
-        });
-        return context -> context.hasV2Password() ? read.start(context) : asGuest.start(context);
+        ApiCall<T> fallback =
+                new ApiCall<>(new Request("GET", exactPath, first.query(), null, first.kind()), read.reader());
+        return context -> context.hasV2Password() ? read.start(context) : start(read, fallback, context);
+    }
+
+    /**
+     * Avoids {@link Steps#then}, because an aborted sequence fails with {@code CancellationException}, whereas an
+     * aborted read must fail with {@code CallCancelledException}.
+     */
+    private static <T> CompletableFuture<T> start(ApiCall<T> read, ApiCall<T> fallback, CallContext context) {
+        CompletableFuture<T> either = read.start(context)
+                .exceptionallyCompose(
+                        failure -> isDenied(failure) ? fallback.start(context) : CompletableFuture.failedFuture(failure));
+        // Cancelling a copy aborts the request in flight, and leaves it to report its own failure.
+        CallFuture<T> result = new CallFuture<>(() -> either.copy().cancel(true));
+        Futures.whenDone(either, result::finish);
+        return result;
+    }
+
+    private static boolean isDenied(Throwable failure) {
+        return failure instanceof KeysException refused && refused.code() == ErrorCode.UNAUTHORIZED;
     }
 }
