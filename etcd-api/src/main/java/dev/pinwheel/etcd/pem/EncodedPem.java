@@ -7,6 +7,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Reads PEM files that have themselves been Base64-encoded, as in a Kubernetes Secret. They may be concatenated with
@@ -37,6 +38,7 @@ record EncodedPem(String name, String text, boolean isEndOfFile) {
     List<PemBlock> blocks(boolean isAppended) {
         List<PemBlock> blocks = new ArrayList<>();
         String[] parts = SEPARATOR.split(text, -1);
+        boolean hasOtherBlock = text.contains("BEGIN "); // An OCSP response, for example, can embed certificates.
         for (int i = 0; i < parts.length; i++) {
             String digits = digits(parts[i]);
             boolean isEncoded = startsWithEncodedFile(parts[i]);
@@ -51,6 +53,10 @@ record EncodedPem(String name, String text, boolean isEndOfFile) {
                 throw new IllegalArgumentException(name + " mixes Base64-encoded PEM with other text."
                         + " Decode that part with base64 -d, or start each line of the other text with #");
             }
+            if ((isAppended || !blocks.isEmpty()) && !isEncoded && !hasOtherBlock && containsCertificate(digits)) {
+                throw new IllegalArgumentException(name + " contains a certificate without BEGIN and END lines."
+                        + " Add them, or start each of its lines with # to ignore it");
+            }
         }
         return blocks;
     }
@@ -60,11 +66,18 @@ record EncodedPem(String name, String text, boolean isEndOfFile) {
         return PemText.decode(decode(digits(start))).contains(BEGIN);
     }
 
-    /** Tries each offset from {@code firstOffset}, because a title shifts Base64's groups of four characters. */
     private static boolean containsEncodedFile(String digits, int firstOffset) {
+        return decodings(digits, firstOffset).anyMatch(decoded -> new String(decoded, ISO_8859_1).contains(BEGIN));
+    }
+
+    private static boolean containsCertificate(String digits) {
+        return decodings(digits, 0).anyMatch(decoded -> !AppendedDer.in(decoded).isEmpty());
+    }
+
+    /** Decodes at each offset from {@code firstOffset}, because a title shifts Base64's groups of four characters. */
+    private static Stream<byte[]> decodings(String digits, int firstOffset) {
         return IntStream.range(firstOffset, Math.min(4, digits.length()))
-                .mapToObj(offset -> new String(decode(digits.substring(offset)), ISO_8859_1))
-                .anyMatch(decoded -> decoded.contains(BEGIN));
+                .mapToObj(offset -> decode(digits.substring(offset)));
     }
 
     private static String digits(String part) {

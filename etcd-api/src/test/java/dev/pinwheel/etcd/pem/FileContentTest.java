@@ -85,7 +85,7 @@ class FileContentTest {
         assertThat(logged).containsExactly(Level.WARNING, Level.INFO, Level.WARNING);
     }
 
-    /** A shell passes the output of a command in this way. To open the pipe again would block the connection. */
+    /** A shell's process substitution creates a pipe. Opening it a second time would block the connection. */
     @Test
     @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void pipe_isReadOnce() throws Exception {

@@ -7,7 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The time for a file grows only with its length. With its square, these would take many minutes. */
+/** Parsing must take linear time. A quadratic parser would need many minutes for these files. */
 @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class LongFilesTest {
 
@@ -21,7 +21,7 @@ class LongFilesTest {
         assertThat(blocks.get(99_999).line()).isEqualTo(199_999);
     }
 
-    /** So cat joins files that lack their last line end. */
+    /** Concatenating files that lack a trailing newline produces this layout. */
     @Test
     void blocksWithoutLineEndBetween_areFound() {
         assertThat(blocks("-----BEGIN KEY-----\nAQ==\n-----END KEY-----".repeat(2)))

@@ -22,7 +22,7 @@ class PemEncodingsTest {
     private static final String PEM = "-----BEGIN CERTIFICATE-----\nAQID\n-----END CERTIFICATE-----\n";
     private static final String SECOND = PEM.replace("AQID", "BAUG");
 
-    /** Their lengths produce each amount of Base64 padding. */
+    /** These preambles differ in length, to cover every amount of Base64 padding. */
     private static final List<String> PREAMBLES = List.of("", "# a\n", "# ab\n", "# abc\n");
 
     @ParameterizedTest
@@ -75,6 +75,44 @@ class PemEncodingsTest {
                     .extracting(PemBlock::content)
                     .hasSize(4)
                     .endsWith(certificate, certificate, new byte[] {4, 5, 6});
+        }
+    }
+
+    @Test
+    void appendedDer_truncated_isReported() throws IOException {
+        String der = new String(certificate(), ISO_8859_1);
+        for (int length : List.of(13, 100, der.length() - 1)) {
+            byte[] file = (PEM + der.substring(0, length)).getBytes(ISO_8859_1);
+
+            assertThatThrownBy(() -> PemFile.parse("ca.crt", file)).hasMessageContaining("ca.crt is truncated");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "Our CA\n", "# Second CA\n"})
+    void appendedCertificate_withoutMarkers_isReported(String title) throws IOException {
+        String text = PEM + title + Base64.getMimeEncoder().encodeToString(certificate());
+
+        assertThatThrownBy(() -> blocks(text)).hasMessageContaining("a certificate without BEGIN and END lines");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "# %s\n",
+                "#-----BEGIN CERTIFICATE-----\n%s\n#-----END CERTIFICATE-----\n",
+                "-----BEGIN OCSP RESPONSE-----\n%s\n-----END OCSP RESPONSE-----\n"
+            })
+    void appendedCertificate_commentedOutOrInAnotherBlock_isIgnored(String format) throws IOException {
+        assertLoads(PEM + format.formatted(Base64.getEncoder().encodeToString(certificate())));
+    }
+
+    @Test
+    void appendedUtf16_inOppositeByteOrder_loadsBoth() {
+        String bigEndian = new String(PEM.getBytes(UTF_16), ISO_8859_1);
+        String littleEndian = new String(("\ufeff" + SECOND).getBytes(UTF_16LE), ISO_8859_1);
+        for (String file : List.of(bigEndian + littleEndian, littleEndian + bigEndian)) {
+            assertThat(PemFile.parse("ca.crt", file.getBytes(ISO_8859_1)).blocks()).hasSize(2);
         }
     }
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Whatever is in a file, it is used or refused with its name, and no message shows a key. */
+/** Every file must either load or fail with an error that names it. No error may reveal a private key. */
 class PemFuzzTest {
     private static final String NAME = "client.crt";
     private static final List<byte[]> KEYS = Stream.of(
@@ -29,7 +29,7 @@ class PemFuzzTest {
             .toList();
     private static final byte[] CERTIFICATE = content("certificate.pem");
 
-    /** The end of the first line of each key. */
+    /** A fragment of each private key, which must never appear in an error message. */
     private static final String[] SECRETS = KEYS.stream()
             .map(key -> new String(key, ISO_8859_1)
                     .lines()

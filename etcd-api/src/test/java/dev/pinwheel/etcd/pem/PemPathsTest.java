@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Rule E9, for a key that is given in place of its path. */
+/** If a user passes a private key instead of its path, the error must not reveal the key (E9). */
 class PemPathsTest {
     @ParameterizedTest(name = "{0}")
     @CsvSource({

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Reads keys that OpenSSL 3.0 has written. They protect nothing. */
+/** Reads throwaway keys that were generated with OpenSSL 3.0. */
 class PrivateKeysTest {
 
     @ParameterizedTest
@@ -42,7 +42,7 @@ class PrivateKeysTest {
                 .isEqualTo(isOffered);
     }
 
-    /** The JDK compares EC keys by their encoding, which differs. */
+    /** Returns a value to compare. The JDK compares EC keys by their encoding, which varies with the file format. */
     private static Object secret(PrivateKey key) {
         return key instanceof ECPrivateKey curve ? curve.getS() : key;
     }
