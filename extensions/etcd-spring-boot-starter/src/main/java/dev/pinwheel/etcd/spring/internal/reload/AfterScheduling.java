@@ -10,7 +10,7 @@ import org.springframework.beans.factory.support.RootBeanDefinition;
  * {@link MergedBeanDefinitionPostProcessor}, and those run last, so this class must also be one to run after it.
  */
 final class AfterScheduling implements MergedBeanDefinitionPostProcessor, BeanFactoryAware {
-    @SuppressWarnings("NullAway.Init")
+    @SuppressWarnings("NullAway.Init") // Spring sets it through a callback before using this bean.
     private JobInstances instances;
 
     @Override
