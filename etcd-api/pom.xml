@@ -13,12 +13,12 @@
   <description>What users see (client, values, errors), and the SPI that transports implement.</description>
 
   <dependencies>
-    <!-- Annotations only: says where null may stand, so that compilers and Kotlin know it too. -->
+    <!-- Nullness annotations, which static analyzers and the Kotlin compiler read. -->
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
-    <!-- Searches for input that breaks the reader of PEM files: see bin/fuzz. -->
+    <!-- Fuzzes the PEM parser. See bin/fuzz. -->
     <dependency>
       <groupId>com.code-intelligence</groupId>
       <artifactId>jazzer-junit</artifactId>

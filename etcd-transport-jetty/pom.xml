@@ -17,7 +17,7 @@
       <groupId>dev.pinwheel.etcd</groupId>
       <artifactId>etcd-api</artifactId>
     </dependency>
-    <!-- Brought along, so that this artifact is all that a user declares; the adapter sees only the SPI. -->
+    <!-- Included so that users only need to declare the transport. It has runtime scope because the transport must only use the SPI. -->
     <dependency>
       <groupId>dev.pinwheel.etcd</groupId>
       <artifactId>etcd-core</artifactId>
@@ -83,7 +83,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- Runs the tests on the chosen version of the HTTP stack. They are compiled with the default one, as the published jar is. -->
+      <!-- Runs the tests against the HTTP library version that -Dstacks selects. Compilation still uses the default version, as it does for a release. -->
       <id>other-stack</id>
       <activation>
         <property>

@@ -14,7 +14,7 @@
   <description>Lets grpc-java channels discover their servers in etcd.</description>
 
   <properties>
-    <!-- The classes of gRPC and Spring have annotations from libraries that they don't pull in. -->
+    <!-- Disables the "classfile" warning, because gRPC and Spring use annotations from libraries that they don't pull in. -->
     <lint>all,-processing,-classfile</lint>
   </properties>
 

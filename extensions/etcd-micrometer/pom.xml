@@ -14,11 +14,11 @@
   <description>Records the client's calls and state with Micrometer. Has a Grafana dashboard and alert rules for Prometheus.</description>
 
   <properties>
-    <!-- The oldest supported version, so that the jar works with all of them. -->
+    <!-- Compile against the oldest supported Micrometer version, so that the jar works with every supported version. -->
     <micrometer.version>1.15.12</micrometer.version>
     <micrometer-tracing.version>1.5.12</micrometer-tracing.version>
     <opentelemetry.version>1.49.0</opentelemetry.version>
-    <!-- Micrometer's jars have no module descriptors, and refer to annotations that they do not bring. -->
+    <!-- Disables the warnings caused by Micrometer's jars, which lack module descriptors and use annotations from libraries that they don't pull in. -->
     <lint>all,-processing,-requires-automatic,-requires-transitive-automatic,-classfile</lint>
   </properties>
 

@@ -26,7 +26,7 @@
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
-    <!-- These two are for the command. An application chooses its own transport and log. -->
+    <!-- Only the command-line tool needs the next two dependencies. Applications choose their own transport and logging backend. -->
     <dependency>
       <groupId>dev.pinwheel.etcd</groupId>
       <artifactId>etcd-transport-apache</artifactId>

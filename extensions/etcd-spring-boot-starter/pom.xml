@@ -14,18 +14,18 @@
   <description>The client as a bean, configuration from etcd, health and metrics, for Spring Boot 3.5 to 4.2.</description>
 
   <properties>
-    <!-- The oldest supported versions. bin/consumers runs the same jar with the newer ones. -->
+    <!-- Compile against the oldest supported versions. bin/consumers tests the resulting jar with newer ones. -->
     <spring-cloud-context.version>4.3.3</spring-cloud-context.version>
     <spring-boot-health.version>4.0.10</spring-boot-health.version>
-    <!-- For the tests: fits the HttpCore that Boot manages. -->
+    <!-- Tests need an HttpClient version that is compatible with the HttpCore version that Boot manages. -->
     <httpclient5.version>${httpclient5.oldest}</httpclient5.version>
-    <!-- Spring's classes have annotations of libraries that it does not bring. -->
+    <!-- Disables the "classfile" warning, because Spring uses annotations from libraries that it doesn't pull in. -->
     <lint>all,-processing,-classfile</lint>
   </properties>
 
   <dependencyManagement>
     <dependencies>
-      <!-- First, so that Boot does not choose the version of JUnit. -->
+      <!-- Import JUnit's BOM first, so that our JUnit version takes precedence over Boot's. -->
       <dependency>
         <groupId>org.junit</groupId>
         <artifactId>junit-bom</artifactId>
@@ -57,7 +57,7 @@
       <artifactId>spring-boot-starter</artifactId>
     </dependency>
 
-    <!-- Used if the application has them. -->
+    <!-- The starter uses the following optional dependencies only if the application includes them. -->
     <dependency>
       <groupId>dev.pinwheel.etcd</groupId>
       <artifactId>etcd-embedded</artifactId>
@@ -169,7 +169,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
-          <!-- Describes the properties for IDEs. -->
+          <!-- Generates the configuration property metadata for IDEs. -->
           <annotationProcessorPaths combine.children="append" combine.self="merge">
             <path>
               <groupId>org.springframework.boot</groupId>
@@ -194,9 +194,9 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- Loading Spring takes longer than most test classes. -->
+          <!-- Use a single JVM, because loading Spring again would take longer than running most test classes. -->
           <forkCount>1</forkCount>
-          <!-- A part of Boot 4, which only the compiler needs. -->
+          <!-- This Boot 4 module is only needed for compilation. The tests run on Boot 3.5. -->
           <classpathDependencyExcludes>org.springframework.boot:spring-boot-health</classpathDependencyExcludes>
         </configuration>
       </plugin>

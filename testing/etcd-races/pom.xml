@@ -14,11 +14,11 @@
   <description>Tries orders of threads on the classes that share memory without a lock. Never published.</description>
 
   <properties>
-    <!-- Lincheck rewrites the classes of its JVM, and needs a newer Kotlin than etcd-tests has. So these tests have a module of their own. -->
+    <!-- These tests have their own module, because Lincheck instruments the classes in its JVM and needs a newer Kotlin version than etcd-tests uses. -->
     <skipTests>false</skipTests>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- Lincheck's own dependencies differ in their versions of Kotlin. -->
+    <!-- Skips the enforcer, because Lincheck's own dependencies require conflicting Kotlin versions. -->
     <enforcer.skip>true</enforcer.skip>
   </properties>
 
@@ -34,7 +34,7 @@
       <version>3.7</version>
       <scope>test</scope>
     </dependency>
-    <!-- Tests use classes of the core that have @GuardedBy, and javac warns if it cannot find that annotation. -->
+    <!-- The tests use etcd-core classes annotated with @GuardedBy, and javac warns if it cannot find that annotation. -->
     <dependency>
       <groupId>com.google.errorprone</groupId>
       <artifactId>error_prone_annotations</artifactId>

@@ -39,7 +39,7 @@
       <artifactId>archunit</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Tests use classes of the core that have @GuardedBy, and javac warns if it cannot find that annotation. -->
+    <!-- The tests use etcd-core classes annotated with @GuardedBy, and javac warns if it cannot find that annotation. -->
     <dependency>
       <groupId>com.google.errorprone</groupId>
       <artifactId>error_prone_annotations</artifactId>
