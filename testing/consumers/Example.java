@@ -4,7 +4,7 @@ import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v3.EtcdClient;
 
-/** Writes a key and reads it, with both APIs. */
+/** Writes and reads a key with the v3 API, and then with the v2 API. */
 public final class Example {
     private Example() {}
 

@@ -7,7 +7,7 @@ import dev.pinwheel.etcd.v3.EtcdClient;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 
-/** Reads with Pinwheel what jetcd has written. */
+/** Writes a key with jetcd and reads it with Pinwheel, to check that both clients work in one application. */
 public final class JetcdExample {
     private JetcdExample() {}
 

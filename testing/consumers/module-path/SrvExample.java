@@ -12,7 +12,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 
-/** Does what {@link Example} does, and then finds etcd by an SRV record, for which the JDK needs one more module. */
+/** Runs {@link Example}, and then discovers etcd through a DNS SRV record, which requires an additional JDK module. */
 public final class SrvExample {
     private static final int HEADER = 12;
     private static final byte[] TARGET = "\11localhost\0".getBytes(US_ASCII);
@@ -32,7 +32,7 @@ public final class SrvExample {
         }
     }
 
-    /** Answers questions for http endpoints with one record, and those for https endpoints with none. */
+    /** Serves DNS SRV queries. Returns one record for HTTP endpoints and none for HTTPS endpoints. */
     private static void serve(DatagramSocket socket, int port) {
         try {
             while (true) {
@@ -48,7 +48,7 @@ public final class SrvExample {
                 socket.send(new DatagramPacket(response.array(), response.position(), query.getSocketAddress()));
             }
         } catch (IOException closed) {
-            // The example has ended.
+            // main() closed the socket, so stop serving.
         }
     }
 }

@@ -7,7 +7,7 @@ import retrofit2.Call;
 import retrofit2.Retrofit;
 import retrofit2.http.GET;
 
-/** Uses etcd and Retrofit. */
+/** Checks that Pinwheel and Retrofit work in the same application. */
 public final class RetrofitExample {
     private RetrofitExample() {}
 

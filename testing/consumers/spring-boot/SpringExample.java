@@ -10,7 +10,7 @@ import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.context.annotation.Bean;
 import org.springframework.util.Assert;
 
-/** Uses the starter without the actuator and Spring Cloud, and builds clients of its own beside it. */
+/** Uses the starter without Actuator or Spring Cloud, alongside manually built clients. */
 @SpringBootApplication
 public class SpringExample {
 

@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
-/** Measures jetcd as {@code bin/bench --api v3} measures Pinwheel, with the same options and output. */
+/** Benchmarks jetcd, with the same options and output format as {@code bin/bench --api v3}. */
 final class JetcdDriver {
     private JetcdDriver() {}
 
@@ -45,7 +45,10 @@ final class JetcdDriver {
         new JetcdWorkload(client, isExpert, new ResultLog(out)).start();
     }
 
-    /** What somebody who knows jetcd would set. grpc-java pings at most every 10 s. */
+    /**
+     * Applies the settings that an experienced jetcd user would choose. The keepalive time is 10 s, which is the
+     * minimum that grpc-java allows.
+     */
     private static ClientBuilder tuned(ClientBuilder builder) {
         return builder.connectTimeout(Duration.ofSeconds(2))
                 .keepaliveTime(Duration.ofSeconds(10))
@@ -73,7 +76,7 @@ final class JetcdDriver {
         }
     }
 
-    /** jetcd has no deadline for calls. A lock may wait as long as it takes. */
+    /** Adds a 2 s deadline to unary calls, because jetcd sets none. Lock calls are exempt and can wait indefinitely. */
     private static final class Deadline implements ClientInterceptor {
         @Override
         public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {

@@ -10,15 +10,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * A lease of 5 s that jetcd keeps alive.
+ * A lease with a 5 s TTL that jetcd keeps alive.
  *
- * @param lost completes when jetcd has reported the loss
+ * @param lost completes when jetcd reports that the lease is lost
  */
 record JetcdLease(Lease leases, long id, CloseableClient renewals, CompletableFuture<Void> lost) {
     private static final int TTL_SECONDS = 5;
     private static final Duration DEADLINE = Duration.ofSeconds(10);
 
-    /** Learns of renewals. */
+    /** Receives a callback when a lease renewal succeeds or fails. */
     interface Listener {
         Listener NONE = new Listener() {};
 
@@ -36,7 +36,10 @@ record JetcdLease(Lease leases, long id, CloseableClient renewals, CompletableFu
                 listener.renewed();
             }
 
-            /** Also called for each broken stream, after which jetcd continues. */
+            /**
+             * An error doesn't always mean that the lease is lost. jetcd also reports broken streams here, and then
+             * continues renewing.
+             */
             @Override
             public void onError(Throwable failure) {
                 listener.failed(failure);

@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
-/** Measures one operation, as {@link KvLoad} does for Pinwheel. */
+/** Benchmarks jetcd operations. This is the jetcd counterpart of {@link KvLoad}. */
 final class JetcdLoad implements WatchLoad.Client {
     private static final int KEYS = CallLoop.KEYS;
     private static final ByteSequence PREFIX = bytes("/bench/");

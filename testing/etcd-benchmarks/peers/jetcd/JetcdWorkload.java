@@ -27,7 +27,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Uses jetcd while members fail, as {@link FaultWorkload} does with Pinwheel. */
+/** Exercises jetcd while cluster members fail. This is the jetcd counterpart of {@link FaultWorkload}. */
 final class JetcdWorkload {
     private static final Duration DEADLINE = Duration.ofSeconds(10);
     private static final Duration MAX_LOCK_WAIT = Duration.ofSeconds(20);
@@ -53,7 +53,7 @@ final class JetcdWorkload {
     }
 
     void start() {
-        JetcdLease[] leases = new JetcdLease[2]; // Each lock worker keeps its lease.
+        JetcdLease[] leases = new JetcdLease[2]; // Each of the two lock workers reuses its own lease.
         repeat(number -> watch(), 10);
         repeat(this::keepLease, 10);
         repeat(number -> leases[0] = holdLock("long", Duration.ofSeconds(7), leases[0]), 10);
@@ -151,7 +151,7 @@ final class JetcdWorkload {
         }
     }
 
-    /** Returns when jetcd has given up the watch. */
+    /** Opens a watch and logs its events. Blocks until jetcd closes the watch. */
     private void watch() throws InterruptedException {
         CountDownLatch closed = new CountDownLatch(1);
         WatchOption.Builder options =
@@ -193,7 +193,7 @@ final class JetcdWorkload {
         log.event("watch", outcome, "-", Long.toString(revision));
     }
 
-    /** Returns when the lease is lost. */
+    /** Grants a lease, attaches a key to it, and blocks until the lease is lost. */
     private void keepLease(long number) {
         String value = "l" + number;
         ResultLog.Entry entry = log.begin("lease");
@@ -219,7 +219,10 @@ final class JetcdWorkload {
         }
     }
 
-    /** Returns the lease for the next time; null if there was trouble with it. */
+    /**
+     * Acquires the lock, holds it for {@code time}, and releases it. Returns the lease for reuse, or null if the lease
+     * was lost or a call failed.
+     */
     private JetcdLease holdLock(String holder, Duration time, JetcdLease known) {
         ResultLog.Entry entry = log.begin("lock");
         JetcdLease lease = known;
@@ -249,7 +252,10 @@ final class JetcdWorkload {
         }
     }
 
-    /** jetcd does not say whether a write was applied. It was not if the server has refused it. */
+    /**
+     * Infers a failed write's outcome from the error, because jetcd doesn't report it. Returns "failed" if the server
+     * rejected the write, and "unknown" if it may have been applied.
+     */
     private static String outcome(Throwable failure) {
         Throwable reason = reason(failure);
         if (reason instanceof TimeoutException) {

@@ -14,7 +14,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.util.StringUtils;
 import org.springframework.web.client.RestClient;
 
-/** Whole instances with their web servers, on a cluster whose members can fail. */
+/** Runs complete shop instances, including their web servers, against a three-member embedded cluster. */
 class InstancesTest {
     @AutoClose
     private final EmbeddedEtcd cluster = EmbeddedEtcd.start(3);

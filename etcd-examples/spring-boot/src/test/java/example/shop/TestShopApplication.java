@@ -1,6 +1,6 @@
 package example.shop;
 
-/** Starts the shop with an etcd in memory: {@code mvn spring-boot:test-run}. */
+/** Starts the shop with an in-memory etcd. Run it with {@code mvn spring-boot:test-run}. */
 public class TestShopApplication {
     public static void main(String[] args) {
         System.setProperty("pinwheel.etcd.endpoints", "embedded");

@@ -4,7 +4,10 @@ import dev.pinwheel.etcd.spi.TransportFactory;
 import dev.pinwheel.etcd.tck.FailoverTck;
 import net.jqwik.api.Tag;
 
-/** Tests the whole client on java.net.http: calls end correctly although that client breaks some rules. */
+/**
+ * Runs the failover tests on the example transport. Calls must complete correctly even though java.net.http violates
+ * some transport rules.
+ */
 @Tag("other-transports")
 class ExampleFailoverTest extends FailoverTck {
     @Override
@@ -12,7 +15,10 @@ class ExampleFailoverTest extends FailoverTck {
         return new ExampleTransportFactory();
     }
 
-    /** See T4.6 in {@link ExampleTckTest}. */
+    /**
+     * Disables the leak check, because java.net.http cannot close its connections before Java 21. See T4.6 in {@link
+     * ExampleTckTest}.
+     */
     @Override
     protected boolean checksOpenResources() {
         return false;

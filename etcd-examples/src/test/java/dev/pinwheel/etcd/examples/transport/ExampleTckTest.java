@@ -9,10 +9,10 @@ import org.junit.jupiter.api.extension.ExecutionCondition;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** Certifies the example, and lists the rules that java.net.http cannot keep on Java 17 and 25. */
+/** Runs the TCK against the example transport, skipping the rules that java.net.http violates on Java 17 or 25. */
 @ExtendWith(ExampleTckTest.FastChapters.class)
 @Tag("other-transports")
-@net.jqwik.api.Tag("other-transports") // jqwik does not read the tags of JUnit.
+@net.jqwik.api.Tag("other-transports") // jqwik ignores JUnit's tags.
 class ExampleTckTest extends TransportTck {
 
     ExampleTckTest() {
@@ -40,7 +40,7 @@ class ExampleTckTest extends TransportTck {
         return new ExampleTransportFactory();
     }
 
-    /** Runs the slow chapters only if the tag {@code full} is not excluded. */
+    /** Skips the TCK's slow test classes when the {@code full} tag is excluded. */
     static final class FastChapters implements ExecutionCondition {
         private static final boolean ALL =
                 !System.getProperty("excludedGroups", "full").contains("full");

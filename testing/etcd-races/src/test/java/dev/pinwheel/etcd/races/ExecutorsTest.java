@@ -14,7 +14,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** Each task that the client hands to another thread runs exactly once. */
+/** Checks that the client's executors run each task exactly once, however their threads interleave. */
 class ExecutorsTest {
 
     @Test
@@ -127,7 +127,8 @@ class ExecutorsTest {
 
         void closeAndJoin() {
             threads.close();
-            for (Thread thread : started) { // Lincheck cannot switch threads inside this queue's forEach.
+            // Avoid the queue's forEach method, because Lincheck cannot switch threads inside it.
+            for (Thread thread : started) {
                 Race.join(thread);
             }
         }

@@ -4,18 +4,18 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jetbrains.lincheck.Lincheck;
 
-/** Runs a scenario many times. Lincheck switches between its threads at other reads and writes each time. */
+/** Runs a scenario many times under Lincheck, with a different thread interleaving each time. */
 public final class Race {
     private static final int ORDERS = Integer.getInteger("races.orders", 200);
 
     private Race() {}
 
-    /** Fails with the order of steps if the scenario throws, or if its threads wait for ever. */
+    /** Runs the scenario. If it throws or deadlocks, the test fails and reports the interleaving. */
     public static void explore(Runnable scenario) {
         Lincheck.runConcurrentTest(ORDERS, scenario);
     }
 
-    /** Runs each task on a thread of its own, and waits for all of them. */
+    /** Runs each task on its own thread, and waits for all of them to finish. */
     public static void atOnce(Runnable... tasks) {
         List<Thread> threads = new ArrayList<>();
         for (Runnable task : tasks) {
@@ -33,7 +33,9 @@ public final class Race {
         }
     }
 
-    /** Asserts without a library, whose steps Lincheck would have to follow. */
+    /**
+     * Asserts equality. This avoids an assertion library, because Lincheck would have to trace the library's code too.
+     */
     public static void expect(Object actual, Object expected, String what) {
         if (!actual.equals(expected)) {
             throw new AssertionError(what + ": " + actual + " instead of " + expected);

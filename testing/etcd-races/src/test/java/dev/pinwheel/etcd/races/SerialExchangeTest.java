@@ -17,7 +17,10 @@ import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** A listener gets its signals in order and one end, whichever threads report and ask. */
+/**
+ * Checks that a response listener's callbacks arrive in order and end with exactly one terminal callback, even when the
+ * response races with demand or cancellation.
+ */
 class SerialExchangeTest {
     private static final ResponseHead HEAD = new ResponseHead(200, "HTTP/2.0", Headers.none());
     private static final Set<String> AFTER_CANCEL =
@@ -47,7 +50,10 @@ class SerialExchangeTest {
         });
     }
 
-    /** Both ends of an exchange: a stack with a response of one chunk, and a listener that notes its signals. */
+    /**
+     * Plays both sides of an exchange: an HTTP stack that delivers a one-chunk response, and a listener that records
+     * its callbacks.
+     */
     private static final class Ends implements SerialExchange.Stack, ResponseListener {
         private final Semaphore wanted = new Semaphore(0);
         private volatile @Nullable TransportException aborted;
@@ -84,7 +90,7 @@ class SerialExchangeTest {
 
         @Override
         public void onStart(Exchange started) {
-            // The test has the exchange already.
+            // The constructor already stores the exchange.
         }
 
         @Override

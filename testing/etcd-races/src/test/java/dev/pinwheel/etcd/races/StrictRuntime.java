@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** A runtime in which only {@link #unpark} ends a wait. A timeout or a spurious return would hide a lost wake-up. */
+/**
+ * A runtime in which a parked thread only wakes up on {@link #unpark}. Timeouts and spurious wake-ups are disabled,
+ * because they would hide lost wake-up bugs.
+ */
 final class StrictRuntime extends SystemRuntime {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();

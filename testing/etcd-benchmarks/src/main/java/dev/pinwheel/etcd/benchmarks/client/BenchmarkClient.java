@@ -6,16 +6,16 @@ import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** A client that the driver measures. Safe for use by many threads. */
+/** A v2 client to benchmark. Implementations are thread-safe. */
 public interface BenchmarkClient extends AutoCloseable {
 
-    /** Returns the name in the report, such as "raw-jetty". */
+    /** Returns the client's name as shown in reports, such as "raw-jetty". */
     String name();
 
     /** Makes a call and waits for the response. */
     KeysResponse call(Call call) throws IOException;
 
-    /** Makes a call, blocking or with a future, and waits for the response. */
+    /** Makes a call and waits for the response. Uses the asynchronous API if {@code withFuture} is true. */
     default KeysResponse call(Call call, boolean withFuture) throws IOException {
         return withFuture ? start(call).join() : call(call);
     }
@@ -23,28 +23,28 @@ public interface BenchmarkClient extends AutoCloseable {
     /** Starts a call. */
     CompletableFuture<KeysResponse> start(Call call);
 
-    /** Opens a watch for a thread that waits for each event; the first event has an index above {@code after}. */
+    /** Opens a blocking watch for events with an index greater than {@code after}. */
     Watch watch(String key, long after);
 
     /**
-     * Opens a watch that needs no thread of the caller.
+     * Opens an asynchronous watch for events with an index greater than {@code after}.
      *
-     * @param onEvent receives the node after each event with an index above {@code after}
-     * @param onEnd receives the reason if the watch ends on its own
-     * @return closes the watch
+     * @param onEvent receives each event's updated node
+     * @param onEnd receives the cause if the watch ends unexpectedly
+     * @return an action that closes the watch
      */
     Runnable subscribe(String key, long after, Consumer<Node> onEvent, Consumer<Throwable> onEnd);
 
-    /** Names a failure of this client for the report, such as "cluster-unknown". */
+    /** Returns the category under which a failure is reported, such as "cluster-unknown". */
     String errorClass(Throwable failure);
 
     @Override
     void close();
 
-    /** A watch whose events one thread reads. Any thread may close it. */
+    /** A blocking watch. Only one thread may read from it, but any thread may close it. */
     interface Watch extends AutoCloseable {
 
-        /** Waits for the next event and returns the node after it. */
+        /** Waits for the next event and returns the updated node. */
         Node next() throws IOException;
 
         @Override

@@ -1,36 +1,39 @@
 package dev.pinwheel.etcd.benchmarks.client;
 
 /**
- * One call of the v2 keys API.
+ * A call to the v2 keys API.
  *
- * @param key the node, or the directory of an in-order creation
- * @param value what the call writes; empty for reads
- * @param after for {@link Kind#WAIT}, the index of the last known event; 0 for other calls
+ * @param key the key to access, or the parent directory for {@link Kind#POST}
+ * @param value the value to write, or an empty string for reads
+ * @param after the index of the last known event for {@link Kind#WAIT}, or 0 for other calls
  */
 public record Call(Kind kind, String key, String value, long after) {
 
-    /** What a call does. */
+    /** The type of request. */
     public enum Kind {
         /** Reads one node. */
         GET,
-        /** Reads one node through consensus. */
+        /** Performs a quorum read of one node. */
         QUORUM_GET,
-        /** Reads a directory and everything below it. */
+        /** Reads a directory recursively. */
         DIR,
         /** Writes a value. */
         SET,
-        /** Creates an entry in order. */
+        /** Creates an in-order key. */
         POST,
-        /** Waits for the next event of a node. Only the bare stacks support it; Pinwheel has watches. */
+        /**
+         * Long-polls for a node's next event. Only {@link RawClient} supports this, because Pinwheel uses its watch API
+         * instead.
+         */
         WAIT
     }
 
-    /** Makes a read. */
+    /** Creates a read call. */
     public Call(Kind kind, String key) {
         this(kind, key, "", 0);
     }
 
-    /** Makes a write. */
+    /** Creates a write call. */
     public Call(Kind kind, String key, String value) {
         this(kind, key, value, 0);
     }

@@ -11,7 +11,10 @@ import dev.pinwheel.etcd.v2.keys.KeysException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 
-/** Names failures of Pinwheel by their kind and outcome, such as "cluster-unknown", or by etcd's error code. */
+/**
+ * Maps Pinwheel's exceptions to error categories for reports. A category is either an etcd error code, or the exception
+ * type plus its outcome, such as "cluster-unknown".
+ */
 final class ErrorClasses {
     private ErrorClasses() {}
 

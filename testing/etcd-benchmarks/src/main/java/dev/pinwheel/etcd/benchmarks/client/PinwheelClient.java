@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import java.util.function.Consumer;
 
-/** Pinwheel with its default options. */
+/** Pinwheel's v2 client, with default options. */
 public final class PinwheelClient implements BenchmarkClient {
     private final String name;
     private final EtcdV2Client client;
@@ -26,7 +26,7 @@ public final class PinwheelClient implements BenchmarkClient {
      * Builds the client.
      *
      * @param transport the name of a transport on the class path
-     * @param timeout the deadline of each call; zero for the client's default
+     * @param timeout the timeout for each call, or zero to use the client's default
      */
     public PinwheelClient(String transport, List<String> endpoints, Duration timeout) {
         name = "pinwheel-" + transport;
@@ -119,7 +119,7 @@ public final class PinwheelClient implements BenchmarkClient {
         };
     }
 
-    /** By default a watch fails on a gap, so each event is a change. */
+    /** Returns the event's node. The cast is safe, because by default a watch fails instead of emitting a gap event. */
     private static Node nodeOf(WatchEvent event) {
         return ((WatchEvent.Change) event).node();
     }

@@ -18,7 +18,7 @@ import org.apache.hc.core5.http2.HttpVersionPolicy;
 import org.apache.hc.core5.io.CloseMode;
 import org.apache.hc.core5.util.Timeout;
 
-/** Apache's asynchronous client. */
+/** Calls the v2 API directly with Apache's asynchronous client. */
 final class RawApacheAsync extends RawClient {
     private final CloseableHttpAsyncClient client;
 

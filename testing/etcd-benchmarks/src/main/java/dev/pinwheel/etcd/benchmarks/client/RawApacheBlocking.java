@@ -19,7 +19,7 @@ import org.apache.hc.core5.io.CloseMode;
 import org.apache.hc.core5.util.Timeout;
 import org.jspecify.annotations.Nullable;
 
-/** Apache's classic client, which uses the caller's thread. */
+/** Calls the v2 API directly with Apache's classic client, which blocks the calling thread. */
 final class RawApacheBlocking extends RawClient {
     private final CloseableHttpClient client;
 

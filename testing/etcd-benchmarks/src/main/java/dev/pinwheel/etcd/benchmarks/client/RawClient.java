@@ -13,8 +13,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * A bare HTTP stack with only the code that a careful user would add. It talks to one endpoint, and its watches are
- * long polls.
+ * A minimal v2 client written directly on an HTTP library, as a baseline for Pinwheel. It uses a single endpoint, and
+ * implements watches with long polling.
  */
 public abstract class RawClient implements BenchmarkClient {
     static final String FORM = "application/x-www-form-urlencoded";
@@ -29,11 +29,11 @@ public abstract class RawClient implements BenchmarkClient {
     }
 
     /**
-     * Makes a client.
+     * Creates a client.
      *
      * @param stack apache, okhttp or jetty
-     * @param timeout the timeout of each call; zero for none
-     * @param blocking whether all calls will block; Apache has a separate client for them
+     * @param timeout the timeout for each call, or zero for no timeout
+     * @param blocking whether only blocking calls will be made, which selects Apache's classic client
      */
     public static RawClient of(String stack, String endpoint, Duration timeout, boolean blocking) {
         URI uri = URI.create(endpoint);
@@ -68,7 +68,7 @@ public abstract class RawClient implements BenchmarkClient {
         };
     }
 
-    /** The form of a write; empty for a read. */
+    /** Returns the form-encoded request body for a write, or an empty array for a read. */
     static byte[] body(Call call) {
         return method(call).equals("GET")
                 ? new byte[0]
@@ -76,7 +76,7 @@ public abstract class RawClient implements BenchmarkClient {
                         .getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** Completes a future with a response that has arrived. */
+    /** Parses the response, and completes the future with the result or the failure. */
     static void complete(CompletableFuture<KeysResponse> future, ResponseReader response) {
         try {
             future.complete(response.read());
@@ -104,7 +104,8 @@ public abstract class RawClient implements BenchmarkClient {
 
             @Override
             public void close() {
-                RawClient.this.close(); // The stacks share no other way to end a blocking call.
+                // Close the whole client, because the HTTP libraries have no common way to abort a blocking call.
+                RawClient.this.close();
             }
         };
     }

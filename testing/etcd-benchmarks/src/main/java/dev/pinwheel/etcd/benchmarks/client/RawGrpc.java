@@ -4,16 +4,20 @@ import java.io.IOException;
 import java.util.Map;
 
 /**
- * A bare HTTP/2 stack that makes blocking gRPC calls to one endpoint, with only the code that a careful user would add.
+ * A minimal gRPC client written directly on an HTTP/2 library, as a baseline for Pinwheel. It makes blocking calls to a
+ * single endpoint.
  */
 public interface RawGrpc extends AutoCloseable {
     String CONTENT_TYPE = "application/grpc";
 
-    /** What the client sends, too: a server needs some 10 % more CPU time for a timeout and the check for a leader. */
+    /**
+     * Headers that Pinwheel also sends, included to keep the comparison fair. Headers affect the server's load: a
+     * timeout and the leader check together cost it about 10% more CPU time.
+     */
     Map<String, String> HEADERS = Map.of("TE", "trailers", "hasleader", "true");
 
     /**
-     * Makes a client.
+     * Creates a client.
      *
      * @param stack apache, okhttp or jetty
      */
@@ -32,7 +36,10 @@ public interface RawGrpc extends AutoCloseable {
     @Override
     void close();
 
-    /** Checks the status, which is in the trailers, or in the headers of a refusal. */
+    /**
+     * Throws unless the gRPC status is OK. The status comes from the trailers, or from the headers if the server
+     * rejected the call.
+     */
     static void check(String status, String message) throws IOException {
         if (!"0".equals(status)) {
             throw new IOException("gRPC status " + status + ": " + message);

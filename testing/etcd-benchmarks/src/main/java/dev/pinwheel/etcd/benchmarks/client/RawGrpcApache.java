@@ -10,7 +10,10 @@ import org.apache.hc.client5.http.impl.async.HttpAsyncClients;
 import org.apache.hc.core5.http.ContentType;
 import org.apache.hc.core5.io.CloseMode;
 
-/** gRPC over Apache HttpClient. It offers no trailers here, so only the HTTP status is checked. */
+/**
+ * gRPC over Apache HttpClient. Its simple API doesn't expose trailers, so any response with a body is treated as a
+ * success.
+ */
 final class RawGrpcApache implements RawGrpc {
     private static final ContentType TYPE = ContentType.create(CONTENT_TYPE);
 

@@ -27,7 +27,7 @@ final class RawGrpcOkHttp implements RawGrpc {
             .eventListener(new WithoutDelay())
             .build();
 
-    /** Without this, most calls take 40 ms. */
+    /** Enables TCP_NODELAY. Without it, most calls take 40 ms. */
     private static final class WithoutDelay extends EventListener {
         @Override
         public void connectionAcquired(Call call, Connection connection) {

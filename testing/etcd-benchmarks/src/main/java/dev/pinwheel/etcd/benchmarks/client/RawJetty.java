@@ -20,7 +20,7 @@ import org.eclipse.jetty.http.HttpCookieStore;
 import org.eclipse.jetty.util.component.LifeCycle;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
 
-/** Jetty's client. */
+/** Calls the v2 API directly with Jetty's client. */
 final class RawJetty extends RawClient {
     private static final int MAX_BODY = 64 << 20;
 

@@ -15,7 +15,7 @@ import okhttp3.Request;
 import okhttp3.RequestBody;
 import okhttp3.Response;
 
-/** OkHttp. */
+/** Calls the v2 API directly with OkHttp. */
 final class RawOkHttp extends RawClient {
     private static final MediaType FORM_TYPE = MediaType.get(FORM);
 

@@ -19,7 +19,8 @@ import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.json.JsonFactory;
 
 /**
- * Parses responses with jackson-core into Pinwheel's records, without any check that a trusted server does not need.
+ * Parses v2 responses into Pinwheel's records with jackson-core. It trusts the server, so it does very little
+ * validation.
  */
 public final class RawResponses {
     private static final JsonFactory JSON = new JsonFactory();
@@ -34,7 +35,7 @@ public final class RawResponses {
         String first(String name);
     }
 
-    /** Parses a response; throws a {@link RefusedException} if etcd refused the call. */
+    /** Parses a response. Throws {@link RefusedException} if it contains an etcd error. */
     public static KeysResponse read(URI endpoint, int status, Headers headers, byte[] body) throws IOException {
         try (JsonParser parser = JSON.createParser(ObjectReadContext.empty(), body)) {
             parser.nextToken();

@@ -3,7 +3,7 @@ package dev.pinwheel.etcd.benchmarks.client;
 import java.io.IOException;
 import java.io.Serial;
 
-/** etcd refused a call of a bare stack. */
+/** Thrown when etcd returns an error to a {@link RawClient}. */
 final class RefusedException extends IOException {
     @Serial
     private static final long serialVersionUID = 1L;

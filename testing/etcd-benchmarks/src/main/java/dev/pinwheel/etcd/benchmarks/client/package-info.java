@@ -1,4 +1,4 @@
-/** The clients that the driver measures: Pinwheel, and the bare HTTP stacks below it. */
+/** The clients to benchmark: Pinwheel, and baseline clients that use the HTTP libraries directly. */
 @NullMarked
 package dev.pinwheel.etcd.benchmarks.client;
 

@@ -10,15 +10,16 @@ import java.nio.charset.StandardCharsets;
 /**
  * The load driver: {@code bin/bench --endpoints URL,URL --op OP …}.
  *
- * <p>Prints one line of JSON for each measurement and nothing else; with {@code --fault-log} also a line for each call,
- * and with {@code --turns} the line {@code ready} whenever it waits for its turn. With {@code --api v3} it prints the
- * line that {@link KvLoad} describes, or those of {@link FaultWorkload}. With {@code --compare} it prints those of
- * {@link Comparison}.
+ * <p>By default, it prints only one line of JSON per measurement. {@code --fault-log} adds a line for each call. With
+ * {@code --turns}, it prints {@code ready} and waits for a line of input before each round of measurements.
+ *
+ * <p>For the output of {@code --api v3}, see {@link CallLoop} and {@link FaultWorkload}. For the output of {@code
+ * --compare}, see {@link Comparison}.
  */
 public final class Bench {
     private Bench() {}
 
-    /** Runs the driver. Exits with 0 after a measurement, 1 if it failed, and 2 if the command line is wrong. */
+    /** Runs the driver. Exits with 0 on success, 1 if the measurement fails, and 2 if the arguments are invalid. */
     public static void main(String... args) {
         PrintStream out = new PrintStream(System.out, true, StandardCharsets.UTF_8);
         PrintStream err = new PrintStream(System.err, true, StandardCharsets.UTF_8);
@@ -30,7 +31,7 @@ public final class Bench {
         V3
     }
 
-    /** What the command line asks for. */
+    /** The measurement selected on the command line. */
     private interface Measurement {
         void run(PrintStream out) throws IOException, InterruptedException;
     }

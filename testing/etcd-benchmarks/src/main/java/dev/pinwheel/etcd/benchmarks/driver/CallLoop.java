@@ -10,11 +10,13 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** One measurement of the calls of any v3 client on the JVM. Calls that begin during the warm-up do not count. */
+/**
+ * Calls a v3 client in a loop and measures throughput and latency. Calls that start during the warm-up are excluded.
+ */
 final class CallLoop {
     static final int KEYS = 1_000;
 
-    /** The operation that is measured. Its number chooses the key. */
+    /** The operation to measure. The {@code number} argument selects the key. */
     interface Call {
         void make(int caller, int number) throws IOException;
 
@@ -31,7 +33,7 @@ final class CallLoop {
     private final long from;
     private final long end;
 
-    /** The warm-up begins now. */
+    /** Creates the loop. The warm-up period starts immediately. */
     CallLoop(Mode mode, Call call, Duration time, Duration warmUp) {
         this.mode = mode;
         this.call = call;
@@ -40,7 +42,10 @@ final class CallLoop {
         this.end = from + time.toNanos();
     }
 
-    /** Waits for a line. Returns the rate that it names, 0 if it is empty, and -1 at the end of the input. */
+    /**
+     * Blocks until a line of input arrives, and parses it as a rate in calls per second. Returns 0 for a blank line, or
+     * -1 at the end of the input.
+     */
     static int awaitTurn(InputStream in) throws IOException {
         StringBuilder line = new StringBuilder();
         for (int next = in.read(); next != '\n'; next = in.read()) {
@@ -54,7 +59,10 @@ final class CallLoop {
                 : Options.atLeast(1, line.toString().strip());
     }
 
-    /** Runs a closed loop, in which each caller makes one call after the other, or an open one if there is a rate. */
+    /**
+     * Runs the measurement. If {@code rate} is 0, each caller makes calls back to back (a closed loop). Otherwise,
+     * calls start at that fixed rate per second (an open loop).
+     */
     Results run(int concurrency, int rate) throws InterruptedException {
         ExecutorService threads = mode.newThreads();
         try {
@@ -104,12 +112,13 @@ final class CallLoop {
         ended.release();
     }
 
-    /** Begins each call in the callback of the one before. */
+    /** Starts each call from the previous call's completion callback. */
     private void chain(int caller, int first) {
         int number = first;
         for (long begin = System.nanoTime(); begin - end < 0; begin = System.nanoTime()) {
             CompletableFuture<?> counted = start(caller, number++, begin);
-            if (!counted.isDone()) { // Otherwise a callback would run at once, and the stack would grow.
+            // Only attach a callback to a pending future. On a completed future, it would run inline and recurse.
+            if (!counted.isDone()) {
                 int next = number;
                 var unused = counted.thenRun(() -> chain(caller, next));
                 return;
@@ -118,7 +127,10 @@ final class CallLoop {
         ended.release();
     }
 
-    /** The time of a call counts from when it was due, so a pause of the process shows in all calls that it delays. */
+    /**
+     * Starts calls at a fixed rate. Latency is measured from each call's scheduled start, so a JVM pause shows up in
+     * every call that it delays.
+     */
     private int callAtRate(int rate, ExecutorService threads) {
         long interval = TimeUnit.SECONDS.toNanos(1) / rate;
         int started = 0;

@@ -7,18 +7,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How the driver builds and uses a client of the v3 API.
+ * The configuration of the v3 client to benchmark.
  *
- * @param caCertificate the authority that has signed the certificates of the members
+ * @param caCertificate the certificate of the CA that signed the members' certificates
  */
 record ClientSetup(List<String> endpoints, Optional<Path> caCertificate, Settings settings) {
 
     /** The values of {@code --settings}. */
     enum Settings {
         DEFAULT,
-        /** Differs from the default only under faults; see {@link FaultWorkload.Settings}. */
+        /** Same as {@link #DEFAULT}, except in the fault benchmark. See {@link FaultWorkload.Settings}. */
         EXPERT,
-        /** Gets and puts that wait at the same time share a transaction. */
+        /** Batches concurrent gets and puts into transactions. */
         JOINED,
         /** Uses the largest flow-control window, 16 MiB. */
         WIDE

@@ -12,9 +12,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
-/** Workers that each start the next call when they have the response to the last one. */
+/** Generates closed-loop load: each worker starts its next call as soon as the previous one completes. */
 final class ClosedLoop {
-    private static final int DISTANCE = 7_919; // Workers start with different keys.
+    private static final int DISTANCE = 7_919; // The offset between the workers' starting keys.
 
     private final BenchmarkClient client;
     private final List<Call> calls;
@@ -42,12 +42,12 @@ final class ClosedLoop {
         return loop;
     }
 
-    /** Replaces the results: responses count in {@code next} from now on. */
+    /** Records all subsequent responses in {@code next}. */
     void countIn(Results next) {
         results = next;
     }
 
-    /** Starts no more calls, and waits for those in flight. */
+    /** Stops the workers and waits for in-flight calls to complete. */
     void stop() throws InterruptedException {
         stopped = true;
         if (!working.await(1, TimeUnit.MINUTES)) {
@@ -67,7 +67,10 @@ final class ClosedLoop {
         working.countDown();
     }
 
-    /** Continues in this loop while futures are complete at once; recursion would then overflow the stack. */
+    /**
+     * Makes asynchronous calls one after another. Futures that are already complete are handled in a loop, because
+     * recursing through their callbacks could overflow the stack.
+     */
     @SuppressWarnings("FutureReturnValueIgnored") // The callback counts failures.
     private void workWithFutures(int worker, long first) {
         for (long i = first; !stopped; i++) {
@@ -93,7 +96,8 @@ final class ClosedLoop {
     private void count(int worker, long begin, @Nullable KeysResponse response, @Nullable Throwable failure) {
         if (response != null) {
             results.succeeded(worker, System.nanoTime() - begin);
-            characters.add(characters(response.node())); // A client that parses values late pays for it here.
+            // Read every value, so that a client gains no advantage from parsing lazily.
+            characters.add(characters(response.node()));
         } else if (failure != null) {
             results.failed(client.errorClass(failure));
         }

@@ -6,14 +6,14 @@ import java.util.List;
 import org.eclipse.jetty.util.VirtualThreads;
 
 /**
- * The options of the driver.
+ * The driver's options for v2 benchmarks.
  *
- * @param time how long each measurement takes
- * @param warmUp how long the warm-up of all measurements takes together
- * @param valueSize the number of characters of each value
- * @param timeout the timeout of a call; zero for the client's default
- * @param period the time from one call of a worker to the next in the fault log
- * @param takesTurns whether to repeat the measurements for each line of input, so that other drivers can run between
+ * @param time the duration of each measurement
+ * @param warmUp the total warm-up time for all measurements
+ * @param valueSize the length of each value, in characters
+ * @param timeout the timeout for each call, or zero to use the client's default
+ * @param period the interval between a worker's calls with {@code --fault-log}
+ * @param takesTurns whether to run the measurements once per line of input, so that several drivers can alternate
  */
 record CommandLine(
         List<String> endpoints,
@@ -30,7 +30,7 @@ record CommandLine(
         Duration period,
         boolean takesTurns) {
 
-    /** Parses the options; throws an {@link IllegalArgumentException} with a message for the user if one is wrong. */
+    /** Parses the options. Throws {@link IllegalArgumentException} with a user-facing message if any is invalid. */
     static CommandLine of(Options options) {
         return of(
                 options,

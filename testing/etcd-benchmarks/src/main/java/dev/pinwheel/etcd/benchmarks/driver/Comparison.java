@@ -7,23 +7,24 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Compares operations with the first one, or each with that of the first variant. They take turns, so that a busy
- * machine slows all of them down.
+ * Compares the throughput of several operations or clients. They run in alternating rounds, so that background load on
+ * the machine affects them all. The baseline is the first client (variant), or the first operation if there is only one
+ * client.
  *
- * <p>Prints a line for each number of callers, operation and variant: {@code compare OP CONCURRENCY CALLS_PER_SECOND
- * RATIO ERRORS VARIANT}. Rate and ratio are medians of the rounds.
+ * <p>Prints a line for each combination of concurrency, operation and variant: {@code compare OP CONCURRENCY
+ * CALLS_PER_SECOND RATIO ERRORS VARIANT}. The rate and the ratio to the baseline are medians over all rounds.
  */
 record Comparison(List<Integer> concurrencies, int rounds, Duration time, Duration warmUp, List<Variant> variants) {
 
-    /** Makes calls, and counts those of the given time. */
+    /** Generates load and measures it for the given duration. */
     interface Load {
         Results run(int concurrency, Duration time) throws InterruptedException;
     }
 
-    /** One operation of one client. */
+    /** A combination of operation and client to measure. */
     record Subject(Enum<?> operation, Variant variant, Load load) {}
 
-    /** What was measured for a subject, by round. */
+    /** A subject's results, with one list element per round. */
     private record Series(Subject subject, List<Double> rates, List<Double> ratios, List<Long> errors) {
         private Series(Subject subject) {
             this(subject, new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
@@ -73,7 +74,8 @@ record Comparison(List<Integer> concurrencies, int rounds, Duration time, Durati
     }
 
     /**
-     * Returns what a subject is compared with: the same operation of the first variant, or else the first operation.
+     * Returns the baseline for a subject. With several variants, that is the same operation on the first variant. With
+     * only one variant, it is the first operation.
      */
     private Series firstFor(Subject subject, List<Series> all) {
         return all.stream()

@@ -9,7 +9,7 @@ import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.kv.Txn;
 import java.util.Optional;
 
-/** Changes a key only if it has the value that this worker knows. For one thread. */
+/** Updates a key with compare-and-swap, expecting the last value that this worker saw. Not thread-safe. */
 final class Counter implements FaultWorkload.Step {
     private static final String KEY = "/counter";
 
@@ -27,7 +27,7 @@ final class Counter implements FaultWorkload.Step {
         known = known.isEmpty() ? read() : change(known.get(), "c" + number);
     }
 
-    /** Returns the value; empty if it must be read again. */
+    /** Reads the counter, and creates it if it is missing. Returns empty if it was missing or a call failed. */
     private Optional<String> read() {
         try {
             Optional<String> value = kv.get(KEY).map(KeyValue::value);

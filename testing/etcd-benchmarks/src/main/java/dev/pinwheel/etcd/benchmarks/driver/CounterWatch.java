@@ -7,8 +7,8 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * Reads a counter and watches it from there. Only failures count in the results: the time until an event depends on the
- * program that writes the counter.
+ * Reads a counter and then watches it for changes. Only failures are added to the results, because the time between
+ * events depends on the process that writes the counter.
  */
 final class CounterWatch {
     private final BenchmarkClient client;
@@ -25,7 +25,7 @@ final class CounterWatch {
         this.log = log;
     }
 
-    /** Returns when the watch has ended, which the client prevents as long as it can. */
+    /** Reads the counter, and then logs its changes until the watch fails or is stopped. */
     void readAndWatch() {
         LogLines.Entry entry = log.begin("watch");
         try {

@@ -4,7 +4,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** One write on its way to all watches. Safe for use by many threads. */
+/** Tracks the delivery of one write to all watches. Thread-safe. */
 final class Delivery {
     private static final int TIMEOUT_SECONDS = 30;
 
@@ -24,7 +24,7 @@ final class Delivery {
         return value;
     }
 
-    /** Counts an event of a watch, unless it belongs to an earlier write. */
+    /** Records that a watch received this write. Events from earlier writes are ignored. */
     void received(int watch, String received) {
         if (received.equals(value)) {
             long nanos = System.nanoTime() - begin;
@@ -38,7 +38,10 @@ final class Delivery {
         results.failed(errorClass);
     }
 
-    /** Waits for all watches; false if some did not receive the write in time, which count as failures. */
+    /**
+     * Waits until every watch has received the write. On timeout, records a failure for each watch that hasn't, and
+     * returns false.
+     */
     boolean await() throws InterruptedException {
         boolean complete = missing.await(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         for (long i = missing.getCount(); i > 0; i--) {

@@ -14,9 +14,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
 
-/** Makes calls at a steady pace and watches a counter, while another program stops members, and logs each result. */
+/**
+ * The v2 fault benchmark. It makes calls at a steady rate, watches a counter and logs every result, while another
+ * process stops cluster members.
+ */
 record FaultLog(CommandLine line, TestCluster cluster, BenchmarkClient client, PrintStream out) {
-    private static final String COUNTER = "/bench/counter"; // Another program increments it.
+    private static final String COUNTER = "/bench/counter"; // Another process increments this key.
     private static final String QUEUE = "/bench/q";
     private static final int LAST_CALLS_SECONDS = 30;
 
@@ -59,10 +62,11 @@ record FaultLog(CommandLine line, TestCluster cluster, BenchmarkClient client, P
         Thread.sleep(line.time().toMillis());
         stopped.set(true);
         watch.stop();
-        working.await(LAST_CALLS_SECONDS, TimeUnit.SECONDS); // Calls that take longer have no line.
+        // Wait for in-flight calls. Any that outlast this timeout are not logged.
+        working.await(LAST_CALLS_SECONDS, TimeUnit.SECONDS);
     }
 
-    /** Starts a step in each period. After one that took longer, the next one starts at once. */
+    /** Runs the step once per period. If a step takes longer than that, the next one starts immediately. */
     private void repeat(LongConsumer step, AtomicBoolean stopped) {
         long due = System.nanoTime();
         for (long number = 0; !stopped.get(); number++) {

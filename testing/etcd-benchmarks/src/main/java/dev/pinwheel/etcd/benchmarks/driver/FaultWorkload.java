@@ -10,8 +10,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Uses most of the v3 API on one client while another program stops members, and prints each result as
- * {@link ResultLog} describes. Runs until the process is killed.
+ * The v3 fault benchmark. It exercises most of the API on one client while another process stops cluster members. It
+ * prints every result to a {@link ResultLog}, and runs until the process is killed.
  */
 record FaultWorkload(List<String> endpoints, Settings settings, Variant variant) {
     private static final Duration READ_DEADLINE = Duration.ofSeconds(10);
@@ -21,18 +21,18 @@ record FaultWorkload(List<String> endpoints, Settings settings, Variant variant)
 
     /** How the client is configured. */
     enum Settings {
-        /** The client has only its endpoints. */
+        /** Only the endpoints are configured. */
         DEFAULT,
         /**
-         * Each request but a plain read ends within 2 s. There is nothing else to set: the client probes its endpoints,
-         * repeats what is safe to repeat, and asks for members with a leader anyway.
+         * Sets a 2 s deadline on every request except plain reads. No other tuning is needed, because by default the
+         * client probes its endpoints, retries when it is safe, and requires members to have a leader.
          */
         EXPERT
     }
 
     /** A task that a thread repeats. */
     interface Step {
-        /** Does it for the {@code number}th time, from 0. */
+        /** Runs one iteration. Iterations are numbered from 0. */
         void run(long number) throws InterruptedException;
     }
 

@@ -8,7 +8,7 @@ import dev.pinwheel.etcd.v3.watch.WatchEvent;
 import dev.pinwheel.etcd.v3.watch.WatchOptions;
 import dev.pinwheel.etcd.v3.watch.Watcher;
 
-/** Watches keys that another program writes. If the watch ends, the next one continues from there. For one thread. */
+/** Watches keys that another process writes. Each run resumes where the previous watch stopped. Not thread-safe. */
 final class FeedWatch implements FaultWorkload.Step {
     private static final KeyRange FEED = KeyRange.prefix("/w/feed/");
 
@@ -28,7 +28,8 @@ final class FeedWatch implements FaultWorkload.Step {
             print("created", watcher.position().revision());
             for (WatchEvent event : watcher) {
                 next = WatchOptions.from(event.position());
-                print("event", event.position().revision()); // Each change of the feed has its own revision.
+                // The revision identifies the event, because the writer changes only one key per revision.
+                print("event", event.position().revision());
             }
         } catch (WatchGapException gap) {
             next = WatchOptions.from(gap.position());

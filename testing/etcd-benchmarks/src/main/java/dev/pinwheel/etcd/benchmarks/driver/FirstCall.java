@@ -6,7 +6,7 @@ import dev.pinwheel.etcd.benchmarks.client.Call;
 import java.io.IOException;
 import java.util.concurrent.CompletionException;
 
-/** The first call of a client, which loads its classes and opens a connection. */
+/** The latency of a client's first call, which includes loading classes and opening a connection. */
 record FirstCall(String client, double millis) {
 
     static FirstCall of(BenchmarkClient client, Mode mode, Call call) {
@@ -14,7 +14,7 @@ record FirstCall(String client, double millis) {
         try {
             client.call(call, mode == Mode.ASYNC);
         } catch (IOException | EtcdException | CompletionException failed) {
-            // The measurement counts its own failures.
+            // Only the elapsed time matters here. Failures are counted in the measurement that follows.
         }
         return new FirstCall(client.name(), (System.nanoTime() - begin) / 1e6);
     }

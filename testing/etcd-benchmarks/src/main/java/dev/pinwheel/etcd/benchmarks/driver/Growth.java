@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Measures how the time of one caller's read grows with the response. The sizes take turns. Prints {@code bench growth
- * KEYS BYTES_OF_VALUE P50_US} for each.
+ * Measures how read latency grows with response size, using a single caller that cycles through the sizes. Prints
+ * {@code bench growth KEYS BYTES_OF_VALUE P50_US} for each size.
  */
 record Growth(Duration time, Duration warmUp) {
     private static final long TURN_NANOS = 50_000_000;

@@ -11,14 +11,14 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** Holds leases and locks of a {@link FaultWorkload} until they are lost. */
+/** The lease and lock workers of {@link FaultWorkload}. */
 record Holders(EtcdClient etcd, ResultLog log) {
     private static final Duration TTL = Duration.ofSeconds(5);
     private static final Duration MAX_WAIT = Duration.ofSeconds(20);
     private static final String LEASED_KEY = "/w/lease";
     private static final String LOCK = "/w/lock";
 
-    /** Returns when the lease is lost. */
+    /** Grants a lease, attaches a key to it, and blocks until the lease is lost. */
     void keepLease(long number) throws InterruptedException {
         String value = "l" + number;
         ResultLog.Entry entry = log.begin("lease");
@@ -27,7 +27,7 @@ record Holders(EtcdClient etcd, ResultLog log) {
             entry.end("granted", LEASED_KEY, value);
             CountDownLatch lost = new CountDownLatch(1);
             lease.onLost(lost::countDown);
-            // The API does not tell of renewals, but a lease that outlives its time to live was renewed.
+            // The API doesn't report renewals, so log one each time the lease survives a full TTL.
             while (!lost.await(lease.ttl().toMillis(), TimeUnit.MILLISECONDS)) {
                 log.event("lease", "renewed", LEASED_KEY, value);
             }
@@ -60,7 +60,7 @@ record Holders(EtcdClient etcd, ResultLog log) {
         }
     }
 
-    /** Returns early if the lock is lost. */
+    /** Waits for {@code time} and returns whether the lock is still held. Returns early if the lock is lost. */
     private static boolean isHeldFor(Duration time, Lock lock) throws InterruptedException {
         CountDownLatch lost = new CountDownLatch(1);
         lock.onLost(lost::countDown);

@@ -7,7 +7,7 @@ import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A {@link Comparison} of operations of the v2 API. It has a command line for each variant. */
+/** Runs a {@link Comparison} of v2 operations. {@code lines} holds the options for each client being compared. */
 record KeysComparison(List<CommandLine> lines, Comparison comparison) {
 
     static KeysComparison of(Options options) {

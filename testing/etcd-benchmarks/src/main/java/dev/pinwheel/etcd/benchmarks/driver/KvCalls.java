@@ -23,24 +23,24 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** The calls that {@link KvLoad} makes, by the client or by the HTTP stack alone. */
+/** The calls that {@link KvLoad} measures, implemented either with Pinwheel or directly on an HTTP library. */
 interface KvCalls extends WatchLoad.Client, AutoCloseable {
-    /** Returns the number of entries. */
+    /** Performs the read and returns the number of keys found. */
     int get(Get get) throws IOException;
 
-    /** Returns the view for gets and plain puts with futures. */
+    /** Returns the asynchronous API, which is used for gets and plain puts. */
     default AsyncKv async() {
         throw new IllegalStateException(
                 "the bare HTTP stacks have no futures; give --variant jdk, apache, okhttp or jetty");
     }
 
-    /** Writes exactly once. */
+    /** Performs an exactly-once put. */
     default void putOnce(String key, String value) {
         throw new IllegalStateException(
                 "the bare HTTP stacks cannot write exactly once; give --variant jdk, apache, okhttp or jetty");
     }
 
-    /** Writes exactly once, perhaps together with other threads. */
+    /** Performs an exactly-once put that may be batched into one transaction with other threads' puts. */
     default void putJoined(String key, String value) {
         putOnce(key, value);
     }
@@ -74,7 +74,7 @@ interface KvCalls extends WatchLoad.Client, AutoCloseable {
     @Override
     void close();
 
-    /** Calls by the client. */
+    /** Makes the calls with Pinwheel. */
     record Pinwheel(EtcdClient client, Kv kv, AsyncKv async, Kv once, Kv joined, List<Lease> leases)
             implements KvCalls {
         static Pinwheel connect(ClientSetup setup, String transport) {
@@ -103,7 +103,7 @@ interface KvCalls extends WatchLoad.Client, AutoCloseable {
         @Override
         @SuppressWarnings("FutureReturnValueIgnored") // The watch runs until the client closes.
         public void watch(String key, Runnable whenEvent) {
-            // fromNow() would read in the background, and the next put could overtake that read.
+            // Read the start position now. fromNow() would read it in the background, and could miss the next put.
             WatchOptions fromHere =
                     WatchOptions.from(client.kv().get(Get.key(key)).position());
             client.async().kv().watch(KeyRange.key(key), fromHere, event -> whenEvent.run());
@@ -112,7 +112,7 @@ interface KvCalls extends WatchLoad.Client, AutoCloseable {
         @Override
         public void putLeased(String key, String value, Duration ttl) {
             Lease lease = client.leases().grant(ttl);
-            leases.add(lease); // The client reports a lease that is no longer reachable.
+            leases.add(lease); // Keep a reference, so that the client doesn't report the lease as leaked.
             client.kv().put(Put.of(key, value).withLease(lease));
         }
 
@@ -148,7 +148,7 @@ interface KvCalls extends WatchLoad.Client, AutoCloseable {
         }
     }
 
-    /** Calls by the HTTP stack alone, with the client's codec. */
+    /** Makes the calls directly with an HTTP library, using Pinwheel only to encode and decode messages. */
     record Raw(RawGrpc grpc) implements KvCalls {
         private static final int PREFIX = 5;
         private static final KvRequests REQUESTS = new KvRequests(Namespace.NONE);

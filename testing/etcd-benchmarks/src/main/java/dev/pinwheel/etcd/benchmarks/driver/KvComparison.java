@@ -10,7 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A {@link Comparison} of operations of the v3 API. */
+/** Runs a {@link Comparison} of v3 operations. */
 record KvComparison(ClientSetup setup, List<Operation> operations, Comparison comparison, String value) {
 
     static KvComparison of(Options options) {

@@ -17,42 +17,42 @@ record KvLoad(Operation operation, Mode mode, int concurrency, Duration time, Du
             .mapToObj(number -> PREFIX + String.format("k%04d", number))
             .toList();
 
-    /** What each call does. */
+    /** The operations that can be measured. */
     enum Operation {
         GET,
         PUT,
-        /** Writes exactly once. */
+        /** Performs an exactly-once put. */
         PUT_ONCE,
-        /** Writes exactly once, several keys in one transaction. */
+        /** Performs an exactly-once put that may be batched into one transaction with other threads' puts. */
         PUT_JOINED,
         /** Reads all 1,000 keys. */
         RANGE,
         /** Acquires and releases a lock that all callers share. */
         LOCK,
-        /** Does the same with the writers' side of a read-write lock. */
+        /** Acquires and releases the write lock of a shared read-write lock. */
         WRITE_LOCK,
-        /** Does the same with a read-write lock, nine of ten times as a reader. */
+        /** Acquires and releases a shared read-write lock, as a reader 90% of the time and as a writer otherwise. */
         READ_WRITE_LOCK,
         /** Writes a key that many watches observe; see {@link WatchLoad}. */
         WATCH,
-        /** Keeps many watches and leases; see {@link WatchLoad}. */
+        /** Measures heap usage with many open watches and leases; see {@link WatchLoad}. */
         MEMORY,
         /** Reads responses of several sizes; see {@link Growth}. */
         GROWTH,
         /** Saves a snapshot; see {@link SnapshotLoad}. */
         SNAPSHOT,
-        /** Builds the client of the process, and reads a key. */
+        /** Measures the time to build the process's first client and read one key. */
         FIRST
     }
 
-    /** Prints one line. A rate other than 0 makes the loop an open one. */
+    /** Runs the measurement and prints the result. {@code rate} is in calls per second, or 0 for back-to-back calls. */
     void run(KvCalls kv, int rate, PrintStream out) throws InterruptedException {
         CallLoop loop = loop(kv);
         loop.run(concurrency, rate);
         loop.print(Options.nameOf(operation), concurrency, out);
     }
 
-    /** Writes the keys that are read, if they do not exist. */
+    /** Creates the keys for the read benchmarks, unless they already exist. */
     static void createKeys(KvCalls kv, String value) throws IOException {
         if (kv.get(Get.key(NAMES.get(KEYS - 1))) == 0) {
             for (String name : NAMES) {
@@ -66,7 +66,8 @@ record KvLoad(Operation operation, Mode mode, int concurrency, Duration time, Du
     }
 
     private CallLoop loop(KvCalls kv) {
-        String lock = "/locks/" + UUID.randomUUID(); // etcd would go through the deleted keys of earlier turns.
+        // Use a new lock name for each run, so that etcd doesn't have to scan keys that earlier runs deleted.
+        String lock = "/locks/" + UUID.randomUUID();
         CallLoop.Call call = new CallLoop.Call() {
             @Override
             public void make(int caller, int number) throws IOException {

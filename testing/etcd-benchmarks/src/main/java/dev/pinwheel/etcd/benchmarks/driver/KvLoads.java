@@ -8,9 +8,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Measures operations of the v3 API one after the other with one client, each with several numbers of callers.
+ * Measures a list of v3 operations on one client, each at several concurrency levels.
  *
- * @param takesTurns whether to wait for a line of the standard input before each, so that other drivers can run between
+ * @param takesTurns whether to wait for a line of input before each measurement, so that several drivers can alternate
  */
 record KvLoads(ClientSetup setup, Variant variant, List<KvLoad> all, String value, boolean takesTurns) {
 

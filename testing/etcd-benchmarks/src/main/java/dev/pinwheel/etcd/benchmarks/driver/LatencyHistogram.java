@@ -4,8 +4,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * Counts latencies in buckets, 64 for each power of two, so that a result differs by at most 1.6 % from the exact one.
- * Counting takes two atomic operations and no allocation. Safe for use by many threads.
+ * A thread-safe latency histogram. It has 64 buckets per power of two, so results are accurate to within 1.6%.
+ * Recording a value takes two atomic operations and doesn't allocate.
  */
 final class LatencyHistogram {
     private static final int SUB_BUCKET_BITS = 6;
@@ -38,15 +38,15 @@ final class LatencyHistogram {
         return sum;
     }
 
-    /** Returns the longest latency exactly; 0 if there is none. */
+    /** Returns the exact maximum latency, or 0 if the histogram is empty. */
     long maxNanos() {
         return max.get();
     }
 
     /**
-     * Returns the latency that a fraction of the calls did not exceed; 0 if there is none.
+     * Returns the latency at the given quantile, or 0 if the histogram is empty.
      *
-     * @param fraction above 0, up to 1; 0.5 for the median
+     * @param fraction the quantile, greater than 0 and at most 1, such as 0.5 for the median
      */
     long nanosAt(double fraction) {
         long wanted = (long) Math.ceil(count() * fraction);
@@ -68,7 +68,7 @@ final class LatencyHistogram {
         return (shift << SUB_BUCKET_BITS) + (int) (nanos >>> shift);
     }
 
-    /** Returns the lowest latency that a bucket counts. */
+    /** Returns a bucket's lower bound. */
     private static long lowest(int bucket) {
         if (bucket < 2 * SUB_BUCKETS) {
             return bucket;

@@ -9,14 +9,15 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
-/** Measures each operation with each concurrency, after a warm-up of all combinations. */
+/** Measures every combination of v2 operation and concurrency level, after warming them all up. */
 record LoadMeasurement(CommandLine line, TestCluster cluster, BenchmarkClient client, PrintStream out) {
     private static final int MILLIS_BEFORE_COUNTING = 300;
     private static final Duration BEFORE_TURN = Duration.ofMillis(50);
 
     void run() throws IOException, InterruptedException {
         createKeys();
-        // Load these classes before the warm-up: the JVM compiles the channels' methods again after FileChannelImpl.
+        // Load the classes that ResourceUsage needs before the warm-up. They include FileChannelImpl, and loading it
+        // later would make the JIT recompile the NIO channel methods during the measurement.
         ResourceUsage.now().since(ResourceUsage.now());
         FirstCall first =
                 FirstCall.of(client, line.mode(), calls(line.ops().get(0)).get(0));
@@ -61,7 +62,7 @@ record LoadMeasurement(CommandLine line, TestCluster cluster, BenchmarkClient cl
         }
     }
 
-    /** Makes calls for one turn of a {@link Comparison}. */
+    /** Measures one round of a {@link Comparison}. */
     Results turn(Op op, int concurrency, Duration time) throws InterruptedException {
         ClosedLoop loop = ClosedLoop.start(client, line.mode(), calls(op), concurrency);
         sleep(BEFORE_TURN);

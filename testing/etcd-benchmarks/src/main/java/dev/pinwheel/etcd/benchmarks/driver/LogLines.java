@@ -10,8 +10,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Writes a line for each call or event, {@code L <op> <start, epoch µs> <latency µs> <outcome> <value or ->}, and
- * flushes them every 50 ms. Safe for use by many threads.
+ * A thread-safe log that is flushed every 50 ms. Each call or event produces one line: {@code L <op> <start, epoch µs>
+ * <latency µs> <outcome> <value or ->}.
  */
 final class LogLines implements AutoCloseable {
     private static final int FLUSH_MILLIS = 50;
@@ -23,13 +23,13 @@ final class LogLines implements AutoCloseable {
         return thread;
     });
 
-    @SuppressWarnings("FutureReturnValueIgnored") // close() ends the task.
+    @SuppressWarnings("FutureReturnValueIgnored") // close() cancels the task.
     LogLines(PrintStream out) {
         lines = new PrintStream(new BufferedOutputStream(out, 1 << 16), false, StandardCharsets.UTF_8);
         flusher.scheduleAtFixedRate(lines::flush, FLUSH_MILLIS, FLUSH_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    /** Starts the entry of a call that begins now. */
+    /** Starts timing an operation. Call {@link Entry#end} to log the result. */
     Entry begin(String op) {
         return new Entry(op, Instant.now(), System.nanoTime());
     }
@@ -52,10 +52,10 @@ final class LogLines implements AutoCloseable {
         }
 
         /**
-         * Writes the line.
+         * Writes the log line.
          *
-         * @param outcome ok, start, or the class of a failure
-         * @param value the value that was read or written; empty for none
+         * @param outcome "ok", "start", or an error category
+         * @param value the value that was read or written, or an empty string if there is none
          * @return the latency in nanoseconds
          */
         long end(String outcome, String value) {

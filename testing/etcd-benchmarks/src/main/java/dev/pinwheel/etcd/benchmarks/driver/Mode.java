@@ -3,11 +3,11 @@ package dev.pinwheel.etcd.benchmarks.driver;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** How the driver keeps calls in flight. */
+/** How the driver runs concurrent calls. */
 enum Mode {
     /** Blocking calls, each on its own platform thread. */
     SYNC,
-    /** Futures. */
+    /** Asynchronous calls that return futures. */
     ASYNC,
     /** Blocking calls, each on its own virtual thread. */
     VIRTUAL;
@@ -23,7 +23,9 @@ enum Mode {
         threads.shutdown();
     }
 
-    /** Returns threads without a limit: virtual ones in that mode, or else platform threads. */
+    /**
+     * Returns an unbounded executor. It uses virtual threads in {@link #VIRTUAL} mode, and platform threads otherwise.
+     */
     ExecutorService newThreads() {
         if (this != VIRTUAL) {
             return Executors.newCachedThreadPool(task -> {
@@ -32,7 +34,7 @@ enum Mode {
                 return thread;
             });
         }
-        try { // The drivers are compiled for Java 17, which has no API for virtual threads.
+        try { // Use reflection, because this code is compiled for Java 17, which has no virtual threads.
             return (ExecutorService)
                     Executors.class.getMethod("newVirtualThreadPerTaskExecutor").invoke(null);
         } catch (ReflectiveOperationException missing) {

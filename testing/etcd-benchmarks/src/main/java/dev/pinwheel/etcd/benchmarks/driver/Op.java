@@ -6,7 +6,7 @@ enum Op {
     SET,
     /** Reads a directory of 1,000 nodes. */
     DIR,
-    /** Creates entries in order. */
+    /** Creates an in-order key. */
     POST,
     WATCH
 }

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Watches of one key, which report each event to the current delivery. */
+/** A group of watches on one key. They report their events to the {@link Delivery} that tracks the latest write. */
 final class OpenWatches implements AutoCloseable {
     private final BenchmarkClient client;
     private final int count;
@@ -33,7 +33,7 @@ final class OpenWatches implements AutoCloseable {
         return watches;
     }
 
-    /** Makes the delivery of a value that is about to be written. */
+    /** Starts tracking the delivery of a value that is about to be written. */
     Delivery expect(String value, Results results) {
         Delivery next = new Delivery(value, count, results);
         delivery = next;
@@ -51,7 +51,8 @@ final class OpenWatches implements AutoCloseable {
             closers.add(watch::close);
             while (!closed) {
                 String value = watch.next().value();
-                delivery.received(number, value); // Read the field only now: it may have changed during the wait.
+                // Read the delivery field after next() returns, because it may be replaced while next() blocks.
+                delivery.received(number, value);
             }
         } catch (IOException | RuntimeException failure) {
             ended(failure);

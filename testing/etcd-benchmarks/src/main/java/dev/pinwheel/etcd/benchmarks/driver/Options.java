@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** The texts of the options by name. Every error message names the option and says where the usage is. */
+/** Parses command-line options. Every error message names the option and points to {@code --help}. */
 final class Options {
     private static final String USAGE = "bin/bench --help lists the options";
     private static final Set<String> WITHOUT_VALUE = Set.of("--fault-log", "--turns");
@@ -64,7 +64,7 @@ final class Options {
         return values.containsKey(name);
     }
 
-    /** Parses an option; an empty default means that the user must give it. */
+    /** Parses an option. If {@code defaultValue} is empty, the option is required. */
     <T> T parse(String name, String defaultValue, Function<String, T> parser) {
         String text = values.getOrDefault(name, defaultValue);
         check(has(name) || !text.isEmpty(), "option " + name + " is missing");
@@ -120,7 +120,7 @@ final class Options {
         }
     }
 
-    /** The name of a constant on the command line and in the report, such as "raw-apache". */
+    /** Returns an enum constant's name as used on the command line and in reports, such as "raw-apache". */
     static String nameOf(Enum<?> constant) {
         return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }

@@ -4,11 +4,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Figures of this process from Linux; 0 on other systems. */
+/** Reads this process's statistics from {@code /proc}. All values are 0 on systems other than Linux. */
 final class ProcessStatus {
     private ProcessStatus() {}
 
-    /** The threads of the process, including those of the JVM itself. */
+    /** Returns the process's thread count, including JVM-internal threads. */
     static long threads() {
         return field("Threads:");
     }

@@ -5,11 +5,11 @@ import static java.util.stream.Collectors.joining;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** The fields of one line of JSON, in their order. */
+/** A measurement's results, printed as one line of JSON with the fields in insertion order. */
 final class Report {
     private final Map<String, Object> fields = new LinkedHashMap<>();
 
-    /** Makes a report with the fields that every measurement has. */
+    /** Creates a report with the fields that are common to all measurements. */
     static Report of(
             CommandLine line, String op, int concurrency, Results results, ResourceUsage usage, FirstCall first) {
         LatencyHistogram latencies = results.latencies();
@@ -43,13 +43,13 @@ final class Report {
                 .put("first_op_ms", first.millis());
     }
 
-    /** Adds a text, a number, or numbers by name. */
+    /** Adds a field. Its value must be a string, a number, or a map from names to numbers. */
     Report put(String name, Object value) {
         fields.put(name, value);
         return this;
     }
 
-    /** Returns the line. Names and texts are identifiers, so nothing needs escaping. */
+    /** Returns the report as JSON. All keys and strings are simple identifiers, so nothing needs escaping. */
     String toJson() {
         return json(fields);
     }

@@ -10,10 +10,11 @@ import javax.management.JMException;
 import javax.management.ObjectName;
 
 /**
- * What the process has used since it started.
+ * A snapshot of the process's cumulative resource usage.
  *
- * @param cpuNanos the time of all cores, including the kernel's
- * @param allocated bytes of the heap by thread. Java 21 and later give one total, which includes ended threads.
+ * @param cpuNanos the user and system CPU time across all cores
+ * @param allocated the heap bytes allocated, by thread ID. On Java 21 and later, this has a single entry with the
+ *     total, which includes terminated threads.
  */
 record ResourceUsage(long nanos, long cpuNanos, long collections, long collectionMillis, Map<Long, Long> allocated) {
 
@@ -29,7 +30,7 @@ record ResourceUsage(long nanos, long cpuNanos, long collections, long collectio
                 System.nanoTime(), system.getProcessCpuTime(), collections, collectionMillis, allocatedNow());
     }
 
-    /** Returns the difference to an earlier moment. */
+    /** Returns the resources used since an earlier snapshot. */
     ResourceUsage since(ResourceUsage earlier) {
         Map<Long, Long> difference = new HashMap<>(allocated);
         difference.replaceAll((thread, bytes) -> bytes - earlier.allocated.getOrDefault(thread, 0L));
@@ -47,7 +48,7 @@ record ResourceUsage(long nanos, long cpuNanos, long collections, long collectio
 
     private static Map<Long, Long> allocatedNow() {
         try {
-            // The driver is compiled for Java 17, which has no method for this attribute.
+            // Read the attribute by name, because this code is compiled for Java 17, which has no getter for it.
             Object total = ManagementFactory.getPlatformMBeanServer()
                     .getAttribute(new ObjectName(ManagementFactory.THREAD_MXBEAN_NAME), "TotalThreadAllocatedBytes");
             return Map.of(0L, (Long) total);

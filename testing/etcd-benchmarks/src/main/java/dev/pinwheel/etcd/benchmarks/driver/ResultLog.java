@@ -5,21 +5,21 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 
 /**
- * Prints a line for each result, at once: {@code WHAT START END OUTCOME KEY VALUE MESSAGE}. Times are in microseconds
- * since 1970, and {@code -} stands for nothing. Safe for use by many threads.
+ * A thread-safe log that prints each result immediately, as {@code WHAT START END OUTCOME KEY VALUE MESSAGE}. Times are
+ * in microseconds since the epoch, and {@code -} marks an empty field.
  *
- * @param out flushes after each line
+ * @param out a stream that flushes after each line
  */
 record ResultLog(PrintStream out) {
     private static final String NOTHING = "-";
     private static final int MAX_MESSAGE = 160;
 
-    /** Starts the entry of something that takes time. */
+    /** Starts timing an operation. Call {@link Entry#end} to log the result. */
     Entry begin(String what) {
         return new Entry(what, now());
     }
 
-    /** Prints what has happened just now. */
+    /** Logs an instantaneous event. */
     void event(String what, String outcome, String key, String value) {
         begin(what).end(outcome, key, value);
     }

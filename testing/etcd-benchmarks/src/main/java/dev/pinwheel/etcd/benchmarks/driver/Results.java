@@ -5,9 +5,10 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
-/** The latencies of successful calls or events, and the number of failures by class. Safe for use by many threads. */
+/** Collects the latencies of successful calls or events, and counts failures by category. Thread-safe. */
 final class Results {
-    private static final int HISTOGRAMS = 16; // Several, so that workers rarely write to the same cache line.
+    // Workers are spread over several histograms, so that they rarely write to the same cache line.
+    private static final int HISTOGRAMS = 16;
 
     private final LatencyHistogram[] histograms = new LatencyHistogram[HISTOGRAMS];
     private final Map<String, LongAdder> failures = new ConcurrentHashMap<>();

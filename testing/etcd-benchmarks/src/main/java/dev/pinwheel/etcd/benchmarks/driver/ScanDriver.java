@@ -13,8 +13,8 @@ import java.util.Scanner;
 import java.util.stream.IntStream;
 
 /**
- * Works for {@code bin/bench-v3 scans}. Reads commands from its input, and answers each with a number of keys:
- * {@code fill PREFIX numbered|tree KEYS}, {@code scan PREFIX} and {@code mirror PREFIX}.
+ * The driver for {@code bin/bench-v3 scans}. It reads commands from standard input, and prints how many keys each one
+ * processed. The commands are {@code fill PREFIX numbered|tree KEYS}, {@code scan PREFIX} and {@code mirror PREFIX}.
  */
 public final class ScanDriver {
     private static final int BATCH = 1000;
@@ -22,7 +22,7 @@ public final class ScanDriver {
 
     private ScanDriver() {}
 
-    /** Takes the endpoint as its argument. */
+    /** Runs the driver. The only argument is the etcd endpoint. */
     public static void main(String[] arguments) {
         try (EtcdClient etcd = EtcdClient.connect(arguments[0])) {
             Scanner input = new Scanner(System.in, StandardCharsets.UTF_8);
@@ -51,7 +51,10 @@ public final class ScanDriver {
         return keys;
     }
 
-    /** A tree has directories of very different sizes, and names that look random. */
+    /**
+     * Generates a key name. In tree mode, the names look random and are spread over directories of very different
+     * sizes.
+     */
     private static String name(int number, boolean isTree) {
         return isTree
                 ? String.format(Locale.ROOT, "team-%d/pods/web-%08x", (int) Math.cbrt(number), number * 0x9E3779B1)

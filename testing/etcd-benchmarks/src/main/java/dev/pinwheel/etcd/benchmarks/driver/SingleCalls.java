@@ -4,7 +4,7 @@ import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.v3.kv.Kv;
 
-/** Single reads and writes of a {@link FaultWorkload}. */
+/** The get and put workers of {@link FaultWorkload}. */
 record SingleCalls(Kv reads, Kv writes, ResultLog log) {
 
     void get() {

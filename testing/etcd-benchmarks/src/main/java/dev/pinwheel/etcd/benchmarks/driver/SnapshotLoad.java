@@ -5,7 +5,7 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Times one snapshot download by any v3 client on the JVM. */
+/** Measures how long a v3 client takes to download a snapshot. */
 final class SnapshotLoad {
     interface Client {
         /** Saves a snapshot, and syncs the file. */
@@ -16,7 +16,7 @@ final class SnapshotLoad {
 
     /** Prints {@code bench snapshot 1 MICROSECONDS BYTES}. */
     static void run(Client client, PrintStream out) throws IOException {
-        // Honor TMPDIR, as Go's driver does.
+        // Honor TMPDIR, as the Go driver does.
         Path directory = Path.of(System.getenv().getOrDefault("TMPDIR", System.getProperty("java.io.tmpdir")));
         Path file = Files.createTempFile(directory, "snapshot", ".db");
         String result;
@@ -25,7 +25,8 @@ final class SnapshotLoad {
             client.snapshot(file);
             result = (System.nanoTime() - begin) / 1_000 + " " + Files.size(file);
         } finally {
-            Files.delete(file); // Before printing, because the driver may be killed right after its last result.
+            // Delete the file before printing, because the driver may be killed right after it prints its last result.
+            Files.delete(file);
         }
         out.println("bench snapshot 1 " + result);
     }

@@ -13,9 +13,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Prepares the cluster and reads its statistics. It uses {@link HttpURLConnection}, which no measured client uses.
+ * Creates the benchmark's keys and reads the cluster's statistics. It uses {@link HttpURLConnection}, which none of the
+ * benchmarked clients use.
  *
- * @param endpoints the first one that responds serves a request
+ * @param endpoints the endpoints, which are tried in order until one responds
  */
 record TestCluster(List<String> endpoints) {
     static final String DIRECTORY = "/dir1000";
@@ -31,7 +32,10 @@ record TestCluster(List<String> endpoints) {
         return "/bench/k" + number;
     }
 
-    /** Writes the keys, unless the first and the last one exist and, if {@code exactSize}, have values of that size. */
+    /**
+     * Creates the keys, unless the first and last ones already exist. If {@code exactSize} is true, also rewrites the
+     * keys when the existing values have the wrong size.
+     */
     void createKeys(int count, int valueSize, boolean exactSize) {
         for (String key : List.of(key(0), key(count - 1))) {
             Matcher value = VALUE.matcher(get(key).body());

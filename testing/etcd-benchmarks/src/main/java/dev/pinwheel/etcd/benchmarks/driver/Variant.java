@@ -7,7 +7,7 @@ import dev.pinwheel.etcd.benchmarks.client.RawGrpc;
 import java.time.Duration;
 import java.util.List;
 
-/** The client to measure: Pinwheel on one of its transports, or the bare HTTP stack ("raw"). */
+/** The client to measure: Pinwheel on one of its transports, or an HTTP library used directly ("raw"). */
 enum Variant {
     JDK,
     APACHE,
@@ -23,7 +23,7 @@ enum Variant {
         return !Options.nameOf(this).startsWith(RAW);
     }
 
-    /** Makes the client; see {@link CommandLine} for the arguments. */
+    /** Creates a v2 client. See {@link CommandLine} for the arguments. */
     BenchmarkClient connect(List<String> endpoints, Duration timeout, Mode mode) {
         String name = Options.nameOf(this);
         return isPinwheel()
@@ -31,7 +31,7 @@ enum Variant {
                 : RawClient.of(name.substring(RAW.length()), endpoints.get(0), timeout, mode != Mode.ASYNC);
     }
 
-    /** Makes the client for the v3 API; the bare stacks use only the first endpoint. */
+    /** Creates a v3 client. The raw variants use only the first endpoint. */
     KvCalls connectV3(ClientSetup setup) {
         String name = Options.nameOf(this);
         return isPinwheel()

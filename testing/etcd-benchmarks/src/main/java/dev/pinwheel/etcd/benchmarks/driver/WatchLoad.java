@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/** Measures many watches with any client of the v3 API. The watches stay open for later measurements. */
+/** Benchmarks a v3 client with many watches. The watches stay open for later measurements. */
 final class WatchLoad {
     private static final String VALUE = "v".repeat(64);
     private static final Duration TTL = Duration.ofSeconds(60);
@@ -28,7 +28,8 @@ final class WatchLoad {
     }
 
     private final Client client;
-    private final String prefix = "/watched/" + ProcessHandle.current().pid() + "/"; // Drivers share a server.
+    // The prefix includes the process ID, because several drivers share one server.
+    private final String prefix = "/watched/" + ProcessHandle.current().pid() + "/";
     private final Semaphore delivered = new Semaphore(0);
     private final Set<String> watched = new HashSet<>();
 
@@ -37,7 +38,7 @@ final class WatchLoad {
     }
 
     /**
-     * Measures the time from a write to its delivery by the last watch of the key. Prints {@code bench watch WATCHES
+     * Measures how long a write takes to reach every watch on its key. Prints {@code bench watch WATCHES
      * EVENTS_PER_SECOND P50_US P99_US 0}.
      */
     void delivery(int watches, Duration time, Duration warmUp, PrintStream out)
@@ -66,7 +67,7 @@ final class WatchLoad {
                 latencies.nanosAt(0.99) / 1_000);
     }
 
-    /** Gives each of many keys a watch and a lease. Prints {@code bench memory KEYS HEAP_KB}. */
+    /** Measures heap usage with one watch and one lease per key. Prints {@code bench memory KEYS HEAP_KB}. */
     void memory(int keys, PrintStream out) throws IOException, InterruptedException {
         for (int i = 0; i < keys; i++) {
             String key = prefix + keys + "/" + i;

@@ -9,9 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Opens many watches of one key, writes the key again and again, and measures how long each write takes to reach them.
- */
+/** Opens many watches on one key, writes the key repeatedly, and measures how long each write takes to reach them. */
 record WatchMeasurement(CommandLine line, TestCluster cluster, BenchmarkClient client, PrintStream out) {
     private static final String KEY = "/bench/watch";
     private static final int OPEN_SECONDS = 60;
@@ -46,7 +44,9 @@ record WatchMeasurement(CommandLine line, TestCluster cluster, BenchmarkClient c
         }
     }
 
-    /** Returns the microseconds from each write to its last delivery, sorted. */
+    /**
+     * Writes the key repeatedly. Returns a sorted list of how many microseconds each write took to reach all watches.
+     */
     private List<Double> writeRepeatedly(OpenWatches watches, long watchers, Results results, Duration time)
             throws InterruptedException {
         List<Double> last = new ArrayList<>();
@@ -56,14 +56,17 @@ record WatchMeasurement(CommandLine line, TestCluster cluster, BenchmarkClient c
             Delivery delivery = watches.expect("w" + System.nanoTime(), results);
             cluster.set(KEY, delivery.value());
             if (!delivery.await()) {
-                break; // Watches that have ended receive no later write either.
+                break; // A watch that has failed would also miss every later write.
             }
             last.add(delivery.lastNanos() / 1e3);
         }
         return last.stream().sorted().toList();
     }
 
-    /** Waits until the servers have all watches; a long poll is not open while its client handles an event. */
+    /**
+     * Waits until the servers report the expected number of watchers. The count drops after each event, until the
+     * long-polling clients have sent their next requests.
+     */
     private void awaitWatchers(long watchers) throws InterruptedException {
         long end = System.nanoTime() + Duration.ofSeconds(OPEN_SECONDS).toNanos();
         while (cluster.watchers() < watchers) {
@@ -74,7 +77,10 @@ record WatchMeasurement(CommandLine line, TestCluster cluster, BenchmarkClient c
         }
     }
 
-    /** The JVM records the peak of its Java threads only; its other threads are nearly constant. */
+    /**
+     * Estimates the process's peak thread count. The JVM only tracks the peak for Java threads, so this adds the
+     * current number of JVM-internal threads, which is nearly constant.
+     */
     private static long peakThreads() {
         ThreadMXBean threads = ManagementFactory.getThreadMXBean();
         return ProcessStatus.threads() - threads.getThreadCount() + threads.getPeakThreadCount();

@@ -14,7 +14,7 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/** Whole calls over a transport that responds at once. */
+/** Measures the client's overhead per call, using a stub transport that responds immediately. */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -24,7 +24,7 @@ public class CallBenchmark {
     private final EtcdV2Client client = EtcdV2Client.builder()
             .endpoints("http://10.0.0.1:2379", "http://10.0.0.2:2379", "http://10.0.0.3:2379")
             .transport(new InstantTransport(SampleResponses.file()))
-            .quorumProbeInterval(Duration.ZERO) // The transport cannot answer a probe.
+            .quorumProbeInterval(Duration.ZERO) // Disable probes, which the stub transport cannot handle.
             .callbackExecutor(Runnable::run)
             .build();
     private final KeysApi keys = client.keys();

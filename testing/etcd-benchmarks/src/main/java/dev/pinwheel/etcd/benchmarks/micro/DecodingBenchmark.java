@@ -16,32 +16,32 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
-/** Parses the response to a read of one file, or of a directory with many. */
+/** Measures the time to parse a v2 read response, for a single key or a large directory. */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
 public class DecodingBenchmark {
-    /** The number of files in the directory; 0 for one file without a directory. */
+    /** The number of keys in the directory, or 0 to read a single key instead. */
     @Param({"0", "1000", "10000"})
     public int files;
 
     private ReadDecoder decoder = new ReadDecoder("/");
     private Response response = SampleResponses.of(SampleResponses.file());
 
-    /** Makes the response. */
+    /** Builds the response to decode. */
     @Setup
     public void prepare() {
         decoder = new ReadDecoder(files == 0 ? "/registry/service-0" : "/registry");
         response = SampleResponses.of(files == 0 ? SampleResponses.file() : SampleResponses.directory(files));
     }
 
-    /** Parses with the client's code, which checks the response. */
+    /** Uses Pinwheel's parser, which validates the response. */
     @Benchmark
     public KeysResponse pinwheel() throws UnreadableResponseException {
         return decoder.decode(response);
     }
 
-    /** Parses with the code of the bare stacks, which trusts the server. */
+    /** Uses the baseline parser, which skips most validation. */
     @Benchmark
     public KeysResponse raw() throws IOException {
         return RawResponses.read(

@@ -16,7 +16,7 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.infra.Blackhole;
 
-/** The decisions for a call that its first endpoint answers. */
+/** Measures the overhead of the failover logic for a call that succeeds on its first endpoint. */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -29,12 +29,13 @@ public class FailoverBenchmark {
             1,
             Set.of()));
 
-    /** Which endpoint the call tries, and how its response changes the ring. */
+    /** Selects an endpoint, and then records that it responded. */
     @Benchmark
     public void answered(Blackhole attempt) {
         EndpointRing startedFrom = rings.current();
         FailoverCall call = FailoverCall.on(startedFrom, CallKind.READ);
-        attempt.consume(call); // An attempt keeps it until it ends, so it has to be made.
+        // Keep the JIT from eliminating this allocation, because a real attempt holds on to the object.
+        attempt.consume(call);
         attempt.consume(call.endpoint());
         attempt.consume(rings.report(startedFrom, call.changeAfterResponse()));
     }

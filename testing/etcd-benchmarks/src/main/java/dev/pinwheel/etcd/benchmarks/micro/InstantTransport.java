@@ -11,15 +11,15 @@ import dev.pinwheel.etcd.spi.TransportFactory;
 import java.nio.ByteBuffer;
 import java.util.Set;
 
-/** A transport that sends the same response to every request at once, on the caller's thread. */
-@SuppressWarnings("ArrayRecordComponent") // Never compared.
+/** A stub transport that immediately returns the same response to every request, on the caller's thread. */
+@SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
 record InstantTransport(byte[] body) implements TransportFactory, Transport {
     private static final ResponseHead HEAD = new ResponseHead(200, "HTTP/1.1", SampleResponses.HEADERS);
 
     private static final Exchange EXCHANGE = new Exchange() {
         @Override
         public void request(long chunks) {
-            // The response comes without a request.
+            // This stub delivers the response regardless of demand.
         }
 
         @Override

@@ -18,13 +18,13 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/** What observers add to a call, over a transport that responds at once. */
+/** Measures the overhead that observers add to a call, using a stub transport that responds immediately. */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 public class ObserverBenchmark {
 
-    /** Who observes the calls. */
+    /** The kinds of observer to compare. */
     public enum Observer {
         NONE,
         EMPTY,
@@ -32,7 +32,7 @@ public class ObserverBenchmark {
         OBSERVATION
     }
 
-    /** The observer of this run. */
+    /** The observer to use in this run. */
     @Param
     public Observer observer = Observer.NONE;
 

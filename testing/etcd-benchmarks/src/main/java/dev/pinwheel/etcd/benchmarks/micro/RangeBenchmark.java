@@ -20,7 +20,7 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
-/** Decodes the v3 API's response to a read of a range: with the client's code, and with protobuf-java. */
+/** Compares how fast Pinwheel and protobuf-java decode a v3 range response. */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
@@ -36,7 +36,7 @@ public class RangeBenchmark {
     private final KvResponses responses = new KvResponses(Namespace.NONE);
     private byte[] message = {};
 
-    /** Makes the response. */
+    /** Builds the response to decode. */
     @Setup
     public void prepare() {
         RangeResponse.Builder response = RangeResponse.newBuilder()
@@ -57,13 +57,13 @@ public class RangeBenchmark {
         message = response.build().toByteArray();
     }
 
-    /** Decodes to the values that the API returns. */
+    /** Decodes the response into Pinwheel's API types. */
     @Benchmark
     public Get.Result pinwheel() throws MalformedMessageException {
         return responses.get(request, message);
     }
 
-    /** Decodes to generated classes. */
+    /** Decodes the response into the classes generated for protobuf-java. */
     @Benchmark
     public RangeResponse protobufJava() throws InvalidProtocolBufferException {
         return RangeResponse.parseFrom(message);

@@ -5,7 +5,7 @@ import dev.pinwheel.etcd.spi.Headers;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 
-/** Responses in the format of etcd 3.4, with some 175 bytes for each node. */
+/** Sample v2 responses in etcd 3.4's format, with about 175 bytes per node. */
 final class SampleResponses {
     private static final URI ENDPOINT = URI.create("http://localhost:2379");
 
@@ -20,12 +20,12 @@ final class SampleResponses {
 
     private SampleResponses() {}
 
-    /** The body of the response to a read of one file. */
+    /** Returns the response body for a single-key read. */
     static byte[] file() {
         return bytes("{\"action\":\"get\",\"node\":" + node(0) + "}\n");
     }
 
-    /** The body of the response to a read of a directory. */
+    /** Returns the response body for a directory read. */
     static byte[] directory(int files) {
         StringBuilder json =
                 new StringBuilder("{\"action\":\"get\",\"node\":{\"key\":\"/registry\",\"dir\":true,\"nodes\":[");

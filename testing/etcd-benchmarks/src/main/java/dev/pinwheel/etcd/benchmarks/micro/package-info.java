@@ -1,4 +1,4 @@
-/** What single steps of a call cost, measured by JMH. */
+/** JMH microbenchmarks for the individual steps of a call. */
 @NullMarked
 package dev.pinwheel.etcd.benchmarks.micro;
 

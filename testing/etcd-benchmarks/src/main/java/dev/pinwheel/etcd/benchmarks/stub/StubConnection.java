@@ -9,7 +9,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Locale;
 
-/** The connection of one client. It only understands requests without a body or with a Content-Length. */
+/** Serves one client connection. Requests that have a body must have a Content-Length header. */
 final class StubConnection {
     private static final int HEAD = 8 * 1024;
     private static final String LENGTH = "\r\ncontent-length:";
@@ -27,7 +27,7 @@ final class StubConnection {
         this.responses = responses;
     }
 
-    /** Reads what has arrived, and responds to complete requests. */
+    /** Reads the available bytes, and responds to each complete request. */
     void ready() throws IOException {
         if (key.isReadable()) {
             if (channel.read(input) < 0) {

@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Prepared responses in the format of etcd, one for each key and method. Not safe for use by many threads. */
+/** Canned etcd v2 responses, cached by key and HTTP method. Not thread-safe. */
 final class StubResponses {
     private static final int DIR_VALUE = 100;
     private static final String INDEXES = ",\"modifiedIndex\":1234567,\"createdIndex\":1234567}";
@@ -18,14 +18,14 @@ final class StubResponses {
     private final ByteBuffer dir;
     private final ByteBuffer version;
 
-    /** Prepares responses with values of a size, and with a directory of a number of nodes. */
+    /** Prepares responses with {@code valueSize}-byte values, and a directory listing with {@code nodes} entries. */
     StubResponses(int valueSize, int nodes) {
         value = "v".repeat(valueSize);
         dir = response("{\"action\":\"get\",\"node\":" + directory(nodes) + "}\n");
         version = response("{\"etcdserver\":\"3.4.23\",\"etcdcluster\":\"3.4.0\"}");
     }
 
-    /** Returns the response to a request. A prefix before the path of the API is ignored. */
+    /** Returns the response to a request. Any path prefix before {@code /v2/keys} is ignored. */
     ByteBuffer to(String method, String target) {
         if (!method.equals("GET")) {
             return sets.computeIfAbsent(keyIn(target), this::set).duplicate();

@@ -12,11 +12,11 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Responds at once to the get, set and dir of the driver, for any key, from one thread: {@code bin/bench-stub [PORT
- * [VALUE-SIZE [DIR-NODES]]]}.
+ * A single-threaded stub server that responds immediately to the driver's get, set and dir operations, for any key.
+ * Start it with {@code bin/bench-stub [PORT [VALUE-SIZE [DIR-NODES]]]}.
  *
- * <p>By default the port is a free one, values have 100 bytes, and the directory has 1,000 nodes. The server prints
- * {@code ready URL} when it is ready.
+ * <p>By default, it picks a free port, values are 100 bytes, and the directory has 1,000 nodes. It prints {@code ready
+ * URL} once it is listening.
  */
 public final class StubServer {
     private static final int BACKLOG = 4_096;
@@ -31,7 +31,7 @@ public final class StubServer {
         this.responses = responses;
     }
 
-    /** Opens a server on loopback; port 0 means a free one. */
+    /** Opens a server on the loopback address. Pass port 0 to pick a free port. */
     static StubServer listen(int port, int valueSize, int nodes) throws IOException {
         Selector selector = Selector.open();
         ServerSocketChannel listening = ServerSocketChannel.open();
@@ -41,9 +41,7 @@ public final class StubServer {
         return new StubServer(selector, listening, new StubResponses(valueSize, nodes));
     }
 
-    /**
-     * Runs the server until the process ends. Exits with 2 if the command line is wrong, and 1 if the port is in use.
-     */
+    /** Runs the server until the process is killed. Exits with 2 on invalid arguments, or 1 if the port is in use. */
     public static void main(String... args) {
         PrintStream err = new PrintStream(System.err, true, StandardCharsets.UTF_8);
         try {

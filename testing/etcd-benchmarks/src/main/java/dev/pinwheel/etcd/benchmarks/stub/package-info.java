@@ -1,4 +1,4 @@
-/** A server that responds at once, so that the client is the bottleneck. */
+/** A stub server that responds immediately, so that the client is the bottleneck in a benchmark. */
 @NullMarked
 package dev.pinwheel.etcd.benchmarks.stub;
 

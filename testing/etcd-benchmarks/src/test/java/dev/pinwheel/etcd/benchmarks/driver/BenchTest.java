@@ -71,7 +71,7 @@ class BenchTest {
     }
 
     @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "JDK") // It has no v2 API.
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "JDK") // The JDK transport doesn't support v2.
     @Tag("real-time")
     void eachVariant_measuresGetsAndSets(Variant variant) {
         Run run = run("--op get,set --concurrency 2 --seconds .5 --warmup .1 --keys 5 --value-size 20 --variant "
@@ -117,7 +117,7 @@ class BenchTest {
     }
 
     @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "JDK") // It has no v2 API.
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "JDK") // The JDK transport doesn't support v2.
     @Tag("real-time")
     void eachVariant_measuresFuturesAndWatches(Variant variant) {
         String with = " --mode async --warmup .1 --variant " + Options.nameOf(variant);

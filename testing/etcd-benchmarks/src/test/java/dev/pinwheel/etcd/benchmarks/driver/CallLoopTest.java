@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class CallLoopTest {
-    /** Fails each tenth call. */
+    /** Fails every tenth call. */
     private static final CallLoop.Call SOME_FAIL = new CallLoop.Call() {
         @Override
         public void make(int caller, int number) throws IOException {

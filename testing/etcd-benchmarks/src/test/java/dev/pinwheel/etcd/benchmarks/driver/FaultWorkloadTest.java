@@ -40,7 +40,7 @@ class FaultWorkloadTest {
             driver.start();
             await().until(() -> outcomes(out).contains("watch created"));
             other.kv().put("/w/feed/1", "value");
-            // A lease is known to be renewed when it is older than its time to live.
+            // Allow extra time, because "lease renewed" is only logged after the lease has outlived its TTL.
             await().atMost(Duration.ofSeconds(30))
                     .until(() -> outcomes(out)
                             .containsAll(Set.of(

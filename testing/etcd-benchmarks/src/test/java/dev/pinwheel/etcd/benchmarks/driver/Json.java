@@ -7,7 +7,7 @@ import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.json.JsonFactory;
 
-/** Parses a line with Jackson, which rejects invalid JSON. Values become texts, and objects become maps. */
+/** Parses a line of JSON with Jackson, and fails if it is invalid. Scalars become strings, and objects become maps. */
 final class Json {
     private Json() {}
 

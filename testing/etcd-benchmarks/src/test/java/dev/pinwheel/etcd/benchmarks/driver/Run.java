@@ -5,7 +5,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** The exit status of the driver, and the text that it printed. */
+/** The exit status and output of one driver run. */
 record Run(int status, List<String> out, String err) {
 
     static Run of(String... args) {

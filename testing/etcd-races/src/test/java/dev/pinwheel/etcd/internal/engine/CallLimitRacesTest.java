@@ -9,7 +9,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** No call waits while a permit is free, and no permit is lost. */
+/** Checks that {@link CallLimit} never leaks a permit, and never leaves a call waiting while a permit is free. */
 class CallLimitRacesTest {
 
     @Test

@@ -7,7 +7,7 @@ import static dev.pinwheel.etcd.races.Race.explore;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** Each wait of a call ends exactly once. */
+/** Checks that a call ends exactly once if it is cancelled while it moves from one wait to the next. */
 class CancellationRacesTest {
 
     @Test

@@ -9,12 +9,12 @@ import dev.pinwheel.etcd.v2.keys.KeysResponse;
 import org.jspecify.annotations.NullMarked;
 import tools.jackson.core.json.JsonFactory;
 
-/** Gives a benchmark access to the code that parses the response to a read. */
+/** Exposes the internal parser for v2 read responses to the benchmarks. */
 @NullMarked
 public final class ReadDecoder {
     private final ApiCall<KeysResponse> get;
 
-    /** Makes a decoder for reads of a key. */
+    /** Creates a decoder for responses to reads of the given key. */
     public ReadDecoder(String key) {
         get = KeysOperations.of(JsonFactory.builder().build(), CallKind.READ).get(key, GetOptions.none());
     }
