@@ -1,6 +1,7 @@
 // Usage: endpoints ETCD
 //
-// Adds an instance of services/pay with Go's package for endpoints, and prints the first instances of services/shop.
+// Uses etcd's endpoints package to register an instance of services/pay, and then prints the instances of
+// services/shop.
 package main
 
 import (

@@ -25,13 +25,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Programs of the first versions, which use the v2 API under its old names. */
+/** Checks that programs written for the earliest releases, which use the v2 API's old names, still work. */
 @Tag("programs")
 class OldNamesTest {
     @TempDir
     private Path dir;
 
-    /** The jar has the same programs, compiled against the first versions. */
+    /** Runs the program both as compiled now and as compiled against the earliest releases. */
     @ParameterizedTest
     @ValueSource(strings = {"target/test-classes", "src/test/resources/first-programs.jar"})
     void quickstart_runs(String programs) throws IOException, InterruptedException {
@@ -141,7 +141,7 @@ class OldNamesTest {
         }
     }
 
-    /** Finds classes of the engine that have the wrong name, or none. */
+    /** Loads every class, to detect references to internal classes that are missing or misnamed. */
     @Test
     void allClasses_areLinked() throws Exception {
         Path classes = Path.of(EtcdClient.class
@@ -160,8 +160,8 @@ class OldNamesTest {
     }
 
     /**
-     * The file lists the public members of the first versions, apart from those that docs/migration/updating.md names
-     * as changed.
+     * first-members.txt lists the public methods and fields from the earliest releases, except for the changes
+     * documented in docs/migration/updating.md.
      */
     @Test
     void membersOfFirstVersions_exist() throws IOException, ClassNotFoundException {
@@ -172,7 +172,7 @@ class OldNamesTest {
         }
     }
 
-    /** Returns the members as class files refer to them. */
+    /** Returns a type's public field names, and its public method names with their JVM descriptors. */
     private static Stream<String> members(Class<?> type) {
         Stream<String> methods = Stream.of(type.getMethods())
                 .map(method -> method.getName()

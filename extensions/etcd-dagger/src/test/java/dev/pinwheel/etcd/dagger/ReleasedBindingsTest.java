@@ -15,11 +15,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The bindings are package-private, but applications call the factories that Dagger names after them. */
+/**
+ * Checks that released bindings don't change. They are package-private, but applications call Dagger's generated
+ * factories, which are named after them.
+ */
 class ReleasedBindingsTest {
     private static final Path RELEASED = Path.of("src/test/resources/released");
 
-    /** Also writes the current lines to {@code target}, from where a release records them. */
+    /**
+     * Also writes the current binding signatures to {@code target/bindings.txt}, to be recorded at the next release.
+     */
     @Test
     void bindings_keepTheirNamesAndTypes() throws IOException {
         List<String> current = Stream.of(EtcdModule.class, EtcdV2Module.class)
@@ -37,7 +42,7 @@ class ReleasedBindingsTest {
                 .isEmpty();
     }
 
-    /** The program calls each factory, and checks its own results. */
+    /** Each jar holds a program that calls Dagger's generated factories and throws if a result is wrong. */
     @ParameterizedTest
     @CsvSource({"programs-0.3.0.jar, Injected", "programs-0.10.0.jar, BothApis"})
     void componentsOfReleasedVersion_run(String jar, String program) throws Exception {

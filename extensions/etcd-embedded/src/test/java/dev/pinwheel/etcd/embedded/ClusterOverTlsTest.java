@@ -22,7 +22,7 @@ import javax.net.ssl.SSLHandshakeException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A cluster with TLS and the JDK's client. */
+/** Tests a TLS-enabled cluster with the JDK's HTTP client. */
 final class ClusterOverTlsTest {
     private final CertificateAuthority authority = CertificateAuthority.create();
 
@@ -76,7 +76,7 @@ final class ClusterOverTlsTest {
         }
     }
 
-    // The responses are those of etcd 3.4.23 with --client-cert-auth.
+    // The expected responses match etcd 3.4.23 running with --client-cert-auth.
     @Test
     @Tag("slow")
     void mutualTls_withAuth_usesCommonNameAsUser() throws Exception {

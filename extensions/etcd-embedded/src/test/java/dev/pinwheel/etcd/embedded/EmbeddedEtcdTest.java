@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The start and end of a cluster. */
+/** Tests starting and closing an embedded cluster. */
 final class EmbeddedEtcdTest {
     private final Http http = new Http();
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The calls of a member, as seen by clients. */
+/** Tests what clients see when a member is killed, restarted, paused or resumed. */
 final class EmbeddedMemberTest {
     private static final int A_WHILE_MILLIS = 100;
 
@@ -212,7 +212,7 @@ final class EmbeddedMemberTest {
         int before = Threads.ofClusters().size();
         member.pause();
         List<RawClient> waiting = new ArrayList<>();
-        for (int i = 0; i < 100; i++) { // The backlog of macOS holds 128.
+        for (int i = 0; i < 100; i++) { // Stay below macOS's listen backlog of 128.
             RawClient connection = new RawClient(member.uri());
             connection.put("/v2/keys/w" + i, "value=z");
             waiting.add(connection);

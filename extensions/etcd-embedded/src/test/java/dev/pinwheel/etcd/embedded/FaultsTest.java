@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The faults of a cluster, as seen by clients. */
+/** Tests what HTTP clients see when a fault is injected into the cluster. */
 final class FaultsTest {
     private static final int A_WHILE = 200;
     private static final String KEY = "/v2/keys/k";
@@ -171,7 +171,8 @@ final class FaultsTest {
             assertThat(taken).isGreaterThanOrEqualTo(Duration.ofMillis(20L * ((length - 1) / 40)));
             faults.next(1).inject(Fault.answer(200, "x".repeat(100_000)));
             client.get(KEY);
-            assertThat(client.readThrough("0" + HEAD_END)).hasSizeGreaterThan(100_000); // 50 s at 40 bytes
+            // This response would take 50 s if the connection were still throttled.
+            assertThat(client.readThrough("0" + HEAD_END)).hasSizeGreaterThan(100_000);
         }
     }
 
@@ -219,7 +220,7 @@ final class FaultsTest {
             assertThat(client.readThrough(HEAD_END)).contains("Content-Length: 10000000000\r\n");
             assertThat(client.read(20_000_000)).startsWith("{\"action\":\"xxx").endsWith("xxx");
         }
-        assertThat(new Http().get(uri, "/k").statusCode()).isEqualTo(404); // the member still serves others
+        assertThat(new Http().get(uri, "/k").statusCode()).isEqualTo(404); // The member still serves other clients.
     }
 
     @Test

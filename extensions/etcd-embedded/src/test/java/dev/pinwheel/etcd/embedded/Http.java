@@ -20,7 +20,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Sends requests to members with the JDK's client. */
+/** Sends requests to members with the JDK's HTTP client. */
 final class Http {
     private static final Duration MAX_WAIT = Waits.LIMIT;
 
@@ -31,12 +31,12 @@ final class Http {
         return client.send(request(member, key).GET().build(), BodyHandlers.ofString());
     }
 
-    /** Reads any path. */
+    /** Sends a GET request to a path, without prepending {@code /v2/keys}. */
     HttpResponse<String> ask(URI member, String path) throws IOException, InterruptedException {
         return sendPath("GET", member, path);
     }
 
-    /** Sends JSON to any path. */
+    /** Sends a JSON body to a path, without prepending {@code /v2/keys}. */
     HttpResponse<String> sendJson(String method, URI member, String path, String body)
             throws IOException, InterruptedException {
         return client.send(
@@ -61,7 +61,7 @@ final class Http {
         return client.sendAsync(write("PUT", member, key, form), BodyHandlers.ofString());
     }
 
-    /** Opens a watch, and returns after its head. */
+    /** Opens a watch, and returns as soon as the response headers arrive. */
     BufferedReader watch(URI member, String target) throws IOException, InterruptedException {
         HttpRequest request =
                 HttpRequest.newBuilder(URI.create(member + "/v2/keys" + target)).build();
@@ -69,7 +69,10 @@ final class Http {
         return new BufferedReader(new InputStreamReader(answer.body(), StandardCharsets.UTF_8));
     }
 
-    /** Checks that a watch sends nothing for a moment, and returns its next line. Its ready() is always false. */
+    /**
+     * Asserts that the watch stays silent for 200 ms, and returns a future for its next line. This needs a separate
+     * thread, because the reader's {@code ready()} always returns false.
+     */
     static Future<String> lineAfterSilence(BufferedReader watch) {
         FutureTask<String> line = new FutureTask<>(watch::readLine);
         Thread reader = new Thread(line, "watch-reader");

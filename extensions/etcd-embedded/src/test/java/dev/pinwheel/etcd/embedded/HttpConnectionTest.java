@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Requests over a raw connection. */
+/** Tests a member's HTTP/1.1 handling, mostly over raw sockets. */
 final class HttpConnectionTest {
     private final Http http = new Http();
     private final EmbeddedEtcd etcd = EmbeddedEtcd.start(1);

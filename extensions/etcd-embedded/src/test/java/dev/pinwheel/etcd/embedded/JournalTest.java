@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The journal of a cluster. */
+/** Tests the cluster's journal, which records each request and its effect. */
 final class JournalTest {
     private static final Requests WRITES = Requests.method("PUT").withPath("/v2/keys/k");
 

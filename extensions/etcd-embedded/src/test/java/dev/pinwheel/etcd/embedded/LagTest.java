@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Members that lag behind the others. */
+/** Tests members that lag behind the rest of the cluster. */
 @Timeout(60)
 final class LagTest {
     private final Http http = new Http();
@@ -98,7 +98,8 @@ final class LagTest {
         try (EmbeddedEtcd cluster = EmbeddedEtcd.start(3)) {
             URI follower = cluster.endpoints().get(2);
             boolean wasOld = false;
-            // On a busy machine, most reads come after the lag. If none returns an old value, the test times out.
+            // Repeat until a read returns a stale value, or the test times out. On a busy machine this can take many
+            // attempts, because the follower usually catches up before the read arrives.
             for (int i = 0; !wasOld; i++) {
                 String written = "\"value\":\"" + i + "\"";
                 http.put(cluster.endpoints().get(0), "/k", "value=" + i);

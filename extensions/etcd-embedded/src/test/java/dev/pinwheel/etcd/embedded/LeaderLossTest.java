@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The time between the loss of a leader and the next election. */
+/** Tests how the cluster behaves between losing its leader and electing a new one. */
 @Timeout(60)
 final class LeaderLossTest {
     private static final Duration LONG = Duration.ofMinutes(10);
@@ -143,7 +143,7 @@ final class LeaderLossTest {
             EmbeddedMember first = patient.members().get(0);
             first.isolate();
             CompletableFuture<HttpResponse<String>> write = http.putLater(first.uri(), "/k", "value=x");
-            // The member has handled it when it responds to a later request on another connection.
+            // Make a round trip on another connection, so that the member handles the write before it is healed.
             http.get(first.uri(), "/k");
 
             first.heal();

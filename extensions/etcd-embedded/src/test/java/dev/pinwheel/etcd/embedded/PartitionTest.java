@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Members without a quorum, as seen by clients. */
+/** Tests what clients see when a member cannot reach a quorum. */
 @Timeout(60)
 final class PartitionTest {
     private static final Duration SOON = Duration.ofMillis(50);

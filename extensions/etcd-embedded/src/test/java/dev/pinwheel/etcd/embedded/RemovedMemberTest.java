@@ -13,7 +13,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import org.junit.jupiter.api.Test;
 
-/** A member that a client removes over HTTP. */
+/** Tests removing a member through the v2 members API. */
 final class RemovedMemberTest {
     private final Http http = new Http();
 

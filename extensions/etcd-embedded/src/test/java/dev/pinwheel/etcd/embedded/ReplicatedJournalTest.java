@@ -19,7 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The journal and faults in a cluster of three members. */
+/** Tests the request journal and fault injection in a three-member cluster. */
 @Timeout(60)
 final class ReplicatedJournalTest {
     private static final Requests WRITES = Requests.method("PUT").withPath("/v2/keys/k");
@@ -102,7 +102,8 @@ final class ReplicatedJournalTest {
         etcd.faults().next(1).on(follower).inject(Fault.resetAfterApplying());
         follower.isolate();
         try (RawClient client = new RawClient(follower.uri())) {
-            client.put("/v2/keys/k", "value=x"); // times out, and the client gets no response
+            // The write times out, and the fault replaces the error response with a connection reset.
+            client.put("/v2/keys/k", "value=x");
             assertThat(client.rest()).isEqualTo("<reset>");
         }
 

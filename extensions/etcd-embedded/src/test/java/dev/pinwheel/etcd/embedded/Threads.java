@@ -13,7 +13,7 @@ final class Threads {
                 .toList();
     }
 
-    /** The JDK's own names for the threads of its HTTP server. */
+    /** Returns any threads that have the default thread names of the JDK's built-in HTTP server. */
     static List<Thread> withoutOurName() {
         return Thread.getAllStackTraces().keySet().stream()
                 .filter(thread -> thread.getName().startsWith("HTTP-Dispatcher")

@@ -4,9 +4,9 @@ import java.time.Duration;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 
-/** Waits that a slow machine cannot fail. */
+/** Provides timeouts that are generous enough for a slow machine. */
 public final class Waits {
-    /** A timeout that only a hang reaches. */
+    /** A generous timeout that should only expire if something hangs. */
     public static final Duration LIMIT = Duration.ofSeconds(45);
 
     private Waits() {}

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Watches over real connections. */
+/** Tests v2 watches over real connections. */
 final class WatchOverSocketsTest {
     private final Http http = new Http();
     private final HttpClient client = HttpClient.newHttpClient();
@@ -111,7 +111,7 @@ final class WatchOverSocketsTest {
 
     @Test
     @Tag("slow")
-    @Tag("real-time") // Two seconds of silence count as the end.
+    @Tag("real-time") // The test stops reading after two seconds without data.
     void slowReader_getsNoMoreEvents_connectionStaysOpen() throws Exception {
         int puts = 300;
         try (Socket slow = new Socket(member.getHost(), member.getPort())) {

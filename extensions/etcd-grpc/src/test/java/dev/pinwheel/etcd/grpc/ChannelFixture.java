@@ -37,7 +37,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
-/** An embedded cluster, a registered provider, and real gRPC servers that respond with their name. */
+/**
+ * Starts an embedded cluster and registers the etcd name resolver. Tests can add real gRPC servers, each of which
+ * responds with its own name.
+ */
 abstract class ChannelFixture {
     static final String SHOP = "services/shop";
     static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -83,7 +86,7 @@ abstract class ChannelFixture {
         return server.start().getPort();
     }
 
-    /** Starts and registers a server, and returns its key. */
+    /** Starts a server, registers it in etcd, and returns its key. */
     String register(String name) throws IOException {
         return register(serve(name, InsecureServerCredentials.create()));
     }

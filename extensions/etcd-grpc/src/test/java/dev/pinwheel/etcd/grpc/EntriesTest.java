@@ -12,7 +12,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The JSON in this test is a stored format: add cases, but don't change any. */
+/**
+ * The JSON in this test is stored in users' clusters and must stay compatible. Add cases, but don't change existing
+ * ones.
+ */
 class EntriesTest {
     @Test
     void entry_usesGosFormat() {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
 
-/** Checks the resolver against the stored entries and a program of 0.10, its first release. */
+/** Checks compatibility with the resolver's first release, 0.10, using stored entries and a compiled program. */
 class ReleasedResolverTest {
     @ParameterizedTest
     @CsvFileSource(resources = "/released/stored-ad3f58e7.txt", delimiter = ' ')
@@ -28,7 +28,7 @@ class ReleasedResolverTest {
         }
     }
 
-    /** The program checks its own results. */
+    /** The program in the jar throws if any of its results is wrong. */
     @Test
     @Tag("programs")
     void releasedProgram_runs() throws Exception {

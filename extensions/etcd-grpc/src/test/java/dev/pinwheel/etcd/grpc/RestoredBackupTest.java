@@ -20,14 +20,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An operator restores a real etcd to undo a bad change of a server's address. */
+/** Tests that a channel recovers when an operator restores real etcd from a backup to undo a bad address change. */
 @Tag("real-etcd")
 @Tag("slow")
 class RestoredBackupTest extends ChannelFixture {
-    private static final String VERSION = "3.6"; // Debian's 3.4 cannot bump the revision.
+    private static final String VERSION = "3.6"; // Debian's etcd 3.4 doesn't support --bump-revision.
 
     @Test // V5.11
-    @SuppressWarnings("deprecation") // The global registry already has the fixture's provider.
+    @SuppressWarnings("deprecation") // Uses nameResolverFactory to bypass the fixture's global provider.
     void channel_beforeItsWatchConnects_returnsToTheRestoredServer(@TempDir Path dir) throws Exception {
         try (RealEtcd real = RealEtcd.startVersion(VERSION, 1);
                 EtcdClient client = EtcdClient.builder()
@@ -55,7 +55,7 @@ class RestoredBackupTest extends ChannelFixture {
         client.kv().put(SHOP + "/main", "{\"Addr\":\"127.0.0.1:" + port + "\"}");
     }
 
-    /** Never opens a watch stream, so that the mirror's reads always reach the restored cluster first. */
+    /** A transport that never opens watch streams, so that the resolver always notices the restore through a read. */
     private static final class StalledWatches implements TransportFactory {
         private final TransportFactory real =
                 ServiceLoader.load(TransportFactory.class).findFirst().orElseThrow();

@@ -74,7 +74,7 @@ class ServiceResolverTest {
         put(2);
         context.execute(() -> resolver.start(new NameResolver.Listener2() {
             @Override
-            @SuppressWarnings("deprecation") // Also runs with older versions of grpc-java.
+            @SuppressWarnings("deprecation") // Uses an API that older grpc-java versions also have.
             public void onResult(NameResolver.ResolutionResult result) {
                 ports = result.getAddresses().stream()
                         .map(group -> ((InetSocketAddress) group.getAddresses().get(0)).getPort())

@@ -4,7 +4,7 @@ import dev.pinwheel.etcd.ClientBuilder;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import java.time.Duration;
 
-/** The options of clients whose calls a slow machine neither fails nor moves to another member. */
+/** Configures clients with long timeouts and no probes, so that a slow machine causes no failures or failovers. */
 final class Clients {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 

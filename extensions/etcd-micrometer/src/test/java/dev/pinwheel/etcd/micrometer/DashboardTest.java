@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The dashboard and the alert rules use only metrics and labels that a client has. */
+/** Checks that the dashboard and alert rules refer only to metrics and labels that the client exports. */
 class DashboardTest {
     private static final Path FILES = Path.of("src/main/resources/META-INF/pinwheel");
     private static final String METRIC = "\\b((?:etcd|db)_(?:client|config)_\\w+)";
@@ -59,7 +59,7 @@ class DashboardTest {
         assertThat(labels)
                 .as("labels that the Prometheus Operator overwrites")
                 .doesNotContain("endpoint", "namespace", "service");
-        labels.removeAll(Set.of("job", "instance")); // Prometheus adds these.
+        labels.removeAll(Set.of("job", "instance")); // Prometheus adds these labels when it scrapes.
 
         assertThat(find(METRIC, query)).isNotEmpty().allSatisfy(metric -> {
             String series = String.join(",", find("(?m)^" + metric + "\\{(.*)}", scrape));
@@ -72,7 +72,7 @@ class DashboardTest {
     private static String scrape(boolean hasObservations) {
         PrometheusMeterRegistry meters =
                 new PrometheusMeterRegistry(PrometheusConfig.DEFAULT).throwExceptionOnRegistrationFailure();
-        // The starter has this gauge, and a test that these files use its name.
+        // Fake the gauge that the Spring Boot starter exports. The starter's own tests check its name.
         meters.gauge("etcd.config.state", Tags.of("state", "current"), 1);
         EtcdMetrics metrics = new EtcdMetrics(meters);
         if (hasObservations) {

@@ -57,7 +57,7 @@ class EtcdMetricsTest {
             waiting.cancel(true);
 
             assertThat(meters.find(CALLS).timers()).isEmpty();
-            // The thread that ends the acquisition records it, and that need not be this one.
+            // Wait for the timers, because another thread may record an acquisition's outcome.
             await().untilAsserted(() -> assertThat(
                             meters.get("etcd.client.lock.acquire").timers())
                     .extracting(timer -> timer.getId().getTag("outcome"))

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The spans that OpenTelemetry's SDK exports. */
+/** Tests the client's spans, as exported by the OpenTelemetry SDK. */
 class TracesTest {
     private final InMemorySpanExporter spans = InMemorySpanExporter.create();
     private final MeterRegistry meters = new SimpleMeterRegistry();
@@ -65,7 +65,7 @@ class TracesTest {
                 .observationHandler(new DefaultMeterObservationHandler(meters));
     }
 
-    /** The code of docs/production/operations.md. */
+    /** Runs the tracing example from docs/production/operations.md. */
     @Test
     void observerOfTheGuide_tracesWithoutMicrometer() {
         Tracer tracer = sdk.get("test");

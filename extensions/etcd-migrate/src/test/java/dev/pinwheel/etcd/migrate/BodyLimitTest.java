@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The tree does not fit into one response. */
+/** Tests migrating a v2 directory tree that exceeds the client's response size limit. */
 @Tag("slow")
 class BodyLimitTest extends WithCluster {
 

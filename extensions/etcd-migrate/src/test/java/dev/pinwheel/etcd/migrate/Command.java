@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** One run of the command in this JVM. Its output has the errors too, except with --json. */
+/** Runs the migration command in this JVM and captures its output. That includes stderr, unless --json is set. */
 final class Command {
     private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
     private final CompletableFuture<Integer> status = new CompletableFuture<>();
@@ -28,7 +28,7 @@ final class Command {
         thread.start();
     }
 
-    /** Interrupts the command, as a signal does, once it has printed this text. */
+    /** Waits until the command prints the given text, and then interrupts it as a signal would. */
     Command stopAfter(String text) {
         try {
             WithCluster.eventually(() -> assertThat(printedSoFar()).contains(text));
@@ -48,7 +48,7 @@ final class Command {
         return printedSoFar();
     }
 
-    /** Returns the output with the line ends of Unix. */
+    /** Returns the output so far, with Unix line endings. */
     private String printedSoFar() {
         return printed.toString(UTF_8).replace(System.lineSeparator(), "\n");
     }

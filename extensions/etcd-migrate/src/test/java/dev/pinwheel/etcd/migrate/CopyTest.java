@@ -18,7 +18,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What becomes of each kind of v2 node. */
+/** Tests how each kind of v2 node is copied to v3. */
 class CopyTest extends WithCluster {
 
     @Test

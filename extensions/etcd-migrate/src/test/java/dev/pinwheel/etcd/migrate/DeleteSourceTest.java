@@ -76,7 +76,8 @@ class DeleteSourceTest extends WithCluster {
         set("a=1", "d/b=2", "_x=3");
         follow(plan.hidden("/app/_x")).close();
         withKeys(replace(KeysApi.class, keys, "get", arguments -> {
-                    if (arguments[0].equals("/app/_x")) { // The directory was read, and the hidden path is next.
+                    // Set the TTL after verify() has read the directory, but before it reads the hidden path.
+                    if (arguments[0].equals("/app/_x")) {
                         keys.set("/app/d", "", SetOptions.dir().withTtl(HOUR).withPrevExist(PrevExist.YES));
                     }
                     return keys.get((String) arguments[0], (GetOptions) arguments[1]);
@@ -94,7 +95,8 @@ class DeleteSourceTest extends WithCluster {
         MigrationPlan inner = V2Migration.from(v2, "/app/d").to(v3);
         copyAndVerify(inner);
         KeysApi racing = replace(KeysApi.class, keys, "get", arguments -> {
-            if (arguments[0].equals("/app")) { // The copy has read the directory, and its parent is next.
+            // Set the TTL after the migration has read the directory, but before it reads the parent.
+            if (arguments[0].equals("/app")) {
                 keys.set("/app", "", SetOptions.dir().withTtl(HOUR).withPrevExist(PrevExist.YES));
             }
             return keys.get((String) arguments[0], (GetOptions) arguments[1]);

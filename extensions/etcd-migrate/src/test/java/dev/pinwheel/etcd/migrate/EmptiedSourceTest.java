@@ -13,7 +13,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The copy reads an empty snapshot before it has applied the deletions that emptied the directory. */
+/**
+ * Tests a race in which the migration reads a snapshot of an empty v2 directory before it has processed the delete
+ * events that emptied it.
+ */
 @Tag("slow")
 class EmptiedSourceTest extends WithCluster {
     private final AtomicReference<Runnable> beforeSnapshot = new AtomicReference<>(() -> {});
@@ -41,7 +44,10 @@ class EmptiedSourceTest extends WithCluster {
         awaitInV3("a=2");
     }
 
-    /** A verification makes the copy's next transaction fail, which here is the deletion. */
+    /**
+     * Calling verify() makes the running migration's next transaction fail. In this test, that transaction is the one
+     * that deletes the key.
+     */
     @Test
     void drainedAfterAVerification_isEmptiedInV3_exceptForUnrelatedKeys() {
         set("d/a=1");

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Verification with --ttl, while keys keep expiring. */
+/** Tests verifying a migration that uses --ttl while keys keep expiring. */
 @Tag("slow")
 class ExpiringKeysTest extends WithCluster {
     private static final int SESSIONS = 6;
@@ -40,7 +40,7 @@ class ExpiringKeysTest extends WithCluster {
     private final MigrationPlan withTtl = plan.keysWithTtl(KeysWithTtl.LEASE);
     private int expired;
 
-    /** The points of a verification at which a test can interfere. */
+    /** The points during verification at which a test can inject an action. */
     private enum Point {
         AFTER_V2_READ,
         BEFORE_V3_SCAN,
@@ -148,7 +148,7 @@ class ExpiringKeysTest extends WithCluster {
         return IntStream.range(0, Integer.getInteger("pinwheel.migrate.seeds", 10));
     }
 
-    /** The copy runs only when the test says so, which makes each history repeatable. */
+    /** The migration runs only at fixed points in this test, so each seed is reproducible. */
     @ParameterizedTest
     @MethodSource("seeds")
     void strayWriter_losesNoKeyThatIsMissingOrDifferentInV3(int seed) {
@@ -159,7 +159,8 @@ class ExpiringKeysTest extends WithCluster {
 
         follow(withTtl).close();
         assertThat(verifyWhileDisturbed(random).isEqual()).isTrue();
-        if (seed % 2 == 0) { // A copy that writes after the comparison makes the deletion check v3 again.
+        // For half of the seeds, copy again after verifying, which forces deleteSource() to recheck v3.
+        if (seed % 2 == 0) {
             keys.set("/app/ttlAfter", "", DIRECTORY.withTtl(HOUR));
             expire();
             follow(withTtl).close();
@@ -180,7 +181,7 @@ class ExpiringKeysTest extends WithCluster {
         }));
     }
 
-    /** Makes one write at a time, because any reported difference would hide an overlooked one. */
+    /** Tests each write separately. If they were combined, detecting one would hide a failure to detect another. */
     private void assertEachUncopiedWriteBlocksTheDeletion(SplittableRandom random) {
         List<Runnable> writes = new ArrayList<>(List.of(
                 () -> set("added=1"),
@@ -198,7 +199,7 @@ class ExpiringKeysTest extends WithCluster {
         }
     }
 
-    /** Verifies while the stray writer is active and a key that v3 lacks expires. */
+    /** Runs a verification during which random v2 writes happen and an uncopied key expires. */
     private Comparison verifyWhileDisturbed(SplittableRandom random) {
         keys.set("/app/brief", "1", SetOptions.ttl(HOUR));
         Point expiry = random.nextBoolean() ? Point.AFTER_V2_READ : Point.BEFORE_V3_SCAN;
@@ -238,7 +239,7 @@ class ExpiringKeysTest extends WithCluster {
         }
     }
 
-    /** Lets the next session expire. Watches do not see the refresh, only the expiry. */
+    /** Expires the next session key by shortening its TTL. Watches see the expiry, but not the TTL change. */
     private void expire() {
         expire("/app/s" + expired++);
     }

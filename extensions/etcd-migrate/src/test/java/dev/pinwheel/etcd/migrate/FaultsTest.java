@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Crashes, writes in doubt, gaps and outages. */
+/** Tests the migration under crashes, writes with unknown outcomes, gaps in the watch history, and outages. */
 class FaultsTest extends WithCluster {
     private final AtomicBoolean isStuck = new AtomicBoolean();
 
@@ -35,7 +35,8 @@ class FaultsTest extends WithCluster {
     @Tag("slow")
     void crashAtEachWrite_losesNothing_evenIfItLandsLate(boolean isApplied) {
         setMany(130, "d");
-        for (int crashAt = 1; crashAt <= 3; crashAt++) { // The state, and two batches.
+        // The migration commits three transactions: one for its state, and two batches of keys.
+        for (int crashAt = 1; crashAt <= 3; crashAt++) {
             kv.delete(Delete.prefix("/app/"));
             kv.delete(STATE);
             AtomicLong left = new AtomicLong(crashAt);
@@ -153,7 +154,7 @@ class FaultsTest extends WithCluster {
         assertRefused(() -> follow(tooLarge), "memory");
     }
 
-    /** Returns a copy that tries in vain to write this entry. */
+    /** Starts a migration and writes the entry to v2. Attempts to copy it fail until {@code isStuck} is cleared. */
     private V2Migration stuckAt(String entry) {
         V2Migration copy = follow(committingWith(txn -> {
             if (isStuck.get()) {

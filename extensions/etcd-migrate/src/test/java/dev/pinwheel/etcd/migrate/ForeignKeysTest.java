@@ -11,7 +11,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A key that only v3 has stays, even if its owner writes the same value again. */
+/**
+ * Checks that the migration keeps keys that exist only in v3, even if an application rewrites them with the same value.
+ */
 class ForeignKeysTest extends WithCluster {
 
     @BeforeEach
@@ -26,7 +28,7 @@ class ForeignKeysTest extends WithCluster {
     void writtenAgain_stays_whileCopiedKeysAreDeleted(boolean isOldState) {
         V2Migration first = follow(plan.overwrite());
         kv.put("/app/own", "setting");
-        set("copied=2"); // The copy's last write is then newer than the owner's.
+        set("copied=2"); // Make the migration's last write newer than the application's.
         first.awaitCaughtUp(LIMIT);
         first.close();
         keys.delete("/app/gone");

@@ -9,7 +9,7 @@ import dev.pinwheel.etcd.v2.keys.SetOptions;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A name stays text wherever it is printed. */
+/** Checks that special characters in key names are escaped wherever the command prints them. */
 class NamesTest extends WithCluster {
     private static final String NAME = "a\nb\u009b\u202e\u2028\udb40\udc01\\x0aü";
     private static final String SHOWN = "a\\x0ab\\x9b\\u202e\\u2028\\U000e0001\\\\x0aü";

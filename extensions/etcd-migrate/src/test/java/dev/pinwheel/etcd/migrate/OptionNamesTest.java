@@ -29,8 +29,8 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The command replaces advice about the client's methods with its own options. Every message comes from a real client,
- * so these tests fail if one is reworded. {@link TlsAdviceTest} covers TLS failures.
+ * The client's error messages suggest Java methods, and the command rewrites them to suggest command-line options.
+ * These tests use real client errors, so they fail if a message is reworded. {@link TlsAdviceTest} covers TLS failures.
  */
 class OptionNamesTest extends WithCluster {
     private static final Duration SHORT = Duration.ofMillis(300);
@@ -155,7 +155,10 @@ class OptionNamesTest extends WithCluster {
         return failureOf(() -> client.keys().set("/k", "v"));
     }
 
-    /** Checks the client's own message first, so that the test cannot pass just because the advice is missing. */
+    /**
+     * Asserts that the command rewrites the advice. Also checks that the original message contains that advice, so that
+     * the test cannot pass vacuously.
+     */
     private static void assertRewritten(String failure, String removed, String expected) {
         assertThat(failure).contains(removed);
         assertThat(printed(failure)).contains(expected).doesNotContain(removed);
@@ -165,7 +168,7 @@ class OptionNamesTest extends WithCluster {
         return String.valueOf(assertThrows(EtcdException.class, call).getMessage());
     }
 
-    /** Returns what the command prints while a copy is waiting because of this failure. */
+    /** Returns what the command prints while the migration is blocked by the given failure. */
     static String printed(String failure) {
         return OutputSamples.progressAndSummary(Progress.START.withProblem(Optional.of(failure)));
     }

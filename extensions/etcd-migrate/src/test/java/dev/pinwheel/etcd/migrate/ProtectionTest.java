@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A copy never wipes v3 or rolls it back. */
+/** Checks that a migration never wipes v3 data or reverts it to older values. */
 @Tag("slow")
 class ProtectionTest extends WithCluster {
 
@@ -44,7 +44,7 @@ class ProtectionTest extends WithCluster {
             case "add" -> kv.put("/app/c", "new");
             default -> kv.delete("/app/a");
         }
-        set("b=2"); // The copy's last write is then newer than the application's.
+        set("b=2"); // Make the migration's last write newer than the application's.
         copy.awaitCaughtUp(LIMIT);
         copy.close();
         List<String> before = inV3();

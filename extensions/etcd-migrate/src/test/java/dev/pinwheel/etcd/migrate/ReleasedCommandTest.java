@@ -21,7 +21,10 @@ import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.json.JsonFactory;
 
-/** Scripts that were written for a released command keep working. A new release adds a file, and changes none. */
+/**
+ * Checks that scripts written for a released version of the command keep working. Add a new expectations file for each
+ * release, and never edit the old ones.
+ */
 @Tag("slow")
 class ReleasedCommandTest extends WithCluster {
     private static final Path RELEASED = Path.of("src/test/resources/released/command-b7d5b806.txt");
@@ -39,12 +42,13 @@ class ReleasedCommandTest extends WithCluster {
     void options_areAccepted_andListed() {
         String help = run("--help").output();
         for (String option : released("option ")) {
-            // With a second --help or --endpoints, the command must still know the option.
+            // --help and --endpoints are already on the command line, so they are reported as duplicates. That error
+            // also proves that the option is recognized.
             String twice = "option " + option.replace(" VALUE", "") + " was specified more than once\nRun"
                     + " with --help to list the options.\n";
             assertThat(run(("--help " + option).split(" ", -1)).output()).isIn(help, twice);
             assertThat(run("--help", option.replace(' ', '=')).output()).isIn(help, twice);
-            // The script refuses an option that the help does not list.
+            // The help must list the option, because bin/migrate-v2 rejects unlisted options.
             assertThat(help + "--help ").containsPattern(option.replace(" VALUE", "") + "[ \\]]");
         }
     }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** Scripts that were written for the released {@code --check-upgrade} keep working. */
 @Tag("slow") // The command watches the metrics for 3 s.
 class ReleasedUpgradeCheckTest extends WithCluster {
-    /** Has a line for each situation, with the exit status and the fields of the JSON. */
+    /** Each line gives a scenario name, its expected exit status, and its expected JSON fields. */
     private static final Path RELEASED = Path.of("src/test/resources/released/check-upgrade-4c6ecfa6.txt");
 
     private static final Requests METRICS = Requests.path("/metrics");

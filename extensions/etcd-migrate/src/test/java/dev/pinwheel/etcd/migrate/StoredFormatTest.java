@@ -6,7 +6,7 @@ import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import org.junit.jupiter.api.Test;
 
-/** Every later version must read these texts, so never change them. */
+/** Tests the migration state that is stored in etcd. Future versions must read these samples, so never change them. */
 class StoredFormatTest extends WithCluster {
     private static final String STATE_1 = """
             format=1

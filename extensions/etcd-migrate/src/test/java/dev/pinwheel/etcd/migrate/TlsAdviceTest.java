@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** After a failure of TLS, the command names its own options, and no methods of the client's builder. */
+/** Checks that the command's TLS errors suggest command-line options rather than client builder methods. */
 class TlsAdviceTest {
     private final CertificateAuthority ca = CertificateAuthority.create();
 

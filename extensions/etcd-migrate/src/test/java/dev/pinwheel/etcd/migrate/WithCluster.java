@@ -26,7 +26,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 
-/** An embedded cluster with both APIs, for each test. */
+/** Starts an embedded cluster for each test, with a v2 client and a v3 client. */
 abstract class WithCluster {
     static final Duration LIMIT = Duration.ofSeconds(30);
     static final Duration HOUR = Duration.ofHours(1);
@@ -63,7 +63,7 @@ abstract class WithCluster {
                 .noneMatch(thread -> thread.getName().startsWith("pinwheel-migrate")));
     }
 
-    /** Starts a copy, and returns when it has written its snapshot. */
+    /** Starts a migration, and waits until it has copied the initial snapshot and is following changes. */
     V2Migration follow(MigrationPlan chosen) {
         V2Migration copy = chosen.start();
         copies.add(copy);
@@ -84,7 +84,7 @@ abstract class WithCluster {
         return new Command(etcd.endpoints().get(0), options);
     }
 
-    /** Writes entries such as "a=1" below /app in v2. */
+    /** Writes entries such as "a=1" under /app in v2. */
     void set(String... entries) {
         Stream.of(entries).map(entry -> entry.split("=", 2)).forEach(entry -> keys.set("/app/" + entry[0], entry[1]));
     }
@@ -117,7 +117,7 @@ abstract class WithCluster {
         }));
     }
 
-    /** Returns a plan that uses this instead of the keys of the v2 client. */
+    /** Returns a plan whose v2 client uses the given {@link KeysApi}. */
     MigrationPlan withKeys(KeysApi intercepted) {
         return V2Migration.from(replace(EtcdV2Client.class, v2, "keys", none -> intercepted), "/app")
                 .to(v3);

@@ -7,7 +7,7 @@ import dev.pinwheel.etcd.embedded.fault.Fault;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
-/** A denied recipe names itself and the keys that its role needs. */
+/** Checks that permission errors name the recipe and the keys that it needs access to. */
 class DeniedRecipesTest extends WithCluster {
     private static final Fault DENIED = Fault.status(7, "etcdserver: permission denied");
 

@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The time between the interrupt of a shard's job and its end, and between its end and its next start. */
+/** Tests a shard whose job has been interrupted but is still running, or has returned and is waiting to restart. */
 class EndingJobsTest extends WithCluster {
 
     @Test
@@ -23,7 +23,7 @@ class EndingJobsTest extends WithCluster {
         Worker worker = recipes.shards("a", 1, shard -> {
             shard.onLost(() -> lost.complete(null));
             started.complete(shard);
-            saved.join(); // An interrupt does not end it.
+            saved.join(); // join() ignores interrupts.
         });
         Shard shard = started.get();
         try {
@@ -63,15 +63,18 @@ class EndingJobsTest extends WithCluster {
 
             other.kv().delete("a/owners/0");
             thread.get().join();
-            shard.onLost(() -> late.complete(null)); // Certainly begins after the end of the job.
+            shard.onLost(() -> late.complete(null)); // Register a second callback after the job's thread has exited.
 
             assertThat(CompletableFuture.allOf(early, late)).succeedsWithin(Duration.ofSeconds(10));
         }
     }
 
-    /** The action must outlast the job, because the job may have started work that the action stops. */
+    /**
+     * An onLost callback must stay registered after its job returns, because it may have to stop background work that
+     * the job started.
+     */
     @Test
-    @Tag("slow") // Waits for the second start.
+    @Tag("slow") // Waits for the job to restart.
     @SuppressWarnings("try") // The worker only has to stay open.
     void actionOfAnEarlierStart_stillRunsAtTheLoss() throws Exception {
         AtomicInteger starts = new AtomicInteger();
@@ -80,7 +83,7 @@ class EndingJobsTest extends WithCluster {
             if (starts.incrementAndGet() == 1) {
                 shard.onLost(() -> lost.complete(null));
             } else {
-                lost.completeOnTimeout(null, 20, TimeUnit.SECONDS).join(); // An interrupt does not end it.
+                lost.completeOnTimeout(null, 20, TimeUnit.SECONDS).join(); // join() ignores interrupts.
             }
         })) {
             eventually(() -> starts.get() > 1);
@@ -91,7 +94,10 @@ class EndingJobsTest extends WithCluster {
         }
     }
 
-    /** A job that ends by itself waits for the same future once a second, for as long as it has its shard. */
+    /**
+     * Timed-out waits must not leak callbacks. If a job keeps returning, its worker waits on the same future once a
+     * second for as long as it owns the shard.
+     */
     @Test
     void wait_whoseTimeIsOver_leavesNothingAtItsFuture() throws Exception {
         CompletableFuture<Void> stopping = new CompletableFuture<>();

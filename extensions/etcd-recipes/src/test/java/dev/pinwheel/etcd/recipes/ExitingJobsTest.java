@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Jobs call System.exit, and a shutdown hook waits for them to stop. */
+/** Checks that the JVM doesn't deadlock when jobs call System.exit and a shutdown hook waits for those jobs. */
 @Tag("slow")
 class ExitingJobsTest extends WithCluster {
     private static final int STATUS = 7;
@@ -43,11 +43,11 @@ class ExitingJobsTest extends WithCluster {
         }
     }
 
-    /** Runs every kind of job in one JVM. Any of them could block the hook. */
+    /** Runs every kind of job in one JVM, because any of them could block the shutdown hook. */
     static final class Application {
         private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-        /** Counts the six jobs, and the installation of the hook. */
+        /** Opens once all six jobs have started and the shutdown hook is installed. */
         private final CountDownLatch ready = new CountDownLatch(7);
 
         private final EtcdClient etcd;
@@ -104,7 +104,8 @@ class ExitingJobsTest extends WithCluster {
             try {
                 new CountDownLatch(1).await();
             } catch (InterruptedException stop) {
-                Thread.sleep(2500); // Work that outlasts two checks for an exit.
+                // Stay busy long enough for the client to check twice whether this job is stuck in System.exit.
+                Thread.sleep(2500);
                 etcd.kv().guardedBy(shard).put("saved", "");
             }
             return true;

@@ -18,7 +18,7 @@ import java.time.Duration;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Runs the programs of the guide, word for word. */
+/** Runs the examples from docs/programming/recipes.md, and checks that they match the guide exactly. */
 class GuideTest extends WithCluster {
     private static final Pattern PROGRAM = Pattern.compile("(?s)// recipes\\.md begins\n(.*?)\n *// recipes\\.md ends");
 

@@ -15,7 +15,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-@SuppressWarnings("LockNotBeforeTry") // The tests are about when it is unlocked.
+@SuppressWarnings("LockNotBeforeTry") // These tests control exactly when the lock is released.
 class ReentrantLockTest extends WithCluster {
     private final EtcdReentrantLock lock = recipes.reentrantLock("app/a");
 

@@ -14,7 +14,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@SuppressWarnings("try") // Workers work without being called.
+@SuppressWarnings("try") // Workers run in the background, so the try blocks never reference them.
 class ShardsTest extends WithCluster {
     private final BlockingQueue<Shard> started = new LinkedBlockingQueue<>();
 
@@ -127,7 +127,7 @@ class ShardsTest extends WithCluster {
     }
 
     @Test
-    @Tag("real-time") // A client that closes waits 3 s for its revocations.
+    @Tag("real-time") // close() waits at most 3 s for the client's leases to be revoked.
     void closingClient_deletesTheKeysOfItsWorkers() throws Exception {
         try (Worker worker = recipes.shards("a", 1, this::idle)) {
             started.take();

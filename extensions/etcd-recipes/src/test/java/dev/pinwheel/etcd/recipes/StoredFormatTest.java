@@ -14,8 +14,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 
-/** Processes of different versions share these keys, so no expectation here may ever change. */
-@SuppressWarnings("try") // The keys are the subject.
+/**
+ * Tests the keys that recipes store in etcd. Different Pinwheel versions share these keys, so never change the expected
+ * values.
+ */
+@SuppressWarnings("try") // The resources are opened only to create their keys.
 class StoredFormatTest extends WithCluster {
 
     @Test

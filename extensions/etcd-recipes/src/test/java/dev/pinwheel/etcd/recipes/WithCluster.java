@@ -18,10 +18,10 @@ import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Timeout;
 
-/** An embedded cluster with two clients, which stand for two processes. */
+/** Starts an embedded cluster for each test, with two clients that simulate separate processes. */
 @Timeout(60)
 abstract class WithCluster {
-    /** A timeout that only a hang reaches. */
+    /** A generous timeout that should only expire if something hangs. */
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
     static final Requests TRANSACTIONS = Requests.path("/etcdserverpb.KV/Txn");

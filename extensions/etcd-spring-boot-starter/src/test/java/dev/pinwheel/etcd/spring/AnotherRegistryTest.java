@@ -15,7 +15,10 @@ import org.springframework.cloud.client.serviceregistry.AutoServiceRegistration;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 
-/** The name of this class makes its registry sort before {@link EtcdDiscoveryAutoConfiguration}. */
+/**
+ * Tests discovery alongside another service registry. Boot sorts auto-configurations by name, so this class's name must
+ * sort before {@link EtcdDiscoveryAutoConfiguration}.
+ */
 @Tag("slow")
 class AnotherRegistryTest extends DiscoveryFixture {
     private static final String NO_LOOKUP = "does not look up services in etcd";

@@ -33,14 +33,17 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.validation.annotation.Validated;
 
-/** A cluster, and a small application that uses it. The tests compile with every supported version of Spring Boot. */
+/**
+ * Provides an embedded cluster and a small Spring Boot application that uses it. Subclasses must compile with every
+ * supported Boot version.
+ */
 @ExtendWith(OutputCaptureExtension.class)
 abstract class ApplicationFixture {
     static final String SECRET = "s3cret-value";
     static final String IMPORT = "spring.config.import=etcd:app/";
     static final String OPTIONAL_IMPORT = "spring.config.import=optional:etcd:app/";
 
-    /** A timeout that only a hang reaches. */
+    /** A generous timeout that should only expire if something hangs. */
     static final Duration LIMIT = Duration.ofSeconds(30);
 
     static {
@@ -63,7 +66,9 @@ abstract class ApplicationFixture {
     @EnableConfigurationProperties({Shop.class, Fixed.class})
     static class Application {}
 
-    /** On a slow machine, a probe can make the client give up a connection that a write waits on. */
+    /**
+     * Disables liveness probes. On a slow machine, a probe can time out and close a connection with a write in flight.
+     */
     static class WithoutProbes {
         @Bean
         EtcdClientBuilderCustomizer noProbes() {
@@ -138,12 +143,12 @@ abstract class ApplicationFixture {
         return healthOf(context.getBean("etcdHealthIndicator"));
     }
 
-    /** Uses reflection, because the indicator's type depends on the version of Boot. */
+    /** Returns an indicator's health. Uses reflection, because the indicator's type differs between Boot versions. */
     static String healthOf(@Nullable Object indicator) {
         return String.valueOf(ReflectionTestUtils.<Object>invokeMethod(Objects.requireNonNull(indicator), "health"));
     }
 
-    /** Returns the states whose gauge is 1. */
+    /** Returns the active configuration states, according to the {@code etcd.config.state} gauges. */
     static List<String> states(ApplicationContext context) {
         return context.getBean(MeterRegistry.class).get("etcd.config.state").gauges().stream()
                 .filter(gauge -> gauge.value() == 1)

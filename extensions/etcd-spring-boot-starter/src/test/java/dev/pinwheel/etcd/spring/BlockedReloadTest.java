@@ -21,7 +21,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.Lifecycle;
 import org.springframework.test.util.ReflectionTestUtils;
 
-/** A reload that waits for a running method of a refresh-scoped bean. */
+/** Tests configuration reloads that are blocked by a running method in a refresh-scoped bean. */
 @Tag("slow")
 class BlockedReloadTest extends ApplicationFixture {
     private static final String WARNING = "reload has not finished";
@@ -112,7 +112,8 @@ class BlockedReloadTest extends ApplicationFixture {
         ReflectionTestUtils.setField(watch, "requestTimeout", Duration.ofMillis(200));
         WaitingRefresh endpoint = context.getBean(WaitingRefresh.class);
         context.addApplicationListener(event -> {
-            if (event.getClass() == EnvironmentChangeEvent.class) { // The reload publishes a subclass.
+            // Fail only Spring Cloud's own refresh. The starter's reload publishes a subclass of this event.
+            if (event.getClass() == EnvironmentChangeEvent.class) {
                 throw new IllegalStateException("no current request");
             }
         });

@@ -29,11 +29,11 @@ import org.springframework.cloud.client.discovery.event.InstanceRegisteredEvent;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** Only a shutdown ends the threads that register the instance and follow the services. */
+/** Checks that the registration and discovery threads survive errors and keep running until shutdown. */
 @Tag("slow")
 class DiscoveryErrorsTest extends DiscoveryFixture {
 
-    /** Lets the first call of each of these threads throw an Error. */
+    /** Wraps the client so that it throws an Error once on the discovery thread and once on the registration thread. */
     static class FailsOnce implements BeanPostProcessor {
         private final Set<String> threads = ConcurrentHashMap.newKeySet();
 
@@ -59,7 +59,7 @@ class DiscoveryErrorsTest extends DiscoveryFixture {
     }
 
     @Test
-    @Tag("slow") // Waits for the pause after a failure.
+    @Tag("slow") // Waits for the retry backoff.
     void errorOfTheClient_isLoggedAndBothGoOn(CapturedOutput output) {
         sources.add(FailsOnce.class);
 
@@ -117,7 +117,7 @@ class DiscoveryErrorsTest extends DiscoveryFixture {
     }
 
     @Test
-    @Tag("slow") // Waits for the pause after a failure.
+    @Tag("slow") // Waits for the retry backoff.
     void refusedLookup_failsTheProbeUntilTheRightIsThere(CapturedOutput output) {
         add("pay", "a");
         ApplicationContext context = startWithRightTo("other/");

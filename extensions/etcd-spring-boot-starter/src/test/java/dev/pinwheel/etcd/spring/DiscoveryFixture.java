@@ -12,12 +12,12 @@ import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** An application with discovery. It has no web server, and no test connects to the address of an instance. */
+/** Provides an application with service discovery. It has no web server, because no test connects to an instance. */
 abstract class DiscoveryFixture extends ApplicationFixture {
     static final String DISCOVERY = "pinwheel.etcd.discovery.";
     static final String HOST = DISCOVERY + "host=shop.test";
     static final String PORT = "local.server.port=8080";
-    /** Only a revocation, not the end of the lease, can then delete the key in time. */
+    /** A TTL so long that the lease cannot expire during a test. If the key disappears, the lease was revoked. */
     static final String LONG_TTL = DISCOVERY + "ttl=10m";
 
     static final String KEY = "services/shop/shop.test:8080";
@@ -29,7 +29,7 @@ abstract class DiscoveryFixture extends ApplicationFixture {
         sources.add(WithDiscovery.class);
     }
 
-    /** Starts the service "shop". A property replaces the default with its name. */
+    /** Starts the "shop" service. The given properties override the defaults. */
     ConfigurableApplicationContext startShop(String... properties) {
         Stream<String> defaults = Stream.of(
                         DISCOVERY + "enabled=true", DISCOVERY + "shutdown-delay=0s", "spring.application.name=shop")

@@ -14,7 +14,7 @@ import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.context.ApplicationContext;
 
-/** Runs a program with Go's {@code clientv3/naming/endpoints} beside the application. */
+/** Tests interoperability with a Go program that uses {@code clientv3/naming/endpoints}. */
 @Tag("slow")
 class GoEndpointsTest extends DiscoveryFixture {
     private static final String NOTE = "<ü/\"x\">";

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.core.env.Environment;
 
-/** Which of etcd and the local file of a profile wins, as the guide to the configuration says. */
+/** Checks the documented precedence between etcd and a local profile-specific file. */
 class ImportOrderTest extends ApplicationFixture {
     private static final String PROFILE = "spring.profiles.active=prod";
 

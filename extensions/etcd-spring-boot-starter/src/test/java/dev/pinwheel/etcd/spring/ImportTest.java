@@ -117,7 +117,8 @@ class ImportTest extends ApplicationFixture {
         enableAuthentication();
         Path secrets = Files.createDirectory(dir.resolve("secrets"));
         Files.writeString(secrets.resolve("pinwheel.etcd.password"), SECRET + "\n");
-        String tree = secrets.toString().replace('\\', '/'); // A backslash begins an escape in this file.
+        // Use forward slashes, because a backslash is an escape character in a properties file.
+        String tree = secrets.toString().replace('\\', '/');
         Files.writeString(
                 dir.resolve("application.properties"),
                 "shop.color=file\nspring.config.import=etcd:${folder}/,configtree:" + tree + "/");

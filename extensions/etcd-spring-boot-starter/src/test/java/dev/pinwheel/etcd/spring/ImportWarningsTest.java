@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.test.system.CapturedOutput;
 
-/** The import's warnings reach the user, although it runs before Boot enables logging. */
+/** Checks that warnings from the config import reach the user, even though it runs before Boot sets up logging. */
 @Tag("slow")
 class ImportWarningsTest extends ApplicationFixture {
     private final CertificateAuthority ca = CertificateAuthority.create();
@@ -62,7 +62,9 @@ class ImportWarningsTest extends ApplicationFixture {
         assertThat(output).containsOnlyOnce("starting without the optional configuration");
     }
 
-    /** Returns the properties for a bundle whose alias names {@code named}, and which also holds a valid key. */
+    /**
+     * Returns the properties for an SSL bundle with two keys: {@code named}, which the alias selects, and a valid one.
+     */
     private String[] withAlias(Identity named, String importProperty, Path dir) throws Exception {
         char[] password = SECRET.toCharArray();
         Identity other = ca.issue(CertificateSpec.client("other"));

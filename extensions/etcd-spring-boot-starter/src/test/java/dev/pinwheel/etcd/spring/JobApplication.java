@@ -27,7 +27,10 @@ import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.util.Assert;
 
-/** An application with every kind of refresh-scoped job bean. Its jobs only run when a test lists them. */
+/**
+ * An application with every kind of refresh-scoped job bean. Its jobs run only when a test calls
+ * {@link #scheduledJobs}.
+ */
 @EnableAsync
 @EnableScheduling
 @EnableAutoConfiguration
@@ -41,12 +44,12 @@ class JobApplication {
     final AtomicBoolean jobFailsOnce = new AtomicBoolean();
     final AtomicBoolean dependencyFailsOnce = new AtomicBoolean();
 
-    /** Runs once, when the next job bean has received its values. */
+    /** A one-shot hook that runs in the {@code @PostConstruct} method of the next job bean to be created. */
     final AtomicReference<Runnable> onNextCreation = new AtomicReference<>(() -> {});
 
     private final AtomicReference<String> lastRun = new AtomicReference<>("");
 
-    /** Runs each scheduled job, and returns its name, its values and its delay. */
+    /** Runs each scheduled job once, and returns a line per job with its name, injected values and delay. */
     List<String> scheduledJobs(ApplicationContext context) {
         List<String> jobs = new ArrayList<>();
         for (ScheduledTask scheduled :

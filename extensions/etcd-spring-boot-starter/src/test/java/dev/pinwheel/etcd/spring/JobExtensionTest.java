@@ -34,7 +34,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.system.CapturedOutput;
 
-/** A job of ShedLock extends its lock during an outage. Only a test that sets a shorter time can reach a deadline. */
+/**
+ * Tests extending a ShedLock lock during an etcd outage. The client's deadline and the lock both last an hour, so they
+ * only expire in tests that shorten them.
+ */
 @Tag("slow")
 class JobExtensionTest extends ApplicationFixture {
     private static final Duration HOUR = Duration.ofHours(1);
@@ -75,7 +78,8 @@ class JobExtensionTest extends ApplicationFixture {
 
     @Test
     void extend_inALongOutage_warnsAtTheClientsDeadline(CapturedOutput output) {
-        lock(provider).unlock(); // The first write loads classes, which can take longer than the deadline.
+        // Warm up first, because class loading during the first write could exceed the short deadline.
+        lock(provider).unlock();
         SimpleLock lock = lock(new EtcdLockProvider(client.withDeadline(SHORT), "jobs/"));
 
         assertFails(extendInOutage(lock), ClusterException.class);
@@ -180,7 +184,7 @@ class JobExtensionTest extends ApplicationFixture {
                 .orElseThrow();
     }
 
-    /** Kills the member, and returns when the extension has begun its second try. */
+    /** Kills the member, starts extending the lock in the background, and waits for the first retry. */
     private Extension extendInOutage(SimpleLock lock) {
         member.kill();
         int before = calls.get();

@@ -32,11 +32,12 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.test.util.ReflectionTestUtils;
 
 /**
- * Applies seeded histories of changes, refreshes and faults to a {@link JobApplication}, and then repairs them. After
- * each repair, every job must be scheduled exactly once with the current values, the state must be {@code current}, and
- * health must be UP.
+ * Applies random sequences of configuration changes, refreshes and faults to a {@link JobApplication}, and repairs the
+ * faults after each sequence. Every job must then be scheduled exactly once with the current values, the configuration
+ * state must be {@code current}, and health must be UP.
  *
- * <p>{@code -Djobs.seed} selects the steps, but not their timing. Each of the {@code -Djobs.rounds} uses every step.
+ * <p>{@code -Djobs.seed} determines the steps, but not their timing. {@code -Djobs.rounds} sets the number of rounds,
+ * each of which uses every kind of step.
  */
 @Tag("slow")
 class JobModelTest extends ApplicationFixture {
@@ -72,7 +73,7 @@ class JobModelTest extends ApplicationFixture {
         OUTAGE
     }
 
-    /** These run before the random histories, in which a later refresh often hides a bug. */
+    /** Short, fixed sequences that run first. They catch bugs that a later refresh would hide in a random sequence. */
     private static final List<List<Step>> SHORT_HISTORIES = List.of(
             List.of(Step.LOCAL_TOGGLE_JOB),
             List.of(Step.RESTART_CONTEXT),
@@ -89,14 +90,16 @@ class JobModelTest extends ApplicationFixture {
         for (List<Step> history : SHORT_HISTORIES) {
             model.play(history);
         }
-        if (!watches) { // These need to know which thread creates a bean.
+        // These cases must control which thread creates a bean, so they run only with the watch disabled.
+        if (!watches) {
             model.refreshDuringCreation();
             model.useBeanWithBadSchedule("two.first");
             model.useBeanWithBadSchedule("two.second");
         }
         for (int round = 0; round < ROUNDS; round++) {
             List<Step> steps = new ArrayList<>(List.of(Step.values()));
-            steps.addAll(Collections.nCopies(5, Step.REQUEST)); // An edit has no effect until it is read.
+            // Add extra refresh requests, because an edit has no effect until the application reads it.
+            steps.addAll(Collections.nCopies(5, Step.REQUEST));
             Collections.shuffle(steps, random);
             while (!steps.isEmpty()) {
                 List<Step> history = steps.subList(0, Math.min(steps.size(), 1 + random.nextInt(MAX_STEPS)));
@@ -191,17 +194,21 @@ class JobModelTest extends ApplicationFixture {
             }
         }
 
-        /** Only sends a request if an operator would have to, because an extra refresh hides most bugs. */
+        /**
+         * Undoes all faults and bad values. Requests a refresh only if an operator would have to, because an extra
+         * refresh hides most bugs.
+         */
         private void repair(boolean hadBeanFault) throws IOException {
             endOutage();
             application.jobFailsOnce.set(false);
             application.dependencyFailsOnce.set(false);
             for (String name : List.copyOf(broken)) {
-                // The previous value and a new one take different paths through a reload.
+                // Randomly restore the old value or write a new one, because a reload handles the two differently.
                 write(name, random.nextBoolean() ? nextValue(name) : Objects.requireNonNull(valid.get(name)));
             }
             broken.clear();
-            // If a failing bean caused a change to be refused, only a request or another change retries it.
+            // If a change was rejected because a bean failed, it is retried only after a refresh request or another
+            // change.
             if (needsRequest || (hadBeanFault && hasEtcdChanged)) {
                 apply(Step.REQUEST);
                 hasEtcdChanged = false;
@@ -210,9 +217,12 @@ class JobModelTest extends ApplicationFixture {
             }
         }
 
-        /** An instance with old values finishes initializing after its replacement has been scheduled. */
+        /**
+         * Triggers a refresh while a bean is being created, so that the outdated instance finishes initializing after
+         * its replacement has been scheduled.
+         */
         void refreshDuringCreation() throws IOException {
-            apply(Step.REQUEST); // Leaves the starter's thread idle.
+            apply(Step.REQUEST); // Refresh first, so that the starter's thread has no pending work.
             change("site");
             scope.destroy(); // Publishes no event, so the starter does not recreate the beans yet.
             assertThat(application.scheduledJobs(context))
@@ -253,7 +263,8 @@ class JobModelTest extends ApplicationFixture {
         }
 
         private void useBeans() {
-            // Waits for any validation to end, because a bean that is created meanwhile can see rejected values.
+            // Wait for any running validation, because a bean created during one could see values that are later
+            // rejected.
             synchronized (context.getBean(ContextRefresher.class)) {
                 for (String bean : BEANS) {
                     var unused = catchThrowableOfType(BeansException.class, () -> target(bean));
@@ -261,7 +272,10 @@ class JobModelTest extends ApplicationFixture {
             }
         }
 
-        /** Builds a new string each time. Spring Cloud 4 locks on the name, so a constant would prevent overlaps. */
+        /**
+         * Returns the bean behind a scoped proxy. The name must be a new String each time: Spring Cloud 4 synchronizes
+         * on it, so a constant would prevent the races that this test looks for.
+         */
         private Object target(String bean) {
             return context.getBean("scopedTarget." + bean);
         }
@@ -317,7 +331,10 @@ class JobModelTest extends ApplicationFixture {
             });
         }
 
-        /** Uses reflection, because the endpoint's type depends on the version of Boot. */
+        /**
+         * Returns the overall health status. Uses reflection, because the endpoint's type differs between Boot
+         * versions.
+         */
         private String overallHealth() {
             Object health = ReflectionTestUtils.invokeMethod(context.getBean("healthEndpoint"), "health");
             return String.valueOf(

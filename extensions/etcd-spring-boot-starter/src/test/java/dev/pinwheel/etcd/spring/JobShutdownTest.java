@@ -23,7 +23,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
-/** An application that shuts down while a job of ShedLock runs. */
+/** Tests shutting down an application while a ShedLock job is running. */
 @Tag("slow")
 class JobShutdownTest extends ApplicationFixture {
     private static final String NAME = "spring.application.name=shop";
@@ -32,7 +32,10 @@ class JobShutdownTest extends ApplicationFixture {
 
     private final LockProvider otherInstance = new EtcdLockProvider(etcd, "shedlock/shop/");
 
-    /** Interrupts its jobs when Spring destroys it. As a bean of the application, it is older than the client. */
+    /**
+     * Defines a scheduler that interrupts its jobs when Spring destroys it. Because it is an application bean, it is
+     * created before the etcd client.
+     */
     static class OwnScheduler {
         @Bean
         ThreadPoolTaskScheduler taskScheduler() {
@@ -102,7 +105,7 @@ class JobShutdownTest extends ApplicationFixture {
     void lockThatIsLeftToExpire_delaysTheShutdownOnlyUntilThen(CapturedOutput output) {
         ConfigurableApplicationContext context = start(NAME, SHEDLOCK, TIMEOUT + "40s");
         LockConfiguration times = new LockConfiguration(Instant.now(), "once", Duration.ofMillis(500), Duration.ZERO);
-        // Stop the clock, so that a slow first write cannot outlast the lock.
+        // Freeze the clock, so that the lock cannot expire during a slow first write.
         ClockProvider.setClock(Clock.fixed(times.getLockAtLeastUntil(), ZoneOffset.UTC));
         try {
             assertThat(context.getBean(LockProvider.class).lock(times)).isPresent();

@@ -5,7 +5,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
 import org.springframework.integration.support.locks.LockRegistry;
 
-/** The example of the guide. */
+/** The leader election example from docs/spring/locks.md. */
 @Configuration
 class Leadership {
     private final LockRegistryLeaderInitiator initiator;

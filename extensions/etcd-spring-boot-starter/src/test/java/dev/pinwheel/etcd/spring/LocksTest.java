@@ -36,7 +36,7 @@ import org.springframework.integration.leader.event.AbstractLeaderEvent;
 import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
 import org.springframework.integration.support.locks.LockRegistry;
 
-/** The beans for Spring Integration and ShedLock. {@code etcd-tests} tests the provider itself. */
+/** Tests the Spring Integration and ShedLock beans. The ShedLock provider itself is tested in {@code etcd-tests}. */
 @Tag("slow")
 class LocksTest extends ApplicationFixture {
     private static final String NAME = "spring.application.name=shop";
@@ -159,7 +159,7 @@ class LocksTest extends ApplicationFixture {
     @Test
     void leaderEvents_followAShutdownAndALoss() {
         sources.add(Candidate.class);
-        // Only a release, not the end of the lease, can let the second instance lead in time.
+        // Use a long TTL, so that the second instance can take over only if the first one releases its lock.
         ConfigurableApplicationContext first = start(NAME, REGISTRY, "pinwheel.etcd.lock-registry.ttl=10m");
         await().untilAsserted(() -> assertThat(events(first)).containsExactly("OnGrantedEvent"));
         ApplicationContext second = start(NAME, REGISTRY, "pinwheel.etcd.lock-registry.ttl=10m");

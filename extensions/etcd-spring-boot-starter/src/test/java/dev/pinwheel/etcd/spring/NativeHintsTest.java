@@ -30,7 +30,7 @@ import org.springframework.javapoet.ClassName;
 import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.util.ClassUtils;
 
-/** What Spring's processing for native images finds in an application that has none of the optional features. */
+/** Tests Spring's AOT processing for native images, with all optional features disabled. */
 @Tag("slow")
 class NativeHintsTest {
     private static final Pattern OPTIONAL_LIBRARY =
@@ -57,7 +57,10 @@ class NativeHintsTest {
         }
     }
 
-    /** A FilteredClassLoader would not do, because the starter's own classes could still load the libraries. */
+    /**
+     * Uses an isolated class loader. With a FilteredClassLoader, the starter's own classes could still load the
+     * optional libraries.
+     */
     @Test
     void withoutOptionalLibraries_isProcessedAndStarts() throws IOException, ClassNotFoundException {
         List<URL> path = new ArrayList<>();
@@ -110,7 +113,7 @@ class NativeHintsTest {
             return context;
         }
 
-        /** Uses reflection, because the type of the first parameter depends on the version of Spring. */
+        /** Calls the constructor by reflection, because its first parameter's type differs between Spring versions. */
         private static GenerationContext newGenerationContext() throws ReflectiveOperationException {
             Constructor<?> constructor = Stream.of(DefaultGenerationContext.class.getConstructors())
                     .filter(one -> one.getParameterCount() == 2)

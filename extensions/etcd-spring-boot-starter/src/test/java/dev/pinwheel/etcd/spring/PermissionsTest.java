@@ -18,7 +18,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.context.ApplicationContext;
 
-/** An application whose user may read {@code app/}, and nothing else. */
+/** Tests an application whose etcd user may read only {@code app/}. */
 class PermissionsTest extends ApplicationFixture {
     private static final String USER = "pinwheel.etcd.username=app";
     private static final String PASSWORD = "pinwheel.etcd.password=" + SECRET;

@@ -17,7 +17,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.context.ApplicationContext;
 import org.springframework.integration.support.locks.LockRegistry;
 
-/** A lock of the registry that is tried again and again, as Spring's leader election does. */
+/** Tests calling tryLock repeatedly on a LockRegistry lock, as Spring's leader election does. */
 @Tag("slow")
 class PolledLockTest extends ApplicationFixture {
     private static final String NAME = "spring.application.name=shop";
@@ -81,7 +81,7 @@ class PolledLockTest extends ApplicationFixture {
     }
 
     @Test
-    @Tag("slow") // Waits for the pause after a refusal.
+    @Tag("slow") // Waits for the backoff after a rejected attempt.
     void foreignKeyIsDeleted_nextTryGetsTheLockAfterThePause(CapturedOutput output) throws InterruptedException {
         etcd.kv().put("locks/shop/leader/readme", "");
         Lock lock = leader(start(NAME, REGISTRY));

@@ -12,7 +12,10 @@ import org.springframework.cloud.context.scope.refresh.RefreshScopeRefreshedEven
 import org.springframework.cloud.endpoint.RefreshEndpoint;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** Listeners find the HTTP request and the security context in thread-locals, so they need the request's thread. */
+/**
+ * Checks that refresh events are published on the request's thread. Listeners rely on this to read the HTTP request and
+ * security context from thread-locals.
+ */
 @Tag("slow")
 class RefreshRequestTest extends ApplicationFixture {
     private final List<Class<?>> eventsOnCaller = new CopyOnWriteArrayList<>();

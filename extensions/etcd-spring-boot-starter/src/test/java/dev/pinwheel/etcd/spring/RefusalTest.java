@@ -31,7 +31,7 @@ import org.springframework.core.env.Environment;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.validation.annotation.Validated;
 
-/** Changes that are wrong or have no effect, and what the log says about them. */
+/** Tests how invalid or ineffective configuration changes are handled and logged. */
 @Tag("slow")
 class RefusalTest extends ApplicationFixture {
     @EnableConfigurationProperties(Quotas.class)
@@ -297,7 +297,7 @@ class RefusalTest extends ApplicationFixture {
         await().until(shop::getColor, "red"::equals);
     }
 
-    /** Returns what the log gets until the change is applied or refused. */
+    /** Makes a change, waits until it is applied or rejected, and returns the log output from that period. */
     private static String logOf(CapturedOutput output, Runnable change) {
         int from = output.length();
         change.run();

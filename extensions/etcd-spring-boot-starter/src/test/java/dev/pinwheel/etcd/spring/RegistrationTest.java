@@ -26,7 +26,7 @@ import org.springframework.util.ClassUtils;
 
 @Tag("slow")
 class RegistrationTest extends DiscoveryFixture {
-    /** The keys and values are a stored format. */
+    /** Don't change the expected keys and values, because other versions must be able to read them. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             +host=a +metadata.zone=eu local.management.port=8080 | services/shop/a:8080 | {"zone":"eu"}
@@ -143,7 +143,7 @@ class RegistrationTest extends DiscoveryFixture {
         awaitLog(output, "registered in etcd");
         member.pause();
 
-        // The registration waits for 5 s. Then the closing client tries for 3 s to revoke the lease.
+        // Shutdown waits up to 5 s to deregister, and then up to 3 s while the client tries to revoke the lease.
         assertThat(CompletableFuture.supplyAsync(() -> close(context), task -> new Thread(task).start()))
                 .succeedsWithin(Duration.ofSeconds(9));
     }

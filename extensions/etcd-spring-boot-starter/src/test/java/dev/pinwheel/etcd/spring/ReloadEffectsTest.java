@@ -23,7 +23,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
 
-/** Which beans and loggers a reload touches, and which it must leave alone. */
+/** Tests which beans and loggers a reload updates, and which it must leave alone. */
 @Tag("slow")
 class ReloadEffectsTest extends ManualReloadFixture {
     @Test
@@ -136,7 +136,10 @@ class ReloadEffectsTest extends ManualReloadFixture {
         assertThat(context.getBean(Shared.class).folders).containsExactly("old", "new", "old");
     }
 
-    /** Stands in for a static field: a bean and its copies all write to it. */
+    /**
+     * Simulates static state, which is shared between a bean and the copies that the starter creates to validate a
+     * change.
+     */
     static class Shared {
         final List<String> folders = new CopyOnWriteArrayList<>();
     }

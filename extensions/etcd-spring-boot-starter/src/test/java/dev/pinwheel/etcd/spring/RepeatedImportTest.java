@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.core.env.Environment;
 
-/** An import that is declared both with and without {@code optional:}. */
+/** Tests an import that is declared both with and without {@code optional:}. */
 @Tag("slow")
 class RepeatedImportTest extends ApplicationFixture {
     @ParameterizedTest

@@ -14,13 +14,16 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.context.ApplicationContext;
 import org.springframework.validation.annotation.Validated;
 
-/** After a rejected change, only the setters that the check called get their old values. */
+/** Checks that rolling back a rejected change calls only the setters that were called during validation. */
 @Tag("slow")
 class RestoredSettersTest extends ManualReloadFixture {
     private static final List<String> OLD =
             List.of("s.a=1", "s.b[0]=1", "s.b[1]=1", "s.c.x=1", "s.c.y=1", "s.d.x=1", "s.d.y=1", "s.e=1");
 
-    /** Boot binds properties in alphabetical order, those with getters first, and stops at the first bad one. */
+    /**
+     * The expected calls follow Boot's binding order: alphabetical, starting with the properties that have getters.
+     * Binding stops at the first invalid value.
+     */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             s.a=bad    | ''
@@ -43,7 +46,10 @@ class RestoredSettersTest extends ManualReloadFixture {
         assertThat(output).contains("configuration refused").doesNotContain("also rejected");
     }
 
-    /** Stands in for static fields: a bean and its copies all write to it. */
+    /**
+     * Simulates static state, which is shared between a bean and the copies that the starter creates to validate a
+     * change.
+     */
     static class Shared {
         final List<String> calls = new CopyOnWriteArrayList<>();
     }

@@ -24,11 +24,12 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /**
- * After each random edit, an application that reports "current" has the same configuration as one that starts now. Use
- * {@code -Dseed} and {@code -Dedits} to try other sequences.
+ * Makes random configuration edits, and checks after each reload that the running application matches a freshly started
+ * one. Use {@code -Dseed} and {@code -Dedits} to try other sequences.
  *
- * <p>It allows for the documented limits: a logger keeps a deleted level, and a singleton keeps the order of its maps
- * and may keep deleted values. No logger has both its own level and a group's.
+ * <p>The test allows for the documented limitations. A logger keeps its level when the property is deleted. A singleton
+ * bean keeps its map order and may keep deleted values. The test never sets a logger's level both directly and through
+ * a group.
  */
 @Tag("slow")
 class SameAsAfterRestartTest extends ManualReloadFixture {
@@ -39,7 +40,7 @@ class SameAsAfterRestartTest extends ManualReloadFixture {
     private static final List<String> VALUES = List.of("debug", "info", "warn", "error");
     private static final List<String> LOGGERS = List.of("test.single", "test.member", "org.hibernate.SQL");
 
-    /** An edit stays within one section, so that most swaps reorder a map or a list. */
+    /** Groups of related properties. Each edit stays within one group, so that most swaps reorder a map or a list. */
     private static final List<List<String>> SECTIONS = List.of(
             List.of("scoped.rules.a", "scoped.rules.b.c", "scoped.rules[/d/**]"),
             List.of("scoped.zones.a.x", "scoped.zones.a.y", "scoped.zones.b.x"),
@@ -59,7 +60,7 @@ class SameAsAfterRestartTest extends ManualReloadFixture {
         REVERT
     }
 
-    /** A line in one of the two edited documents, 0 or 1. */
+    /** A property line. The edited file has two documents, and {@code document} (0 or 1) says which one contains it. */
     private record Line(String name, String value, int document) {}
 
     @Test
@@ -90,7 +91,7 @@ class SameAsAfterRestartTest extends ManualReloadFixture {
             reload(running, file);
 
             assertThat(states(running)).as(description).containsExactly("current");
-            // Only what the new application has is compared, because the running one may keep deleted values.
+            // Allow extra entries in the running application, because it may keep deleted values.
             assertThat(configuration(running))
                     .as("%s: %s", description, file)
                     .containsAllEntriesOf(afterRestart(running.getBean(LoggingSystem.class), file));
@@ -118,7 +119,8 @@ class SameAsAfterRestartTest extends ManualReloadFixture {
     }
 
     /**
-     * Moves a section's last line from the document with more of its lines, so that a list entry often keeps its index.
+     * Moves one of a section's lines to the other document. Takes the last line from the document that has more of
+     * them, so that a moved list entry often keeps its index.
      */
     private List<Line> moveToOtherDocument(List<Line> before) {
         List<String> section = random.nextBoolean() ? List.of(HOST) : pick(SECTIONS);
@@ -179,7 +181,10 @@ class SameAsAfterRestartTest extends ManualReloadFixture {
         return options.get(random.nextInt(options.size()));
     }
 
-    /** Both applications share the JVM's loggers, so this clears their levels first and restores them afterwards. */
+    /**
+     * Returns the configuration of a freshly started application. It shares the JVM's loggers with the running one, so
+     * their levels are cleared first and restored afterwards.
+     */
     private Map<String, Object> afterRestart(LoggingSystem logging, List<String> file) {
         Map<String, LogLevel> saved = levels(logging);
         LOGGERS.forEach(logger -> logging.setLogLevel(logger, null));
@@ -193,7 +198,7 @@ class SameAsAfterRestartTest extends ManualReloadFixture {
     private static Map<String, Object> configuration(ApplicationContext context) {
         Map<String, Object> all = new TreeMap<>(levels(context.getBean(LoggingSystem.class)));
         Scoped scoped = context.getBean(Scoped.class);
-        // As a string, so that the order matters.
+        // Compare these values as a string, so that map order matters.
         all.put("scoped", scoped.getRules() + " " + scoped.getZones() + " " + scoped.getHosts());
         context.getBean(Plain.class).getRules().forEach((key, value) -> all.put("plain.rules." + key, value));
         all.putAll(context.getBean(Shared.class).values);
@@ -226,7 +231,7 @@ class SameAsAfterRestartTest extends ManualReloadFixture {
         }
     }
 
-    /** Stands in for static fields, which the two applications would share. */
+    /** Simulates static fields. Real ones would be shared by the running and the restarted application. */
     static class Shared {
         final Map<String, String> values = new TreeMap<>();
     }

@@ -26,7 +26,7 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.env.StandardEnvironment;
 import org.testcontainers.containers.GenericContainer;
 
-/** Runs the factories without a container engine: stubs report the address of an embedded member. */
+/** Tests Testcontainers and Docker Compose service connections without Docker, using stub containers. */
 class ServiceConnectionsTest extends ApplicationFixture {
     @ImportAutoConfiguration(ServiceConnectionAutoConfiguration.class)
     static class WithContainer {

@@ -29,9 +29,9 @@ import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.context.ApplicationContext;
 import org.springframework.integration.support.locks.LockRegistry;
 
-/** Today's discovery and locks respect the keys that a released version has stored, and write the same. */
+/** Checks that discovery and locks understand the keys stored by a released version, and still write that format. */
 class StoredFormatTest extends ApplicationFixture {
-    /** Has a line for each key, with its lease and its quoted value. */
+    /** Each line holds a key, its lease ID and its quoted value. */
     private static final Path RELEASED = Path.of("src/test/resources/released/stored-4c6ecfa6.txt");
 
     private static final String RUNNING_SINCE = "2026-12-26T17:37:09.271578120Z";
@@ -95,7 +95,8 @@ class StoredFormatTest extends ApplicationFixture {
                 "pinwheel.etcd.discovery.shutdown-delay=0s",
                 "pinwheel.etcd.lock-registry.enabled=true",
                 "pinwheel.etcd.shedlock.enabled=true",
-                "spring.lifecycle.timeout-per-shutdown-phase=0s"); // The jobs never end.
+                // Don't wait at shutdown, because these jobs never release their locks.
+                "spring.lifecycle.timeout-per-shutdown-phase=0s");
         return start(Stream.concat(common, Stream.of(properties)).toArray(String[]::new));
     }
 

@@ -14,7 +14,10 @@ import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.core.env.Environment;
 
-/** The member is unavailable for three reads. Without the property, a call fails after the first of them. */
+/**
+ * Tests the {@code wait-for-ready} property against a member that fails three reads with UNAVAILABLE. Without the
+ * property, a call gives up after the first failure.
+ */
 class WaitForReadyTest extends ApplicationFixture {
     private static final String WAIT = "pinwheel.etcd.wait-for-ready=true";
 

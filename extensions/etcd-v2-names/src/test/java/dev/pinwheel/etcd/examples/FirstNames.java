@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 
-/** A program of the first versions, with names that later ones have replaced. */
+/** A program written for the earliest releases. It uses API names that have since been replaced. */
 @SuppressWarnings({"deprecation", "JavaUtilDate"})
 public final class FirstNames implements ClientListener {
     private final CompletableFuture<URI> suspected = new CompletableFuture<>();
@@ -38,7 +38,6 @@ public final class FirstNames implements ClientListener {
         trusted.complete(endpoint);
     }
 
-    /** Runs the program. */
     public static void main(String... none) throws Exception {
         useValues();
         useCertificates();

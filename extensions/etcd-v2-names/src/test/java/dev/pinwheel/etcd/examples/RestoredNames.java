@@ -14,12 +14,12 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 
-/** A program of the first version, with names that the next versions did not have. */
+/** A program written for the first release. It uses API names that were later removed and then restored. */
 @SuppressWarnings("deprecation")
 public final class RestoredNames {
     private RestoredNames() {}
 
-    /** Runs the program with the endpoint of an etcd. */
+    /** Runs the program against the etcd endpoint given as the first argument. */
     public static void main(String... arguments) throws IOException {
         URI endpoint = URI.create(arguments[0]);
         watchFromPosition(endpoint);

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Renewals at a follower that has not yet noticed that its leader, member 1, is unavailable. The election timeout never
- * elapses, so only the test changes the leader.
+ * Tests lease renewals sent to a follower that hasn't yet noticed that the leader (member 1) is unavailable. The
+ * election timeout never elapses, so only the test changes the leader.
  */
 final class LeaseForwardingTest {
     private static final long LEASE = 77;

@@ -23,7 +23,6 @@ import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The events of watches. */
 final class ReplicaTest {
     private static final Key KEY = new Key("/k");
 

@@ -15,7 +15,7 @@ import net.jqwik.api.Provide;
 import net.jqwik.api.Tag;
 import net.jqwik.api.Tuple;
 
-/** Random incidents must not cause different histories. */
+/** Checks that, after random faults, all members have the same history and no acknowledged write is lost. */
 final class ReplicationProperties {
     private static final int MAX_MEMBERS = 5;
     private static final int MAX_SIZE = 60;

@@ -23,7 +23,7 @@ import java.util.OptionalLong;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
-/** Applies incidents to a cluster without sockets, and watches all members. */
+/** Applies faults and writes to an in-memory cluster, and records the watch events from every member. */
 final class Scenario {
     private final SettableClock clock = new SettableClock();
     private final List<Runnable> scheduledTasks = new ArrayList<>();
@@ -58,7 +58,7 @@ final class Scenario {
         KILLED
     }
 
-    /** An incident of one member. */
+    /** A fault, repair or other action that a step applies to a member. */
     enum Incident {
         KILL,
         START,
@@ -105,7 +105,7 @@ final class Scenario {
         hear();
     }
 
-    /** Restores every member. */
+    /** Repairs every member, and advances time until the cluster has a leader and all members have caught up. */
     void end() {
         for (int id = 0; id < members; id++) {
             play(new Step(id, Incident.START));
@@ -118,7 +118,7 @@ final class Scenario {
         }
         replication.expireDue();
         runScheduledTasks();
-        runScheduledTasks(); // A member that lagged before needs twice the time.
+        runScheduledTasks(); // A member that was already lagging needs a second round to catch up.
         hear();
     }
 
@@ -126,7 +126,7 @@ final class Scenario {
         return v3;
     }
 
-    /** Returns different events with the same index. */
+    /** Describes each case in which two different events had the same index. */
     List<String> conflicts() {
         return conflicts;
     }
@@ -136,12 +136,12 @@ final class Scenario {
         return acknowledged;
     }
 
-    /** Returns the keys of all events. */
+    /** Returns the key of every event seen so far. */
     List<String> heard() {
         return events.values().stream().map(event -> event.node().key().path()).toList();
     }
 
-    /** Returns the keys and the history of a member. */
+    /** Returns a member's keys and event history as a string, for comparison with other members. */
     String contents(int id) {
         AppliedResult read = replication.replica(id).read(new Get(Key.ROOT, true, true, false));
         OperationResult.Done done = (OperationResult.Done) read.result();
@@ -169,7 +169,7 @@ final class Scenario {
         due.forEach(Runnable::run);
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // A write may get lost.
+    @SuppressWarnings("FutureReturnValueIgnored") // The write may be lost, so the test doesn't wait for it.
     private void write(int id, Optional<Duration> timeToLive) {
         writes++;
         String key = "/w" + writes;

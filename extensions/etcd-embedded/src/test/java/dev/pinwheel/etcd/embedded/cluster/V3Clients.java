@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-/** Writes to the v3 stores of all members, and watches them from the beginning. */
+/** Sends v3 writes to members, and keeps a watch open on each member for the whole scenario. */
 final class V3Clients {
     private static final Bytes ALL = new Bytes("\0");
 
@@ -40,7 +40,7 @@ final class V3Clients {
         write(id, 0);
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // A write may get lost.
+    @SuppressWarnings("FutureReturnValueIgnored") // The write may be lost, so the test doesn't wait for it.
     void writeWithLease(int id, Duration ttl) {
         writes++;
         replication.v3(id).execute(new LeaseGrant(writes, ttl.toSeconds()));
@@ -52,19 +52,19 @@ final class V3Clients {
         return acknowledged;
     }
 
-    /** Returns all changes that the watch of a member has got, in its order. */
+    /** Returns the changes delivered to a member's watch, in delivery order. */
     List<KeyValue> heard(int id) {
         return takeAll(streams.get(id));
     }
 
-    /** Returns all changes in the history of a member. */
+    /** Returns every change in a member's history. */
     List<KeyValue> history(int id) {
         try (WatchStream stream = watch(id, new WatchRequest(ALL, ALL, 1, 0, false, false, false, false, false))) {
             return takeAll(stream);
         }
     }
 
-    /** Returns the keys and leases of a member. */
+    /** Returns a member's keys and leases as a string, for comparison with other members. */
     String contents(int id) {
         Range all = new Range(ALL, ALL, 0, 0, SortTarget.KEY, SortOrder.NONE, RevisionBounds.NONE, true, false, false);
         V3Replica replica = replication.v3(id);
@@ -79,7 +79,7 @@ final class V3Clients {
         return messages;
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // A write may get lost.
+    @SuppressWarnings("FutureReturnValueIgnored") // The write may be lost, so the test doesn't wait for it.
     private void write(int id, long lease) {
         Bytes key = Bytes.utf8("w" + writes);
         replication

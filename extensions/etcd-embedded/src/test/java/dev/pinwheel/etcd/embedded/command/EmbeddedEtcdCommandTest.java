@@ -42,7 +42,7 @@ final class EmbeddedEtcdCommandTest {
                 classes.toString(),
                 EmbeddedEtcdCommand.class.getName()));
         command.addAll(List.of(arguments));
-        // A JVM names its options on stderr if they come from the environment.
+        // Keep stderr out of the output, because the JVM prints a notice there if JAVA_TOOL_OPTIONS is set.
         return new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
@@ -88,7 +88,7 @@ final class EmbeddedEtcdCommandTest {
             for (String url : line.substring("ready ".length()).split(",", -1)) {
                 assertThat(status(URI.create(url + "/version"))).isEqualTo(200);
             }
-            process.destroy(); // SIGTERM
+            process.destroy(); // Sends SIGTERM.
             assertThat(process.waitFor(Waits.LIMIT.toSeconds(), TimeUnit.SECONDS))
                     .isTrue();
         } finally {

@@ -21,7 +21,7 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
-/** A client that uses only the files of the command. */
+/** An HTTPS client configured only from the PEM files that the embedded-etcd command writes. */
 record PemClient(SSLContext context) {
     private static final char[] PASSWORD = {'x'};
 

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** The limits of the journal, and late changes. */
+/** Tests the journal's size limits and thread safety, and updates to an entry after its response was sent. */
 final class RequestJournalTest {
 
     @Test

@@ -17,7 +17,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
-/** One of the compared servers. Returns responses without the values that must differ. */
+/**
+ * Sends requests to either the real or the embedded server. Normalizes the indexes and times in the responses, so that
+ * the two servers can be compared.
+ */
 final class ComparedServer {
     private static final Duration MAX_WATCH = Duration.ofMillis(300);
     private static final Duration MAX_WAIT = Waits.LIMIT;
@@ -35,12 +38,14 @@ final class ComparedServer {
         this.endpoint = endpoint;
     }
 
-    /** A watch, and its body once that has ended. */
+    /** A watch response, and a future that completes when its whole body has been read. */
     record Watch(HttpResponse<InputStream> response, CompletableFuture<String> body) {}
 
-    /** The responses to one sequence. Watches without an event stay open until it is closed. */
+    /** The responses to one request sequence. Closing this object closes any watches that are still waiting. */
     record Responses(List<String> answers, List<Watch> watches, long base) implements AutoCloseable {
-        /** Waits a moment for each watch. Once one server has sent an event, the other may take its time. */
+        /**
+         * Waits briefly for each watch to fire on either server. If it fires on one, waits much longer for the other.
+         */
         void awaitSameEvents(Responses other) {
             for (int i = 0; i < watches.size(); i++) {
                 CompletableFuture<String> own = watches.get(i).body();
@@ -54,7 +59,7 @@ final class ComparedServer {
             }
         }
 
-        /** Returns the responses. Those of watches come last. */
+        /** Returns all responses, with the watch responses last. */
         List<String> all() {
             List<String> all = new ArrayList<>(answers);
             for (Watch watch : watches) {
@@ -94,7 +99,7 @@ final class ComparedServer {
         return new Responses(answers, watches, base);
     }
 
-    // The watch has started when its head arrives.
+    // Returns when the response headers arrive, which means that the server has registered the watch.
     private Watch watch(String key, String parameters) throws IOException, InterruptedException {
         HttpRequest request = request("GET", key, "wait=true&" + parameters).build();
         HttpResponse<InputStream> response = client.send(request, BodyHandlers.ofInputStream());
@@ -155,7 +160,7 @@ final class ComparedServer {
         return status + " at " + (index == 0 ? "none" : index - base) + " " + relative.strip();
     }
 
-    // Replaces only the indexes of this run, but not small numbers and values.
+    // Rewrites an index as an offset from base. Smaller numbers, such as stored values, are left unchanged.
     private static String relative(MatchResult found, long base) {
         String digits = found.group().replaceAll("\\D", "");
         long number = Long.parseLong(digits);

@@ -50,7 +50,7 @@ final class DifferentialProperties {
         closers.forEach(Runnable::run);
     }
 
-    /** Has a seed of its own, so that the longer property does not repeat these sequences. */
+    /** Uses its own seed, so that it covers different sequences from the slow property below. */
     @Property(tries = 10, seed = "2", edgeCases = EdgeCasesMode.NONE)
     @AddLifecycleHook(SkipWithoutEtcd.class)
     void fixedSequences_getSameResponsesFromBoth(@ForAll("sequences") List<List<Step>> sequences)
@@ -111,7 +111,7 @@ final class DifferentialProperties {
                 Tuple.of(2, watches));
     }
 
-    /** One of these parameters, or none in half of the cases. */
+    /** Generates one of the given parameters half of the time, and an empty string otherwise. */
     private static Arbitrary<String> some(String... parameters) {
         return Arbitraries.of(parameters).optional(0.5).map(one -> one.orElse(""));
     }

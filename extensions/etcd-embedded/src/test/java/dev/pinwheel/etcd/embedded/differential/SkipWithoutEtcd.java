@@ -5,9 +5,12 @@ import net.jqwik.api.lifecycle.LifecycleContext;
 import net.jqwik.api.lifecycle.SkipExecutionHook;
 import org.opentest4j.TestAbortedException;
 
-/** Skips a property if etcd is missing. jqwik counts an abort in the setup of a property as a failure. */
+/**
+ * Skips a property if etcd is not installed. An assumption in the setup method wouldn't work, because jqwik reports it
+ * as a failure.
+ */
 final class SkipWithoutEtcd implements SkipExecutionHook {
-    /** The embedded cluster serves v2 as etcd 3.4 does. 3.5 differs: it refuses some updates of a directory. */
+    /** The embedded cluster's v2 API imitates etcd 3.4. Version 3.5 differs by rejecting some directory updates. */
     static final String VERSION = "3.4";
 
     @Override
@@ -18,7 +21,8 @@ final class SkipWithoutEtcd implements SkipExecutionHook {
         } catch (TestAbortedException missing) {
             return SkipResult.skip(missing.getMessage());
         } catch (IllegalStateException required) {
-            return SkipResult.doNotSkip(); // The setup then fails with the same message.
+            // etcd is required in this run, so don't skip. The setup method will fail with the same error.
+            return SkipResult.doNotSkip();
         }
     }
 }

@@ -1,10 +1,11 @@
 package dev.pinwheel.etcd.embedded.differential;
 
 /**
- * A request for servers with different indexes: {@code {+3}} in the parameters means the first index plus 3.
+ * A request to send to both servers. Their indexes differ, so parameters use relative indexes: {@code {+3}} means the
+ * server's starting index plus 3.
  *
  * @param method GET, PUT, POST, DELETE, or WATCH
- * @param parameters sent as the query
+ * @param parameters the query string
  */
 record Step(String method, String key, String parameters) {
 

@@ -19,13 +19,14 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-/** Measures the figures in the benchmarks' measuring.md, and prints them. */
+/** Measures and prints the embedded cluster's performance figures, which are quoted in measuring.md. */
 @EnabledIfSystemProperty(
         named = "embedded.figures",
         matches = "true",
         disabledReason = "measures; run it alone with -Dembedded.figures=true")
 class FiguresTest {
-    private static final int WATCHES = 9_900; // With what else is open, within the usual limit of file handles.
+    // Leaves room for other open files within the usual file descriptor limit.
+    private static final int WATCHES = 9_900;
     private static final int CLIENTS = 64;
     private static final Duration LOAD = Duration.ofSeconds(5);
 
@@ -79,7 +80,7 @@ class FiguresTest {
                 long told = System.nanoTime();
                 print(WATCHES + " watches: open in " + (open - started) / 1_000_000 + " ms, one event to all in "
                         + (told - open) / 1_000_000 + " ms, " + more + " more threads of " + threads);
-                assertThat(more).isLessThan(4); // The compiler's own come and go.
+                assertThat(more).isLessThan(4); // Allow for JIT compiler threads, which the JVM starts on demand.
             }
         });
     }
@@ -88,7 +89,10 @@ class FiguresTest {
         void of(URI member, Process process) throws IOException;
     }
 
-    /** Starts a separate process, so that each side has enough file handles, and the test can count its threads. */
+    /**
+     * Runs the measurement against a member in a separate process. That gives the client and the server their own file
+     * descriptor limits, and lets the test count the server's threads.
+     */
     private static void withMember(Measurement measurement) throws IOException, InterruptedException {
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),

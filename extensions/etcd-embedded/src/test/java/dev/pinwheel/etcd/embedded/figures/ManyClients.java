@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Many clients on one thread, each with its own connection. They expect small responses. */
+/** Drives many client connections from a single thread. Each response must be small enough to arrive in one read. */
 final class ManyClients implements AutoCloseable {
     private static final Duration MAX_SILENCE = Duration.ofSeconds(30);
 
@@ -40,7 +40,7 @@ final class ManyClients implements AutoCloseable {
                 .getBytes(ISO_8859_1);
     }
 
-    /** Sends bytes from every client. */
+    /** Sends the request on every connection. */
     void send(byte[] request) throws IOException {
         for (SocketChannel client : clients) {
             client.write(ByteBuffer.wrap(request));
@@ -59,7 +59,7 @@ final class ManyClients implements AutoCloseable {
         answered.forEach(key -> key.interestOps(SelectionKey.OP_READ));
     }
 
-    /** Sends bytes from every client repeatedly, and returns the number of responses. */
+    /** Repeats the request on every connection for the given time, and returns the total number of responses. */
     long keepAsking(byte[] request, Duration time) throws IOException {
         long[] answers = new long[1];
         send(request);

@@ -1,4 +1,4 @@
-/** Measures the performance figures in the benchmarks' measuring.md. */
+/** Measures the embedded cluster's performance. */
 @NullMarked
 package dev.pinwheel.etcd.embedded.figures;
 

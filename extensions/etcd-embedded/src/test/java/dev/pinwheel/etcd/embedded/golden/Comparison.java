@@ -23,7 +23,7 @@ final class Comparison {
     private final Object before;
     private final List<String> differences = new ArrayList<>();
 
-    /** @param before what {@code $plus} adds to */
+    /** Creates a comparison. Expected {@code $plus} values are relative to {@code before}, an earlier response body. */
     Comparison(ScenarioVariables names, Set<String> optional, Object before) {
         this.names = names;
         this.optional = optional;

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
-/** Compares the responses of an embedded cluster with recorded ones of etcd. Plays several scenarios at once. */
+/** Compares the embedded cluster's v2 responses with responses recorded from real etcd. Scenarios run in parallel. */
 final class GoldenTest {
     private final ExecutorService executor = Executors.newFixedThreadPool(8);
 

@@ -9,9 +9,9 @@ import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.json.JsonFactory;
 
-/** JSON as maps, lists, strings, numbers (Long or Double), booleans and {@link #NULL}. */
+/** Parses JSON into maps, lists, strings, numbers (Long or Double), booleans and {@link #NULL}. */
 public final class JsonValues {
-    /** Stands for null, which many collections do not accept. */
+    /** Represents JSON null, because many collections don't accept Java's null. */
     public static final Object NULL = "\u0000null";
 
     private static final JsonFactory FACTORY = new JsonFactory();

@@ -11,7 +11,7 @@ import java.util.StringJoiner;
 
 record Message(String method, String target, Map<String, String> headers, Optional<byte[]> body) {
 
-    /** Builds the request of a step. */
+    /** Builds the HTTP request for a scenario step. */
     static Message of(Map<String, Object> request, ScenarioVariables names) {
         String method = (String) request.get("method");
         String target = names.expand((String) request.get("path"));

@@ -9,7 +9,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** A response that stays open while a thread reads its lines. */
+/** A streaming response whose lines are read by a background thread. */
 final class OpenResponse implements AutoCloseable {
     static final Object NONE = Map.of("$none", true);
     private static final Object END = Map.of("$end", true);
@@ -29,7 +29,10 @@ final class OpenResponse implements AutoCloseable {
         return line.equals(END) || line.equals(ABORTED) || line.equals(NONE);
     }
 
-    /** Returns the next line, how the body ended, or {@link #NONE}. */
+    /**
+     * Returns the next line as parsed JSON. Returns {@code END} or {@code ABORTED} once the stream is over, and
+     * {@link #NONE} on timeout.
+     */
     Object next(Duration longest) throws InterruptedException {
         Object line = Optional.ofNullable(lines.poll(longest.toMillis(), TimeUnit.MILLISECONDS))
                 .orElse(NONE);

@@ -9,7 +9,7 @@ final class Paths {
 
     private Paths() {}
 
-    /** Returns the value at a path; the whole body for an empty path. */
+    /** Returns the value at the given path, or the whole body if the path is empty. */
     static Object walk(Object body, String path) {
         Object value = body;
         for (String part : path.split("\\.", -1)) {

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Runs one scenario on a cluster, and returns the differences of each step. */
+/** Replays a recorded v2 scenario against a cluster, and reports where the responses differ from the recording. */
 final class Player implements AutoCloseable {
     private static final long TICK_MILLIS = 100;
     private static final Duration MAX_WAIT = Waits.LIMIT;
@@ -35,10 +35,10 @@ final class Player implements AutoCloseable {
         this.endpoint = etcd.endpoints().get(0);
     }
 
-    /** The observed parts of a response, named as in a recording. */
+    /** An actual response, with the same field names as the recordings. */
     private record Seen(Map<String, Object> answer) {}
 
-    /** Creates a user, because the first change of users takes more indexes than later ones. */
+    /** Creates and deletes a user up front, because a cluster's first auth change consumes extra indexes. */
     void prime() throws IOException {
         Map<String, Object> user = Map.of("user", "primer", "password", "x");
         exchange(Message.of(Map.of("method", "PUT", "path", "/v2/auth/users/primer", "json", user), names));
@@ -54,7 +54,7 @@ final class Player implements AutoCloseable {
         return (Long) Paths.walk(root, "headers.X-Etcd-Index");
     }
 
-    /** Runs a step, and returns the differences. */
+    /** Runs a step, and returns the differences between the actual and recorded responses. */
     List<String> play(Map<String, Object> step) throws IOException, InterruptedException {
         Optional<Seen> seen = run(step);
         if (seen.isEmpty()) {
@@ -115,7 +115,7 @@ final class Player implements AutoCloseable {
         return Optional.of(request(step));
     }
 
-    // Moves only the server's clock. Expires nodes on the way.
+    // Advances the server's clock without sleeping, and expires keys after each tick.
     private void pass(long millis) {
         for (long passed = 0; passed < millis; passed += TICK_MILLIS) {
             clock.advance(Duration.ofMillis(TICK_MILLIS));
@@ -123,7 +123,7 @@ final class Player implements AutoCloseable {
         }
     }
 
-    /** Moves the clock just far enough for the expirations among these recorded events. */
+    /** Advances the clock until every expire event in the given list has happened. */
     private void passUntilExpired(List<?> events) throws IOException {
         for (Object event : events) {
             if ("expire".equals(map(event).get("action"))) {

@@ -8,7 +8,7 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The variables of a scenario: its first index, and captured values. */
+/** Holds a scenario's starting index and the values captured from earlier responses. */
 final class ScenarioVariables {
     private static final Pattern TOKEN = Pattern.compile("\\$\\{([^}]*)}");
     private static final Pattern INDEX = Pattern.compile("([+-]\\d+)(?::0(\\d+))?");
@@ -36,7 +36,7 @@ final class ScenarioVariables {
         return TOKEN.matcher(text).replaceAll(token -> Matcher.quoteReplacement(value(token.group(1))));
     }
 
-    /** Replaces the variables in a value of a request. */
+    /** Recursively substitutes variables in a JSON value. */
     Object resolve(Object value) {
         if (value instanceof String text) {
             return expand(text);

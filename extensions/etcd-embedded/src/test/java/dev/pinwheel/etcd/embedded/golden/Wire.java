@@ -13,7 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 
-/** A connection that sends targets unchanged, unlike the JDK's client. */
+/** A raw HTTP connection. Unlike the JDK's client, it sends the request path and query exactly as given. */
 final class Wire implements AutoCloseable {
     private static final int MAX_MILLIS = (int) Waits.LIMIT.toMillis();
 
@@ -27,7 +27,7 @@ final class Wire implements AutoCloseable {
         this.input = new BufferedInputStream(socket.getInputStream());
     }
 
-    /** The head of a response, with names in lower case. */
+    /** A response's status and headers. Header names are lowercase. */
     record Head(int status, Map<String, String> headers) {
 
         String header(String name) {
@@ -82,7 +82,7 @@ final class Wire implements AutoCloseable {
         return body.toByteArray();
     }
 
-    /** Returns the next chunk of a body; empty at its end. */
+    /** Returns the next body chunk, or an empty array at the end of the body. */
     byte[] readChunk() throws IOException {
         int size = Integer.parseInt(line(), 16);
         byte[] chunk = input.readNBytes(size);
@@ -90,7 +90,7 @@ final class Wire implements AutoCloseable {
         return chunk;
     }
 
-    /** Removes the timeout of reads. */
+    /** Disables the read timeout. */
     void waitForever() throws IOException {
         socket.setSoTimeout(0);
     }

@@ -71,7 +71,10 @@ final class EmbeddedEtcdExtensionTest {
         assertThat(InParallel.SEEN).hasSize(2).doesNotHaveDuplicates();
     }
 
-    /** On an older JUnit, a missing type in a signature breaks reflection on the whole class. */
+    /**
+     * Method signatures must avoid types that older JUnit versions lack, or reflection on the whole extension class
+     * fails on those versions.
+     */
     @Test
     void signatures_doNotRequireJUnit512() {
         assertThat(EmbeddedEtcdExtension.class.getDeclaredMethods())
@@ -101,7 +104,7 @@ final class EmbeddedEtcdExtensionTest {
         results.testEvents().assertStatistics(stats -> stats.started(count).succeeded(count));
     }
 
-    /** Asks the member, because the next cluster or another process may have got its port. */
+    /** Checks the member's state instead of probing its port, which another cluster or process may have reused. */
     private static boolean isClosed(EmbeddedMember member) {
         return member.toString().endsWith("(closed)");
     }

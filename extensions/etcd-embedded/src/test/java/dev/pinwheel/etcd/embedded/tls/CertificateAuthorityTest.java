@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The certificates in handshakes of the JDK. */
+/** Tests the generated certificates, including in JDK TLS handshakes. */
 final class CertificateAuthorityTest {
     private final CertificateAuthority authority = CertificateAuthority.create();
 

@@ -8,7 +8,9 @@ import java.io.PrintStream;
 import java.util.function.Consumer;
 import org.awaitility.Awaitility;
 
-/** The JSON of phases that can be too short for a running command to print them. */
+/**
+ * Produces the JSON progress output directly, because a real run may finish a phase before printing anything for it.
+ */
 public final class OutputSamples {
     private OutputSamples() {}
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The command warns before it sends secrets in clear text, and prints none. */
+/** Checks that the command never prints secrets, and warns before sending them unencrypted. */
 class SecretsTest {
     private static final CertificateAuthority CA = CertificateAuthority.create();
 
@@ -38,7 +38,7 @@ class SecretsTest {
         Files.writeString(dir.resolve("ca.pem"), CA.certificatePem());
     }
 
-    /** Without --from, the command builds both clients, and ends before its first request. */
+    /** Omits --from, so that the command builds both clients but exits before sending a request. */
     @ParameterizedTest
     @CsvSource({
         "--endpoints=http://HOST --cacert=CA, 1",
@@ -68,7 +68,10 @@ class SecretsTest {
                 .doesNotContain("clear text");
     }
 
-    /** Every system refuses the character 0 in a path, as Windows refuses a line end. */
+    /**
+     * A pasted key is an invalid path on Windows because it contains a newline. The NUL character triggers the same
+     * error on every OS.
+     */
     @ParameterizedTest(name = "{index}") // E9
     @ValueSource(strings = {"--key=", "--key=\0", "--key ", ""})
     void keyInPlaceOfAPath_isNotPrinted(String option) {

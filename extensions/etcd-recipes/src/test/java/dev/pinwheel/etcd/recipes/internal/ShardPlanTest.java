@@ -38,7 +38,10 @@ class ShardPlanTest {
         joinsAndDepartures_moveOnlyTheShareOfThatWorker(1024);
     }
 
-    /** Lets all workers release, and then claim from one revision. Returns how many shards have moved. */
+    /**
+     * Rebalances the shards: every worker releases its surplus, and then claims free shards based on the same snapshot.
+     * Returns the number of shards that moved.
+     */
     private int settle(int count) {
         ShardPlan before = new ShardPlan(count, workers, Map.copyOf(owners));
         for (long worker : workers) {

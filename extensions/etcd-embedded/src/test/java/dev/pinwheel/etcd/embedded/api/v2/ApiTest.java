@@ -7,7 +7,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The routes, and the headers of every response. */
+/** Tests the v2 API's routing and common response headers. */
 final class ApiTest {
     private final InProcess etcd = new InProcess();
 

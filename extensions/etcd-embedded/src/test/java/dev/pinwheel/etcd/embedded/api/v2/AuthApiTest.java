@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Users, roles and permissions. GoldenTest checks more of them. */
+/** Tests v2 users, roles and permissions. GoldenTest covers more cases. */
 final class AuthApiTest {
     private static final String ROOT = "root:secret";
     private static final String REFUSED =
@@ -114,7 +114,7 @@ final class AuthApiTest {
     void missingList_isNull_emptyListIsEmpty() {
         etcd.json("PUT /v2/auth/users/bob", "{\"user\":\"bob\",\"password\":\"pw\"}", "");
 
-        // Observed: nothing is changed, but "no list" to "empty list".
+        // As on real etcd, the first empty update succeeds because it changes the roles from null to an empty list.
         assertThat(etcd.json("PUT /v2/auth/users/bob", "{\"user\":\"bob\"}", ""))
                 .isEqualTo("200 {\"user\":\"bob\",\"roles\":[]}");
         assertThat(etcd.json("PUT /v2/auth/users/bob", "{\"user\":\"bob\"}", ""))

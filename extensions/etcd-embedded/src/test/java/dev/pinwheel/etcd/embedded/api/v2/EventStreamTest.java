@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** The responses to watches. */
+/** Tests the headers and events in v2 watch responses. */
 final class EventStreamTest {
     private final InProcess etcd = new InProcess();
 

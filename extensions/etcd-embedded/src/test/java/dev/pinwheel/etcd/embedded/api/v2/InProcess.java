@@ -17,7 +17,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** Calls the API of members without sockets, and returns responses as status and body. */
+/**
+ * Calls a cluster's v2 API directly, without sockets. Several helpers return the response as a string that contains the
+ * status and body.
+ */
 final class InProcess {
     static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(7);
 
@@ -49,19 +52,19 @@ final class InProcess {
         return new Member(0x1f + index, "m" + (index + 1), urls, urls);
     }
 
-    /** Runs the scheduled tasks, as after the election timeout. */
+    /** Runs the scheduled tasks, as if the election timeout had elapsed. */
     void passElectionTimeout() {
         List<Runnable> due = List.copyOf(scheduledTasks);
         scheduledTasks.clear();
         due.forEach(Runnable::run);
     }
 
-    /** Returns the members that clients have removed. */
+    /** Returns the IDs of the members that were removed through the API. */
     List<Long> removed() {
         return removed;
     }
 
-    /** Sends a line such as {@code PUT /a value=x}: a method, a key and a form. */
+    /** Sends a keys request written as a method, a key and an optional form body, such as {@code PUT /a value=x}. */
     String keys(String line) {
         String[] words = line.split(" ", 3);
         return show(send(words[0], "/v2/keys" + words[1], words.length > 2 ? words[2] : ""));
@@ -76,7 +79,7 @@ final class InProcess {
         return send(method, target, "");
     }
 
-    /** Returns the response, or the one after the timeout. */
+    /** Sends a request to the first member. If the request would block, returns its timeout response immediately. */
     FullResponse answer(Request request) {
         return answer(0, request);
     }
@@ -86,12 +89,12 @@ final class InProcess {
         return (FullResponse) (answer instanceof PendingResponse pending ? pending.onTimeout() : answer);
     }
 
-    /** Sends a request to a member, by its number from 0. */
+    /** Sends a GET request to the member with the given zero-based index. */
     FullResponse askMember(int member, String target) {
         return answer(member, new Request("GET", target, Optional.empty(), Optional.empty(), Bytes.EMPTY));
     }
 
-    /** Sends JSON with credentials such as {@code user:password}, or none for a guest. */
+    /** Sends a JSON request. Pass the credentials as {@code user:password}, or an empty string for a guest. */
     String json(String line, String body, String credentials) {
         String[] words = line.split(" ", 2);
         Optional<String> authorization = Optional.of(credentials)
@@ -105,7 +108,7 @@ final class InProcess {
         return Long.parseLong(header(send("GET", "/v2/keys/"), "X-Etcd-Index").orElseThrow());
     }
 
-    /** Starts a watch with parameters besides {@code wait}. */
+    /** Starts a watch with {@code wait=true} and the given query parameters. */
     EventStream watch(String key, String parameters) {
         String target = "/v2/keys" + key + "?wait=true&" + parameters;
         return (EventStream)

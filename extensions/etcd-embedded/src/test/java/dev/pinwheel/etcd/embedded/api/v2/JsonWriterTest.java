@@ -10,7 +10,7 @@ import net.jqwik.api.constraints.CharRange;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The escapes of strings. The tests write bytes in hexadecimal. */
+/** Tests JSON string escaping. Input bytes are written in hexadecimal. */
 final class JsonWriterTest {
 
     @ParameterizedTest

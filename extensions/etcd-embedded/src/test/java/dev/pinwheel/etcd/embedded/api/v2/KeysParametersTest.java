@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The parameters of the keys API. */
+/** Tests how the v2 keys API parses and validates its parameters. */
 final class KeysParametersTest {
     private final InProcess etcd = new InProcess();
 

@@ -8,7 +8,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The operations on keys. Before each test, /f is a file (index 4), and /d is a directory with /d/c (index 5). */
+/**
+ * Tests v2 key operations. Each test starts with the file /f (index 4) and the directory /d, which contains /d/c (index
+ * 5).
+ */
 final class KeysRulesTest {
     private final InProcess etcd = new InProcess();
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** Changes of members. */
+/** Tests adding, updating and removing members through the v2 API. */
 final class MembersApiTest {
     private static final String FOURTH = "{\"peerURLs\":[\" http://127.0.0.1:9 \",\"http://127.0.0.1:8\"]}";
 

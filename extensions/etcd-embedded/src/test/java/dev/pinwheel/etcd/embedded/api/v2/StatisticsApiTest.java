@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** The statistics of a member. GoldenTest checks the counters. */
+/** Tests the v2 statistics endpoints. GoldenTest covers the counters in detail. */
 final class StatisticsApiTest {
     private final InProcess etcd = new InProcess(2);
 

@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** An application that uses jetcd, tested with the embedded cluster. */
-@SuppressWarnings("try") // A watcher is open while others write.
+/** Checks that jetcd works with the embedded cluster. */
+@SuppressWarnings("try") // The watcher is never referenced; it only has to stay open.
 @Tag("slow")
 class JetcdTest {
     // embedded.md begins
@@ -49,7 +49,7 @@ class JetcdTest {
         ByteSequence key = ByteSequence.from("job", UTF_8);
         ByteSequence value = ByteSequence.from("mine", UTF_8);
         BlockingQueue<WatchEvent> events = new LinkedBlockingQueue<>();
-        // The watch may begin after the transaction.
+        // Watch from revision 1, because jetcd may not create the watch until after the transaction.
         WatchOption fromStart = WatchOption.builder().withRevision(1).build();
         try (Client client = Client.builder().endpoints(cluster.endpoints()).build();
                 Watch.Watcher watcher = client.getWatchClient()

@@ -18,7 +18,7 @@ import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Malformed messages end their call, never the server. */
+/** Checks that a malformed message fails only its own call, and the server keeps running. */
 final class MalformedMessagesTest {
     private static final List<String> METHODS = List.of(
             "etcdserverpb.KV/Range",

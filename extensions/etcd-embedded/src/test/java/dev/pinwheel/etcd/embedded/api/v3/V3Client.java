@@ -14,14 +14,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Makes calls of the v3 API. */
+/** A minimal gRPC client for the v3 API. */
 record V3Client(URI server) {
     static final String PUT = "etcdserverpb.KV/Put";
     static final String RANGE = "etcdserverpb.KV/Range";
     static final String WATCH = "etcdserverpb.Watch/Watch";
     static final Duration LONG = Waits.LIMIT;
 
-    /** What the server has sent. */
+    /** The messages and final status that the server sent for a call. */
     record Answer(List<byte[]> messages, Optional<GrpcStatus> status) {
 
         int code() {
@@ -33,13 +33,13 @@ record V3Client(URI server) {
         return call(PUT, request -> request.item(1, key).item(2, value));
     }
 
-    /** Returns the value of a key by a read that this member answers alone; empty if there is no such key. */
+    /** Returns a key's value using a serializable read, or an empty string if the key doesn't exist. */
     String get(String key) throws IOException {
         Answer answer = call(RANGE, request -> request.item(1, key).flag(7, true));
         return new ProtoMessage(answer.messages().get(0)).message(2).text(5);
     }
 
-    /** Returns how many keys have this name: 1 or 0. */
+    /** Returns 1 if the key exists and 0 otherwise, using a linearizable read. */
     long count(String key) throws IOException {
         Answer answer = call(RANGE, request -> request.item(1, key));
         return new ProtoMessage(answer.messages().get(0)).number(4);
@@ -49,7 +49,7 @@ record V3Client(URI server) {
         return call(method, ProtoWriter.encode(request));
     }
 
-    /** Makes a call with one message, and reads until its end. */
+    /** Sends one request message, and reads responses until the call ends. */
     Answer call(String method, byte[] message) throws IOException {
         try (TestCall call = TestCall.open(server, method, Map.of())) {
             call.send(message);

@@ -142,7 +142,10 @@ final class V3FaultsTest {
         assertThat(client.get("k")).isEmpty();
     }
 
-    /** Sends a put whose response does not arrive. The lost connection can also end the attempt to send. */
+    /**
+     * Sends a put whose response will be lost. Ignores I/O errors, because the connection may be reset while the
+     * request is still being sent.
+     */
     private V3Client.Answer lostPut() {
         try {
             return client.put("k", "1");

@@ -15,7 +15,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Members that fail under open streams. */
+/** Tests v3 calls and open streams while members fail, restart or join the cluster. */
 final class V3LifecycleTest {
     private final EmbeddedEtcd etcd = EmbeddedEtcd.builder()
             .members(3)
@@ -87,7 +87,8 @@ final class V3LifecycleTest {
     @Test
     void memberIsRestarted_streamsEndAndDataRemains() throws IOException {
         assertThat(first.put("k", "1").code()).isZero();
-        assertThat(new V3Client(last.uri()).count("k")).isEqualTo(1); // Now the watch does not get this change.
+        // Wait until the member has applied the put, so that the watch below doesn't receive it.
+        assertThat(new V3Client(last.uri()).count("k")).isEqualTo(1);
         try (TestCall watch = new V3Client(last.uri()).watch("k", Map.of())) {
             last.kill();
             assertThat(watch.next(V3Client.LONG).orElseThrow().status()).isPresent();

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Logins and tokens when members fail. */
+/** Tests logins and auth tokens during member failures. */
 final class V3LoginTest {
     private static final String AUTH = "etcdserverpb.Auth/";
     private static final Content ROOT = request -> request.text(1, "root").text(2, "root");

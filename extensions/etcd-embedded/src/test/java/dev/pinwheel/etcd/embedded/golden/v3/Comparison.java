@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the differences between recorded messages and those of a cluster. */
+/** Collects the differences between recorded and actual response messages. */
 final class Comparison {
     private static final long CLOCK_TOLERANCE_SECONDS = 10;
 
@@ -111,7 +111,10 @@ final class Comparison {
         return expressions.number(want) == got;
     }
 
-    /** A complete header names the cluster, the member and a term. A scenario only has its revision. */
+    /**
+     * Checks the response header's cluster ID, member ID, term and revision. Recordings store only the revision, so any
+     * nonzero term is accepted.
+     */
     private void compareHeader(Object revision, Message header, String path) {
         long expected = expressions.number(revision);
         if (number(header, "cluster_id") != expressions.number("${cluster}")

@@ -67,7 +67,7 @@ final class Expressions {
                 NAME.matcher(value.toString()).replaceAll(this::resolve).getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Returns the items of a list, with repeated ones as often as they stand for. */
+    /** Returns the list's items, expanding each {@code $repeat} entry into the given number of copies. */
     static List<Object> unroll(Object list) {
         List<Object> items = new ArrayList<>();
         for (Object item : (List<?>) list) {
@@ -82,7 +82,7 @@ final class Expressions {
         return items;
     }
 
-    /** Replaces {@code ${i}}. */
+    /** Replaces every {@code ${i}} in a JSON tree with the iteration number. */
     static Object withTurn(Object tree, long turn) {
         if (tree instanceof Map<?, ?> object) {
             Map<Object, Object> replaced = new LinkedHashMap<>();

@@ -19,7 +19,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Plays a scenario on a cluster with one member, and finds the differences. The format is that of the recordings. */
+/**
+ * Replays a recorded v3 scenario against a single-member cluster, and reports where the responses differ from the
+ * recording.
+ */
 final class Player implements AutoCloseable {
     private static final Duration MAX_WAIT = Waits.LIMIT;
     private static final List<String> CODES = List.of(
@@ -73,13 +76,13 @@ final class Player implements AutoCloseable {
         this.expressions = expressions;
     }
 
-    /** A call that stays open. */
+    /** A call that stays open across several steps. */
     private record Open(MethodDescriptor method, TestCall call) {}
 
-    /** What a step has received. */
+    /** The messages and status that a step received. */
     private record Outcome(List<DynamicMessage> messages, Optional<GrpcStatus> status) {}
 
-    /** Carries out a step, and returns the differences. */
+    /** Runs a step, and returns the differences between the actual and recorded responses. */
     List<String> play(Map<String, Object> step) throws IOException {
         Map<String, Object> wanted = map(step.getOrDefault("differs", Map.of()));
         wanted = wanted.containsKey(version) ? map(wanted.get(version)) : step;
@@ -93,7 +96,7 @@ final class Player implements AutoCloseable {
         compareStatus(
                 map(wanted.getOrDefault("status", Map.of())), outcome.get().status(), comparison);
         if (step.containsKey("snapshot")) {
-            return comparison.differences(); // Its messages are already checked.
+            return comparison.differences(); // Snapshots.read has already checked the messages.
         }
         List<Object> expected = wanted.containsKey("response")
                 ? List.of(wanted.get("response"))
@@ -132,7 +135,8 @@ final class Player implements AutoCloseable {
             return Optional.empty();
         }
         if (step.get("call") instanceof String method) {
-            // A call that must succeed gets no timeout, which a slow machine could reach.
+            // Apply the recorded timeout only if the call is expected to fail. On a slow machine, it could break a call
+            // that should succeed.
             Optional<Long> timeout =
                     Optional.ofNullable((Long) step.get("timeout")).filter(any -> wanted.containsKey("status"));
             Optional<Outcome> last = Optional.empty();
@@ -211,7 +215,10 @@ final class Player implements AutoCloseable {
         }
     }
 
-    /** Reads some messages, and more until there is silence. Waits longer for those that were recorded. */
+    /**
+     * Reads {@code count} messages, and then keeps reading until nothing arrives for {@code silence}. If
+     * {@code untilEnd} is set, reads until the call ends instead.
+     */
     private Outcome read(Open open, long count, Duration silence, boolean untilEnd) throws IOException {
         List<DynamicMessage> messages = new ArrayList<>();
         while (true) {
@@ -228,7 +235,10 @@ final class Player implements AutoCloseable {
         }
     }
 
-    /** Waits for a message. The server's clock only moves while the server has nothing to do, however slow it is. */
+    /**
+     * Waits for the next message. Advances the server's clock only while the server is idle, so that the result doesn't
+     * depend on the machine's speed.
+     */
     private Optional<TestCall.Received> next(TestCall call, Duration limit) throws IOException {
         Optional<TestCall.Received> next = Optional.empty();
         for (Duration passed = Duration.ZERO;

@@ -13,7 +13,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 
-/** The methods of the v3 API, by their short names, such as {@code KV/Put}. */
+/** Looks up v3 gRPC methods by short name, such as {@code KV/Put}. */
 record Schema(Map<String, MethodDescriptor> methods) {
 
     static Schema read() throws IOException, DescriptorValidationException {

@@ -22,7 +22,7 @@ final class Snapshots {
 
     private Snapshots() {}
 
-    /** Reads a snapshot to its end, and returns the status of the call. */
+    /** Reads a whole snapshot, and returns the call's gRPC status. */
     static Optional<GrpcStatus> read(MethodDescriptor method, TestCall call) throws IOException {
         Descriptor type = method.getOutputType();
         ByteArrayOutputStream all = new ByteArrayOutputStream();

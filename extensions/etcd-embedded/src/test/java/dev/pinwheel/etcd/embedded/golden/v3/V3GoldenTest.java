@@ -28,8 +28,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Compares the answers of an embedded cluster with recorded ones of etcd. Most of the time is spent on silence, so this
- * plays many scenarios at once.
+ * Compares the embedded cluster's v3 responses with responses recorded from real etcd. Scenarios run in parallel,
+ * because they spend most of their time waiting to confirm that no more messages arrive.
  */
 final class V3GoldenTest {
     private static final String WITH_PROGRESS_REPORTS = "watch-progress-notify.json";
@@ -62,7 +62,7 @@ final class V3GoldenTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"3.4", "3.5", "3.6", "3.7"})
-    @Tag("real-time") // Each step has to end before the next report.
+    @Tag("real-time") // Each step must finish before the next progress notification.
     void progressReports_areLikeThoseOfEtcd(String version) throws Exception {
         Path file = folder().resolve(WITH_PROGRESS_REPORTS);
 
@@ -74,7 +74,7 @@ final class V3GoldenTest {
         executor.shutdownNow();
     }
 
-    /** Plays all scenarios at once, each on its own cluster. */
+    /** Runs the scenarios in parallel, each on its own cluster. */
     private Stream<DynamicTest> tests(String version) throws Exception {
         List<Path> files;
         try (Stream<Path> all = Files.list(folder())) {
@@ -121,7 +121,10 @@ final class V3GoldenTest {
         return differences;
     }
 
-    /** Most scenarios were recorded from servers that had been used, and whose first revisions were compacted. */
+    /**
+     * Creates the player. Unless the scenario needs a fresh server, first writes and compacts a few revisions, because
+     * most scenarios were recorded on servers in that state.
+     */
     private static Player start(Schema schema, EmbeddedEtcd etcd, SettableClock clock, String version, boolean isFresh)
             throws IOException {
         if (!isFresh) {

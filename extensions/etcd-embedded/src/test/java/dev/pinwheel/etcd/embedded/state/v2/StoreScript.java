@@ -7,14 +7,14 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 
-/** Runs operations from lines such as {@code set /a}, one per second. */
+/** Runs commands such as {@code set /a} against a v2 store, advancing the clock by one second per command. */
 final class StoreScript {
     private static final Instant START = Instant.parse("2026-11-22T07:00:00Z");
 
     private final Store store = new Store(0);
     private Instant now = START;
 
-    /** Runs a line, and returns the events for watchers. */
+    /** Runs a command, and returns the events that it delivers to watchers. */
     List<Delivery> run(String line) {
         now = now.plusSeconds(1);
         return line.equals("wait")
@@ -22,7 +22,7 @@ final class StoreScript {
                 : store.execute(operation(line), now).deliveries();
     }
 
-    /** Runs a line at the same time as the previous one. */
+    /** Runs a command without advancing the clock. */
     void sameTime(String line) {
         store.execute(operation(line), now);
     }
@@ -34,7 +34,10 @@ final class StoreScript {
                 .forEach(this::run);
     }
 
-    /** Starts a watch from a line: {@code /a}, optionally {@code recursive}, {@code stream} and the first index. */
+    /**
+     * Starts a watch described by a string such as {@code /a recursive stream 3}. The number is the wait index, and
+     * everything after the key is optional.
+     */
     Registration watch(String line) {
         List<String> words = List.of(line.split(" ", -1));
         OptionalLong since = words.stream()

@@ -18,7 +18,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import org.junit.jupiter.api.Test;
 
-/** Indexes, history and expiry of the store. */
+/** Tests the v2 store's indexes, history and key expiry. */
 final class StoreTest {
     private static final Instant START = Instant.parse("2026-11-22T07:00:00Z");
     private static final int FIRST_INDEX = 3;

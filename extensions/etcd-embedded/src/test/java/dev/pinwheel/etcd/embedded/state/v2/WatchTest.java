@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The events that watches get. */
+/** Tests which events the v2 store delivers to each kind of watch. */
 final class WatchTest {
     private final StoreScript script = new StoreScript();
 

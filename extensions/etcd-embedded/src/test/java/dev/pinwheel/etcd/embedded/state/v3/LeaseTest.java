@@ -9,7 +9,7 @@ import dev.pinwheel.etcd.embedded.state.Bytes;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The keys of leases. */
+/** Tests granting and revoking leases, and attaching keys to them. */
 final class LeaseTest {
     private final TestStore store = new TestStore();
 

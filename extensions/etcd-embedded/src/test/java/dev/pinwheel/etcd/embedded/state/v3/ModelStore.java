@@ -7,7 +7,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** A simple store to compare with: it keeps a copy of all keys for each revision. */
+/** A simple reference model of the v3 store. It keeps a full copy of the keys at each revision. */
 final class ModelStore {
     private final NavigableMap<Long, NavigableMap<Bytes, KeyValue>> states = new TreeMap<>();
     private final List<KeyValue> changes = new ArrayList<>();
@@ -30,7 +30,7 @@ final class ModelStore {
                 states.getOrDefault(revision, new TreeMap<>()).get(key));
     }
 
-    /** Returns the changes from a revision on. */
+    /** Returns the changes at or after the given revision. */
     List<KeyValue> changesFrom(long revision) {
         return changes.stream()
                 .filter(change -> change.modRevision() >= revision)

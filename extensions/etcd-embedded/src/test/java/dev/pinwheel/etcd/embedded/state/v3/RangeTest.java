@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Order, limits and errors of reads. */
+/** Tests sorting, limits and errors in range requests. */
 final class RangeTest {
     private final TestStore store = new TestStore();
 
@@ -32,7 +32,7 @@ final class RangeTest {
         "VALUE, ASCENDING, 0, b a c",
         "MOD_REVISION, DESCENDING, 1, c",
         "CREATE_REVISION, ASCENDING, 0, a c b",
-        // etcd sorts without an order, but applies the limit first.
+        // With sort order NONE, etcd still sorts by the target, but it applies the limit first.
         "CREATE_REVISION, NONE, 0, a c b",
         "CREATE_REVISION, NONE, 1, a",
         "VERSION, DESCENDING, 0, c a b"

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** A store with its watches, and short ways to write requests. */
+/** Wraps a v3 store and its watches, and provides helpers for building requests. */
 final class TestStore {
     static final Bytes NO_END = new Bytes("\0");
 
@@ -32,7 +32,7 @@ final class TestStore {
         return watches;
     }
 
-    /** Executes a request as a member does. */
+    /** Validates and applies a request and then notifies watches, just as a member would. */
     <R> R execute(StoreRequest<R> request) throws RequestException {
         request.validate(version);
         R result = request.applyTo(store);
@@ -40,7 +40,7 @@ final class TestStore {
         return result;
     }
 
-    /** Returns why the store refuses a request; empty if it does not. */
+    /** Executes a request, and returns its error if the store rejects it. */
     Optional<RequestError> refusal(StoreRequest<?> request) {
         try {
             execute(request);
@@ -50,7 +50,7 @@ final class TestStore {
         }
     }
 
-    /** Returns the keys and values from a key on, such as "a=1". */
+    /** Returns all entries at the given revision, formatted like "a=1". */
     List<String> contents(long revision) throws RequestException {
         Range all = new Range(
                 NO_END, NO_END, revision, 0, SortTarget.KEY, SortOrder.NONE, RevisionBounds.NONE, false, false, false);

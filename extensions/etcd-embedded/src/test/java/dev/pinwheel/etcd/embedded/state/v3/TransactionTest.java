@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What a transaction refuses, and what its operations see. */
+/** Tests which transactions are rejected, and which state the operations inside a transaction see. */
 final class TransactionTest {
     private final TestStore store = new TestStore();
 
@@ -51,7 +51,7 @@ final class TransactionTest {
                 transaction(delete("a"), delete("a")),
                 transaction(put("c", "1"), delete("a", "c")),
                 new Transaction(List.of(), List.of(put("a", "1")), List.of(put("a", "2"))),
-                // etcd does not notice this one.
+                // These operations overlap, but etcd's duplicate key check misses open-ended ranges.
                 transaction(put("b", "1"), delete("a", "\0")));
     }
 
@@ -72,7 +72,7 @@ final class TransactionTest {
                 arguments(new Transaction(List.of(), most, most), false),
                 arguments(new Transaction(List.of(), tooMany, List.of()), true),
                 arguments(new Transaction(List.of(), List.of(), tooMany), true),
-                // The outer transaction leaves 127.
+                // The nested transaction itself counts as one operation, so it may contain only 127.
                 arguments(transaction(new Transaction(List.of(), most, List.of())), true));
     }
 

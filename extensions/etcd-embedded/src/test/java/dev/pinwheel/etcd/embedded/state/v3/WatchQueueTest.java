@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** The messages of a watch stream. */
+/** Tests the messages that are queued for a v3 watch stream. */
 final class WatchQueueTest {
     private final TestStore store = new TestStore();
     private final WatchQueue queue = store.watches().open();

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Calls without TLS, frame by frame. */
+/** Tests plaintext gRPC calls at the HTTP/2 frame level. */
 class GrpcServerTest {
     private static final String HEAD = ":status=200 content-type=application/grpc";
     private static final String SUCCESS = "grpc-status=0 grpc-message= end";

@@ -17,7 +17,10 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
-/** A server whose methods do what their names say. Its handler for HTTP/1.1 returns the target of each request. */
+/**
+ * A gRPC server with test methods such as Echo, Flood and Stall. For plain HTTP requests, it echoes the method, target
+ * and body.
+ */
 public final class GrpcTestServer implements AutoCloseable {
     static final int FLOOD_MESSAGES = 100;
     static final int FLOOD_BYTES = 100_000;
@@ -43,17 +46,17 @@ public final class GrpcTestServer implements AutoCloseable {
         return server;
     }
 
-    /** Returns how many calls ended before the handler ended them. */
+    /** Returns the number of calls that were cancelled before their handler finished. */
     public int cancelled() {
         return cancelled.get();
     }
 
-    /** Returns how many messages the methods have received. */
+    /** Returns the total number of request messages received. */
     public int messages() {
         return messages.get();
     }
 
-    /** Returns a latch that opens when a flood has to wait. */
+    /** Returns a latch that opens when the Flood method is blocked by backpressure. */
     public CountDownLatch congested() {
         return congested;
     }

@@ -29,7 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 
-/** A gRPC call on a connection of its own, without TLS. Not thread-safe. */
+/** A plaintext gRPC call with its own connection. Not thread-safe. */
 public final class TestCall implements AutoCloseable {
     private static final int STREAM = 1;
     private static final int PREFIX = 5;
@@ -56,12 +56,12 @@ public final class TestCall implements AutoCloseable {
         this.frames = new FrameReader(in);
     }
 
-    /** A message, or the end of the call. */
+    /** Either a response message or the call's final status. */
     public record Received(Optional<byte[]> message, Optional<GrpcStatus> status) {}
 
     /**
-     * Opens a call, such as {@code etcdserverpb.KV/Put}. Its head leaves together with the first message, so that no
-     * timeout passes between them.
+     * Opens a call to a method such as {@code etcdserverpb.KV/Put}. The headers are buffered and sent with the first
+     * message, so that the call cannot time out between the two.
      */
     public static TestCall open(URI server, String method, Map<String, String> metadata) throws IOException {
         Socket socket = new Socket(server.getHost(), server.getPort());
@@ -82,7 +82,7 @@ public final class TestCall implements AutoCloseable {
         return call;
     }
 
-    /** Sends a message. Stops if the server ends the call meanwhile. */
+    /** Sends a message, stopping early if the server ends the call. */
     public void send(byte[] message) throws IOException {
         byte[] bytes = ByteBuffer.allocate(PREFIX + message.length)
                 .put((byte) 0)
@@ -104,7 +104,7 @@ public final class TestCall implements AutoCloseable {
         out.flush();
     }
 
-    /** Ends the client's messages. */
+    /** Half-closes the call. */
     public void finish() throws IOException {
         if (end.isEmpty()) {
             write(new Frame(Frame.DATA, Frame.END_STREAM, STREAM, new byte[0]));
@@ -117,9 +117,13 @@ public final class TestCall implements AutoCloseable {
         out.flush();
     }
 
-    /** Waits until the server has handled all that was sent, or the call has ended. Keeps the messages that arrive. */
+    /**
+     * Waits until the server has processed everything sent so far, or the call ends. Responses that arrive in the
+     * meantime are queued for {@link #next}.
+     */
     public void awaitServer() throws IOException {
-        // The server acknowledges settings in their order. Each round also lets it run the tasks of the one before.
+        // The server handles frames in order, so a SETTINGS ack shows that it has read all earlier frames. The extra
+        // round trips give it time to run any tasks that those frames scheduled.
         for (int round = 0; round < 3 && end.isEmpty(); round++) {
             write(new Frame(Frame.SETTINGS, 0, Frame.CONNECTION, new byte[0]));
             unacknowledgedSettings++;
@@ -134,7 +138,7 @@ public final class TestCall implements AutoCloseable {
         }
     }
 
-    /** Waits for the next message or the end. Returns empty if nothing comes in time. */
+    /** Waits for the next message or the final status. Returns empty on timeout. */
     public Optional<Received> next(Duration limit) throws IOException {
         long deadline = System.nanoTime() + limit.toNanos();
         while (messages.isEmpty() && end.isEmpty()) {
@@ -244,7 +248,7 @@ public final class TestCall implements AutoCloseable {
         try {
             out.flush();
         } catch (SocketException closed) {
-            // The next reads return what the server has sent, and then the end.
+            // Ignore the failure. Later reads return any remaining data and then report the closed connection.
         }
     }
 }

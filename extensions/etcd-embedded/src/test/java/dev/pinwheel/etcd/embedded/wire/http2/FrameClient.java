@@ -15,7 +15,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** A client that sends any frames, and returns those of the server as text. */
+/** An HTTP/2 client that sends arbitrary frames, and formats the server's frames as strings for assertions. */
 public final class FrameClient implements AutoCloseable {
     private static final int MAX_MILLIS = (int) Waits.LIMIT.toMillis();
     private static final byte[] EMPTY = {};
@@ -45,7 +45,7 @@ public final class FrameClient implements AutoCloseable {
         return client;
     }
 
-    /** Sends the preface with these SETTINGS, or with empty ones. */
+    /** Sends the connection preface, followed by the given SETTINGS frame or an empty one. */
     public void greet(Frame... settings) throws IOException {
         sendBytes(Preface.bytes());
         send(settings.length > 0 ? settings[0] : new Frame(Frame.SETTINGS, 0, Frame.CONNECTION, EMPTY));
@@ -64,12 +64,12 @@ public final class FrameClient implements AutoCloseable {
         sendBytes(bytes.toByteArray());
     }
 
-    /** Returns the HEADERS frame of a gRPC call, whose body follows. More headers are "name=value". */
+    /** Builds the HEADERS frame that starts a gRPC call. Pass extra headers as "name=value". */
     public static Frame call(int stream, String path, String... more) {
         return request(stream, 0, "POST", path, more);
     }
 
-    /** Returns the HEADERS frame of a request with the headers of gRPC, unless {@code more} has others. */
+    /** Builds a request's HEADERS frame. The content type is application/grpc unless {@code more} overrides it. */
     public static Frame request(int stream, int flags, String method, String path, String... more) {
         List<Header> fields = new ArrayList<>(List.of(
                 new Header(":method", method),
@@ -95,7 +95,7 @@ public final class FrameClient implements AutoCloseable {
         return new Frame(Frame.DATA, flags, stream, payload);
     }
 
-    /** Returns the DATA frames of one gRPC message of any length, which end the request. */
+    /** Splits a gRPC message into DATA frames, and sets END_STREAM on the last one. */
     public static Frame[] longMessage(int stream, byte[] message) {
         byte[] payload = message(stream, 0, message).payload();
         int count = (payload.length + Frame.MAX_PAYLOAD - 1) / Frame.MAX_PAYLOAD;
@@ -108,7 +108,6 @@ public final class FrameClient implements AutoCloseable {
         return frames;
     }
 
-    /** Waits for the next frame. */
     public Frame next() throws IOException {
         return frames.next();
     }
@@ -123,8 +122,8 @@ public final class FrameClient implements AutoCloseable {
     }
 
     /**
-     * Waits for the next frame about a stream, and returns it as text: the headers, the size of the data, or the code
-     * of a reset; with "end" if it is the last one.
+     * Waits for the next HEADERS, DATA, RST_STREAM or GOAWAY frame, and describes it with a string such as
+     * ":status=200", "data 10" or "reset 8". Appends " end" if the frame has the END_STREAM flag.
      */
     public String answer() throws IOException {
         Frame frame = next();
@@ -143,14 +142,14 @@ public final class FrameClient implements AutoCloseable {
         };
     }
 
-    /** Returns the headers of a frame. Call this for all HEADERS frames in their order. */
+    /** Decodes a HEADERS frame. HPACK is stateful, so call this for every HEADERS frame, in order. */
     public String text(Frame frame) throws IOException {
         return headers.decode(frame.payload()).stream()
                 .map(field -> field.name() + "=" + field.value())
                 .collect(Collectors.joining(" "));
     }
 
-    /** Reads the rest, and returns whether the server closed the connection. */
+    /** Discards all remaining frames, and returns whether the server closed the connection. */
     public boolean isClosed() throws IOException {
         try {
             while (true) {
@@ -163,7 +162,7 @@ public final class FrameClient implements AutoCloseable {
         }
     }
 
-    /** Returns whether no frame comes for a while. */
+    /** Returns true if no frame arrives within the given time. */
     public boolean isSilentFor(int millis) throws IOException {
         socket.setSoTimeout(millis);
         try {

@@ -17,7 +17,10 @@ class FrameParserTest {
     private static final int MAX_PAYLOAD = 100;
     private static final int MAX_HEADERS = 300;
 
-    /** Parses bytes in portions of this size, and returns each frame as "type flags stream payload padding". */
+    /**
+     * Feeds the bytes to the parser in chunks of the given size, and formats each frame as "type flags stream payload
+     * padding".
+     */
     private static List<String> parse(String hex, int portion) throws Http2Exception {
         FrameParser parser = new FrameParser(MAX_PAYLOAD, MAX_HEADERS);
         byte[] bytes = HexFormat.of().parseHex(hex.replace(" ", ""));

@@ -26,7 +26,7 @@ class HpackTest {
                 .collect(Collectors.joining(" "));
     }
 
-    /** The requests of RFC 7541, appendix C.4: compressed, and each refers to fields of those before. */
+    /** Decodes the example requests from RFC 7541, appendix C.4, which use Huffman coding and the dynamic table. */
     @Test
     void requestsOfRfc_areDecoded() throws Exception {
         HpackDecoder decoder = new HpackDecoder();
@@ -39,7 +39,9 @@ class HpackTest {
                         + " custom-key=custom-value");
     }
 
-    /** The responses of appendix C.6, whose table has 256 bytes and so forgets fields. */
+    /**
+     * Decodes the example responses from RFC 7541, appendix C.6, which force evictions from a 256-byte dynamic table.
+     */
     @Test
     void responsesOfRfc_withSmallTable_areDecoded() throws Exception {
         HpackDecoder decoder = new HpackDecoder();
@@ -110,7 +112,7 @@ class HpackTest {
     @Test
     void smallBlockWithManyLargeFields_isRefused() throws Exception {
         byte[] field = HpackEncoder.encode(List.of(new Header("x", "y".repeat(3_000))));
-        field[0] = 0x40; // To be remembered.
+        field[0] = 0x40; // Tells the decoder to add this field to its dynamic table.
         byte[] block = java.util.Arrays.copyOf(field, field.length + 10_000);
         java.util.Arrays.fill(block, field.length, block.length, (byte) 0xbe);
 

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class PingLimitTest {
 
-    /** Seen with etcd 3.4 to 3.7: the fourth ping is the last one if they come too fast. */
+    /** If pings arrive too quickly, etcd closes the connection on the fourth one (observed on 3.4 to 3.7). */
     @ParameterizedTest
     @CsvSource({"1, true, 4", "4, true, 4", "6, true, 0", "6, false, 4", "7300, false, 0"})
     void pings_areAllowed_asInEtcd(int interval, boolean hasStreams, int refused) {

@@ -14,7 +14,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The faults of the server, as seen by clients. */
+/** Tests what clients see when a handler makes the HTTP server misbehave. */
 final class FaultsTest {
     private static final int A_WHILE = 200;
 

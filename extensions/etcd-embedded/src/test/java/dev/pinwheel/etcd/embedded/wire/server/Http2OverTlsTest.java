@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** HTTP/2 over TLS, mostly with the JDK's client. */
+/** Tests HTTP/2 over TLS, using the JDK's client and raw frames. */
 class Http2OverTlsTest {
     private final CertificateAuthority authority = CertificateAuthority.create();
     private final GrpcTestServer servers = new GrpcTestServer();

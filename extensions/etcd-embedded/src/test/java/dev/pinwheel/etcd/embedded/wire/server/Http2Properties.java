@@ -25,7 +25,7 @@ import net.jqwik.api.Tag;
 import net.jqwik.api.lifecycle.AfterContainer;
 import net.jqwik.api.lifecycle.BeforeContainer;
 
-/** Whatever a client sends, the server serves the next one, and no handler or thread fails. */
+/** Sends random frames, and checks that the server throws no uncaught exception and still serves the next client. */
 @Tag(Sampled.TAG)
 class Http2Properties {
     private static final Queue<Throwable> FAILURES = new ConcurrentLinkedQueue<>();
@@ -56,7 +56,7 @@ class Http2Properties {
             }
             client.sendBytes(Arrays.copyOf(bytes.toByteArray(), Math.max(0, bytes.size() - cut)));
         } catch (IOException refused) {
-            // The server has closed the connection before it had read everything.
+            // The server may close the connection before all frames are sent.
         }
         try (FrameClient next = FrameClient.greeted(server)) {
             next.send(FrameClient.call(1, "/test/Echo"), FrameClient.message(1, Frame.END_STREAM, new byte[1]));

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** HTTP/2 without TLS, frame by frame. */
+/** Tests plaintext HTTP/2 at the frame level. */
 class Http2ServerTest {
     private static final Frame PING = new Frame(Frame.PING, 0, CONNECTION, new byte[8]);
     private static final long MAX_UNSIGNED = 0xffff_ffffL;
@@ -141,7 +141,7 @@ class Http2ServerTest {
         }
     }
 
-    /** Calls a method whose answer needs no window. */
+    /** Calls an unknown method. The error response has no DATA frames, so flow control cannot block it. */
     private static void echoOfNothing(FrameClient client, int stream) throws Exception {
         client.send(FrameClient.call(stream, "/test/Unknown"), FrameClient.message(stream, END_STREAM, new byte[0]));
         assertThat(client.awaitType(Frame.HEADERS).stream()).isEqualTo(stream);
@@ -274,7 +274,9 @@ class Http2ServerTest {
         }
     }
 
-    /** The answers would fill the memory if the server continued to read. */
+    /**
+     * The server must stop reading from a client that never reads, or the queued responses would exhaust its memory.
+     */
     @Test
     @Tag("slow")
     void floodWithoutReading_isNoLongerRead() throws Exception {
@@ -289,7 +291,8 @@ class Http2ServerTest {
             }
             long sent = 0;
             long lastProgress = System.nanoTime();
-            // A pause before the first 4 MB only shows that the server is slow.
+            // Write until the socket stalls for 500 ms. Ignore stalls in the first 4 MB, where they only mean that the
+            // server is slow.
             while (sent < 4_000_000L || (System.nanoTime() - lastProgress < 500_000_000L && sent < 200_000_000L)) {
                 int count = flood.write(many.hasRemaining() ? many : many.rewind());
                 sent += count;

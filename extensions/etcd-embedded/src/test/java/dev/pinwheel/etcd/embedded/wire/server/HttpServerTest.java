@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The server without faults, as seen by clients. */
+/** Tests the HTTP/1.1 server over real sockets, without injected faults. */
 final class HttpServerTest {
     private final Servers servers = new Servers();
 
@@ -179,7 +179,7 @@ final class HttpServerTest {
     }
 
     @Test
-    @Tag("real-time") // The server reads the rest of the head for only 500 ms.
+    @Tag("real-time") // The server drains the oversized request for only 500 ms before closing.
     void tooLongHead_gets431() throws Exception {
         try (RawClient client = new RawClient(servers.start(Servers::echo))) {
             client.send("GET / HTTP/1.1\r\nX: " + "x".repeat(1_100_000) + "\r\n\r\n");
@@ -324,7 +324,7 @@ final class HttpServerTest {
             client.get("/");
             ResponseStream stream = taken(open);
             byte[] event = new byte[100_000];
-            for (int i = 0; i < 300; i++) { // Far more than the limit and the buffers of the sockets.
+            for (int i = 0; i < 300; i++) { // Write 30 MB, far more than the server's limit plus the socket buffers.
                 stream.write(event);
             }
             assertThat(gone.await(Waits.LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();

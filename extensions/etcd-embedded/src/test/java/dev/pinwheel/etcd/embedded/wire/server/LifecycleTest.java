@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Pause, resume and stop. */
+/** Tests pausing, resuming and stopping the HTTP server. */
 final class LifecycleTest {
     private static final int A_WHILE = 200;
 
@@ -206,7 +206,8 @@ final class LifecycleTest {
                 RawClient other = new RawClient(server)) {
             client.send(RawClient.GET);
             assertThat(client.rest()).isEqualTo("<end>");
-            assertThat(other.rest()).isIn("<end>", "<reset>"); // reset if the server had not accepted it yet
+            // The other connection is reset if the server had not accepted it yet.
+            assertThat(other.rest()).isIn("<end>", "<reset>");
         }
         assertThat(refused.poll(Waits.LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         await().untilAsserted(() -> assertThat(servers.threads()).isEmpty());
@@ -238,7 +239,8 @@ final class LifecycleTest {
         server.stop();
 
         for (RawClient client : clients) {
-            assertThat(client.rest()).matches("(?s).*<(end|reset)>"); // rather than time out
+            // Either a close or a reset is fine, as long as the read doesn't time out.
+            assertThat(client.rest()).matches("(?s).*<(end|reset)>");
             client.close();
         }
     }

@@ -13,7 +13,7 @@ import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 
-/** A client that reads raw bytes as one character per byte. */
+/** An HTTP client on a raw socket. It represents data as ISO 8859-1 strings, with one character per byte. */
 public final class RawClient implements AutoCloseable {
     public static final String GET = "GET / HTTP/1.1\r\nHost: x\r\n\r\n";
     private static final int MAX_MILLIS = (int) Waits.LIMIT.toMillis();
@@ -37,7 +37,7 @@ public final class RawClient implements AutoCloseable {
         this.in = new BufferedInputStream(socket.getInputStream());
     }
 
-    /** Connects, and returns the {@link #rest()}. A reset can arrive before the call that connects has returned. */
+    /** Connects and returns {@link #rest()}. Also handles a reset that arrives while the socket is still connecting. */
     public static String connectAndRead(int port) throws IOException {
         try (RawClient client = new RawClient(new Socket(InetAddress.getLoopbackAddress(), port))) {
             return client.rest();
@@ -61,7 +61,7 @@ public final class RawClient implements AutoCloseable {
         send(form);
     }
 
-    /** Sends the head of a write with more headers, each with a line end. */
+    /** Sends the request line and headers for a PUT. Each extra header in {@code headers} must end with CRLF. */
     public void putHead(String target, int length, String headers) throws IOException {
         send("PUT " + target + " HTTP/1.1\r\nHost: x\r\nContent-Type: application/x-www-form-urlencoded\r\n" + headers
                 + "Content-Length: " + length + "\r\n\r\n");
@@ -71,7 +71,7 @@ public final class RawClient implements AutoCloseable {
         socket.shutdownOutput();
     }
 
-    /** Reads up to and including a text. */
+    /** Reads up to and including the given string. */
     public String readThrough(String end) throws IOException {
         StringBuilder read = new StringBuilder();
         while (read.indexOf(end, Math.max(0, read.length() - end.length())) < 0) {
@@ -88,7 +88,7 @@ public final class RawClient implements AutoCloseable {
         return new String(in.readNBytes(count), StandardCharsets.ISO_8859_1);
     }
 
-    /** Reads a response with a Content-Length. The lines of its head end without a carriage return. */
+    /** Reads one response using its Content-Length, and strips the carriage returns from its headers. */
     public String readResponse() throws IOException {
         String head = readThrough("\r\n\r\n");
         int at = head.indexOf("Content-Length: ");
@@ -108,7 +108,7 @@ public final class RawClient implements AutoCloseable {
         return Integer.parseInt(answer(), 0, 3, 10);
     }
 
-    /** Reads everything, and returns how the connection ends. */
+    /** Reads until the connection closes, and returns the data followed by {@code <end>} or {@code <reset>}. */
     public String rest() throws IOException {
         ByteArrayOutputStream read = new ByteArrayOutputStream();
         String end = END;
@@ -124,7 +124,7 @@ public final class RawClient implements AutoCloseable {
         return read.toString(StandardCharsets.ISO_8859_1) + end;
     }
 
-    /** Returns whether there are no bytes and no end of the connection. */
+    /** Returns true if the connection stays open and no data arrives within the given time. */
     public boolean isSilentFor(int millis) throws IOException {
         socket.setSoTimeout(millis);
         try {

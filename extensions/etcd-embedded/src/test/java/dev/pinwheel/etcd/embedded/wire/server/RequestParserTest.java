@@ -300,7 +300,7 @@ final class RequestParserTest {
         return parse(bytes, List.of());
     }
 
-    /** Parses bytes in parts of these lengths, up to the first refusal. */
+    /** Feeds the bytes to the parser in chunks of the given lengths, and stops at the first rejected request. */
     private static List<ParseResult> parse(String bytes, List<Integer> lengths) {
         RequestParser parser = RequestParser.ofCleartext(MAX_LINE, MAX_HEAD, MAX_BODY);
         List<ParseResult> result = new ArrayList<>();

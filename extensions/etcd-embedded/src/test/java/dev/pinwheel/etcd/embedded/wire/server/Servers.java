@@ -34,7 +34,7 @@ final class Servers implements AutoCloseable {
         return server;
     }
 
-    /** Returns the threads of these servers. */
+    /** Returns the live threads that belong to these servers. */
     List<Thread> threads() {
         return Thread.getAllStackTraces().keySet().stream()
                 .filter(thread -> thread.getName().startsWith(prefix + "-"))
@@ -46,7 +46,7 @@ final class Servers implements AutoCloseable {
         started.forEach(HttpServer::stop);
     }
 
-    /** Responds with the target and the body of the request. */
+    /** Echoes the request's target and body. */
     static void echo(ServerRequest request, ServerExchange exchange) {
         respond(exchange, request.target() + request.body());
     }

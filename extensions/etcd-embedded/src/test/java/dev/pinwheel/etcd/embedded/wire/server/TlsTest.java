@@ -27,7 +27,6 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The server with TLS. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class TlsTest {
     private static final String TLS_1_2 = "TLSv1.2";
@@ -52,7 +51,8 @@ final class TlsTest {
         HttpServer server = start(ClientAuth.NONE, Servers::echo);
         SSLSocket socket = connect(server, client, protocol);
         try (RawClient client = new RawClient(socket)) {
-            client.get("/" + "x".repeat(5_000)); // no limit of 4094 bytes here
+            // The 4094-byte limit on the first request line doesn't apply over TLS.
+            client.get("/" + "x".repeat(5_000));
             assertThat(client.readThrough("\r\n\r\n")).contains("200 OK");
             client.readThrough("0\r\n\r\n");
             client.send("PUT / HTTP/1.1\r\nHost: x\r\nContent-Length: 3000000\r\n\r\n" + large);
@@ -119,7 +119,7 @@ final class TlsTest {
     }
 
     @Test
-    @Tag("real-time") // The server reads the rest of the handshake for only 500 ms.
+    @Tag("real-time") // The server drains the rejected handshake for only 500 ms before closing.
     void noCertificate_tls12_failsInHandshake() throws Exception {
         HttpServer server = start(ClientAuth.REQUIRED, Servers::echo);
 
@@ -173,7 +173,7 @@ final class TlsTest {
         try (RawClient socket = new RawClient(server)) {
             socket.send("\u0016\u0003\u0001\u0000\u0005");
             server.resume();
-            // The server has read those bytes when it has served a later connection.
+            // Complete a handshake on a second connection, to be sure that the server has read the bytes above.
             assertThat(selected(server)).isEmpty();
             assertThat(socket.isSilentFor(200)).isTrue();
             server.stop();

@@ -86,7 +86,7 @@ class KeySourcesTest {
         assertThat(read(entry(key, "1"))).containsOnlyKeys(name);
     }
 
-    /** The order of files is a stored format. */
+    /** Never change this precedence, because configuration already stored in etcd depends on it. */
     @ParameterizedTest
     @CsvSource({
         "all.yml, application.yml",

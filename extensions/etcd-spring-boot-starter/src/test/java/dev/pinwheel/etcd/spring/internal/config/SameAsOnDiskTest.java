@@ -31,7 +31,10 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 import org.springframework.core.env.MapPropertySource;
 
-/** Random files and profiles give the same objects from etcd as from disk, where Boot alone reads them. */
+/**
+ * Checks that random configuration files and profiles bind to the same values from etcd as when Boot reads them from
+ * disk.
+ */
 class SameAsOnDiskTest {
     private static final int RUNS = Integer.getInteger("runs", Sampled.count(100));
     private static final List<String> PROFILES = List.of("dev", "prod", "eu-west", "default");
@@ -46,7 +49,7 @@ class SameAsOnDiskTest {
             "main", Bindable.of(Server.class),
             "zones", Bindable.of(ResolvableType.forClassWithGenerics(Map.class, String.class, Server.class)));
 
-    /** Properties that are written together. A question mark stands for a random number. */
+    /** Groups of properties that are written together. Each question mark is replaced with a random number. */
     private static final List<List<String>> LINES = List.of(
             List.of("max-size=?"),
             List.of("maxSize=?"),
@@ -137,7 +140,7 @@ class SameAsOnDiskTest {
         return files;
     }
 
-    /** Returns at least one line, and at most one form of each target. */
+    /** Returns one or more random groups from {@link #LINES}, with at most one group per top-level property. */
     private static List<String> lines(Random random) {
         Map<String, List<String>> byTarget = new TreeMap<>();
         for (int i = random.nextInt(8); i >= 0; i--) {

@@ -15,7 +15,10 @@ import org.springframework.boot.json.BasicJsonParser;
 import org.springframework.boot.json.JsonParserFactory;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerUriTools;
 
-/** The texts in this test are a stored format: add cases, and change none. */
+/**
+ * The JSON in this test is stored in users' clusters and must stay compatible. Add cases, but don't change existing
+ * ones.
+ */
 class EndpointFormatTest {
     private static final String KEY = "services/shop/10.0.0.7:8443";
     private static final String VALUE =

@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.springframework.context.PayloadApplicationEvent;
 
-/** The starter's threads do not belong to the request that has started them. */
+/** Checks that the event thread doesn't inherit thread-locals from the thread that starts it. */
 class EventThreadTest {
     private static final InheritableThreadLocal<String> USER = new InheritableThreadLocal<>();
 

@@ -41,7 +41,8 @@ class KnownInstancesTest {
         at(0, A, B);
         known.outage(10);
         known.update(List.of(entry("a", 3), entry("c", 4)));
-        known.outage(11); // The age of a mirror is still high for a moment.
+        // The outage is reported again, because the mirror still looks stale for a moment after recovery.
+        known.outage(11);
 
         assertThat(at(12)).containsExactly("b");
     }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** When a timed try asks etcd after a failure, in virtual time. */
+/** Tests how a timed {@code tryLock} backs off after a failure, using virtual time. */
 class FailedTriesTest {
     private final AtomicLong now = new AtomicLong();
     private final List<Duration> requests = new ArrayList<>();

@@ -24,12 +24,15 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** When a follower joins the queue of a lock. The clock moves only when a test moves it. */
+/**
+ * Tests whether a polling {@code tryLock} joins the lock's queue or only watches the current holder. The tests advance
+ * the clock manually.
+ */
 @Tag("slow")
 class TimedTriesTest {
     private static final String NAME = "locks/leader";
 
-    /** A timeout that only a hang reaches. */
+    /** A generous timeout that should only expire if something hangs. */
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
     private final EmbeddedEtcd cluster = EmbeddedEtcd.start(1);
@@ -115,7 +118,8 @@ class TimedTriesTest {
                     throw new ClusterException("no endpoint works", List.of(), Outcome.NOT_APPLIED);
                 });
 
-        // Only a try that ends before it has seen the holder asks the lock.
+        // Use a 1 ns timeout, because the failing lock is called only if the attempt times out before its watch sees
+        // the holder.
         await().atMost(LIMIT)
                 .untilAsserted(() -> assertThatThrownBy(() -> tries.tryLock(NAME, unavailable, 1))
                         .isInstanceOf(ClusterException.class));
@@ -144,7 +148,10 @@ class TimedTriesTest {
         await().atMost(LIMIT).until(() -> queue().count() == count);
     }
 
-    /** A try that ends before it has seen the holder joins the queue. */
+    /**
+     * Polls until an attempt writes nothing. This may take several attempts, because one that times out before its
+     * watch sees the holder still joins the queue.
+     */
     private void awaitPollWithoutWrite() {
         await().atMost(LIMIT).pollInSameThread().until(this::isPollWithoutWrite);
     }

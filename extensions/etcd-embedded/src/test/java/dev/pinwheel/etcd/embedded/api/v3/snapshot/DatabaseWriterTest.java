@@ -12,7 +12,10 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Reads databases back. The real etcdutl accepts them, too, but not every machine has it. */
+/**
+ * Writes snapshot databases and reads them back with a small parser. The real etcdutl also accepts these files, but it
+ * isn't installed on every machine.
+ */
 final class DatabaseWriterTest {
     private static final int PAGE = 4_096;
     private static final int HEADER = 16;
