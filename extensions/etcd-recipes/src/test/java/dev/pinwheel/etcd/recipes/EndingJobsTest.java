@@ -99,7 +99,7 @@ class EndingJobsTest extends WithCluster {
      * second for as long as it owns the shard.
      */
     @Test
-    void wait_whoseTimeIsOver_leavesNothingAtItsFuture() throws Exception {
+    void timedOutWait_leavesNoCallbackOnTheFuture() throws Exception {
         CompletableFuture<Void> stopping = new CompletableFuture<>();
 
         assertThat(RecipeSupport.forClient(etcd).await(stopping, 1)).isFalse();

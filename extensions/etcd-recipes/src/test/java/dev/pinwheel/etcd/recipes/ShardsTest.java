@@ -139,7 +139,7 @@ class ShardsTest extends WithCluster {
     }
 
     @Test
-    void otherCount_isRefused() {
+    void differentShardCount_isRejected() {
         try (Worker worker = recipes.shards("a", 4, this::idle)) {
             assertThatThrownBy(() -> others.shards("a", 5, this::idle))
                     .isInstanceOf(RefusedException.class)

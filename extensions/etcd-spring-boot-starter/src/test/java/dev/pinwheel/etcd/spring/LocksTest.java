@@ -139,7 +139,7 @@ class LocksTest extends ApplicationFixture {
     }
 
     @Test
-    void leaderYieldsWithoutEtcd_guideKnowsItBeforeTheEvent() {
+    void leaderYieldsDuringOutage_isLeaderTurnsFalseBeforeTheEvent() {
         sources.add(Candidate.class);
         ApplicationContext leader = start(NAME, REGISTRY, "pinwheel.etcd.lock-registry.ttl=10m");
         await().until(() -> events(leader).contains("OnGrantedEvent"));

@@ -74,7 +74,7 @@ class PermissionsTest extends ApplicationFixture {
 
     @Test
     @Tag("slow")
-    void rightComesAndGoes_valuesComeAndStay() {
+    void permissionGrantedThenRevoked_valuesAreLoadedAndKept() {
         ApplicationContext context = start(OPTIONAL_IMPORT, USER, PASSWORD, "spring.profiles.active=eu");
         Shop shop = context.getBean(Shop.class);
         assertThat(shop.getColor()).isEqualTo("blue");

@@ -46,7 +46,7 @@ class RegistrationTest extends DiscoveryFixture {
     }
 
     @Test
-    void propertyThatTheWebServerDoesNotKnow_isNoTls() {
+    void unknownSslProperty_doesNotMarkTheInstanceSecure() {
         assumeTrue(ClassUtils.isPresent("org.springframework.boot.web.server.Ssl", null), "needs Boot's web server");
         startShop(HOST, PORT, "server.ssl.keystore-dir=/etc/tls");
 

@@ -53,10 +53,10 @@ class FiguresTest {
     @Test
     void throughput_isThousandsOfRequestsASecond() throws Exception {
         withMember((member, process) -> {
-            try (ManyClients crowd = new ManyClients(member, CLIENTS)) {
-                crowd.keepAsking(ManyClients.put("/v2/keys/k", "value=x"), LOAD);
-                long writes = crowd.keepAsking(ManyClients.put("/v2/keys/k", "value=x"), LOAD) / LOAD.toSeconds();
-                long reads = crowd.keepAsking(ManyClients.get("/v2/keys/k"), LOAD) / LOAD.toSeconds();
+            try (ManyClients clients = new ManyClients(member, CLIENTS)) {
+                clients.keepAsking(ManyClients.put("/v2/keys/k", "value=x"), LOAD);
+                long writes = clients.keepAsking(ManyClients.put("/v2/keys/k", "value=x"), LOAD) / LOAD.toSeconds();
+                long reads = clients.keepAsking(ManyClients.get("/v2/keys/k"), LOAD) / LOAD.toSeconds();
                 print(CLIENTS + " clients: " + reads + " reads or " + writes + " writes a second");
                 assertThat(Math.min(reads, writes)).isGreaterThan(5_000);
             }
@@ -77,9 +77,9 @@ class FiguresTest {
                 long more = threads(process) - threads;
                 writer.send(ManyClients.put("/v2/keys/k", "value=x"));
                 watchers.awaitOneAnswerEach();
-                long told = System.nanoTime();
+                long notified = System.nanoTime();
                 print(WATCHES + " watches: open in " + (open - started) / 1_000_000 + " ms, one event to all in "
-                        + (told - open) / 1_000_000 + " ms, " + more + " more threads of " + threads);
+                        + (notified - open) / 1_000_000 + " ms, " + more + " more threads of " + threads);
                 assertThat(more).isLessThan(4); // Allow for JIT compiler threads, which the JVM starts on demand.
             }
         });

@@ -18,14 +18,14 @@ final class Comparison {
             "string", Pattern.compile("[\\s\\S]*"),
             "nonempty", Pattern.compile("[\\s\\S]+"));
 
-    private final ScenarioVariables names;
+    private final ScenarioVariables variables;
     private final Set<String> optional;
     private final Object before;
     private final List<String> differences = new ArrayList<>();
 
     /** Creates a comparison. Expected {@code $plus} values are relative to {@code before}, an earlier response body. */
-    Comparison(ScenarioVariables names, Set<String> optional, Object before) {
-        this.names = names;
+    Comparison(ScenarioVariables variables, Set<String> optional, Object before) {
+        this.variables = variables;
         this.optional = optional;
         this.before = before;
     }
@@ -82,11 +82,11 @@ final class Comparison {
         String key = (String) want.keySet().iterator().next();
         Object value = want.values().iterator().next();
         switch (key) {
-            case "$index" -> require(got.equals(names.index(value)), want, got, path);
-            case "$string" -> require(got.equals(names.expand((String) value)), want, got, path);
+            case "$index" -> require(got.equals(variables.index(value)), want, got, path);
+            case "$string" -> require(got.equals(variables.expand((String) value)), want, got, path);
             case "$time" -> require(isKind("time", got), want, got, path);
             case "$ttl" -> require(got instanceof Long ttl && Math.abs(ttl - (Long) value) <= 1, want, got, path);
-            case "$repeat" -> require(got.equals(names.resolve(want)), want, got, path);
+            case "$repeat" -> require(got.equals(variables.resolve(want)), want, got, path);
             case "$plus" -> require(got.equals((Long) Paths.walk(before, path) + (Long) value), want, got, path);
             case "$any" -> require(isKind((String) value, got), want, got, path);
             case "$unordered" -> compare(value, sorted(got), path);

@@ -12,25 +12,25 @@ import java.util.StringJoiner;
 record Message(String method, String target, Map<String, String> headers, Optional<byte[]> body) {
 
     /** Builds the HTTP request for a scenario step. */
-    static Message of(Map<String, Object> request, ScenarioVariables names) {
+    static Message of(Map<String, Object> request, ScenarioVariables variables) {
         String method = (String) request.get("method");
-        String target = names.expand((String) request.get("path"));
+        String target = variables.expand((String) request.get("path"));
         if (request.containsKey("query")) {
-            target += "?" + form(request.get("query"), names);
+            target += "?" + form(request.get("query"), variables);
         }
         if (request.containsKey("rawQuery")) {
-            target += "?" + names.expand((String) request.get("rawQuery"));
+            target += "?" + variables.expand((String) request.get("rawQuery"));
         }
         Map<String, String> headers = new LinkedHashMap<>();
         Optional<String> body = Optional.empty();
         if (request.containsKey("form")) {
-            body = Optional.of(form(request.get("form"), names));
+            body = Optional.of(form(request.get("form"), variables));
             headers.put("Content-Type", "application/x-www-form-urlencoded");
         } else if (request.containsKey("json")) {
-            body = Optional.of(json(names.resolve(request.get("json"))));
+            body = Optional.of(json(variables.resolve(request.get("json"))));
             headers.put("Content-Type", "application/json");
         } else if (request.containsKey("rawBody")) {
-            body = Optional.of((String) names.resolve(request.get("rawBody")));
+            body = Optional.of((String) variables.resolve(request.get("rawBody")));
         } else if (method.equals("PUT") || method.equals("POST")) {
             body = Optional.of("");
         }
@@ -44,9 +44,9 @@ record Message(String method, String target, Map<String, String> headers, Option
         return new Message(method, target, headers, body.map(text -> text.getBytes(StandardCharsets.UTF_8)));
     }
 
-    private static String form(Object parameters, ScenarioVariables names) {
+    private static String form(Object parameters, ScenarioVariables variables) {
         StringJoiner form = new StringJoiner("&");
-        ((Map<?, ?>) names.resolve(parameters)).forEach((name, value) -> {
+        ((Map<?, ?>) variables.resolve(parameters)).forEach((name, value) -> {
             for (Object item : value instanceof List<?> list ? list : List.of(value)) {
                 form.add(encode(name) + "=" + encode(item));
             }

@@ -27,7 +27,7 @@ final class Player implements AutoCloseable {
     private final SettableClock clock;
     private final URI endpoint;
     private final Map<String, OpenResponse> watches = new HashMap<>();
-    private ScenarioVariables names = new ScenarioVariables(0);
+    private ScenarioVariables variables = new ScenarioVariables(0);
 
     Player(EmbeddedEtcd etcd, SettableClock clock) {
         this.etcd = etcd;
@@ -41,16 +41,16 @@ final class Player implements AutoCloseable {
     /** Creates and deletes a user up front, because a cluster's first auth change consumes extra indexes. */
     void prime() throws IOException {
         Map<String, Object> user = Map.of("user", "primer", "password", "x");
-        exchange(Message.of(Map.of("method", "PUT", "path", "/v2/auth/users/primer", "json", user), names));
-        exchange(Message.of(Map.of("method", "DELETE", "path", "/v2/auth/users/primer"), names));
+        exchange(Message.of(Map.of("method", "PUT", "path", "/v2/auth/users/primer", "json", user), variables));
+        exchange(Message.of(Map.of("method", "DELETE", "path", "/v2/auth/users/primer"), variables));
     }
 
     void begin() throws IOException {
-        names = new ScenarioVariables(index());
+        variables = new ScenarioVariables(index());
     }
 
     private long index() throws IOException {
-        Map<String, Object> root = exchange(Message.of(Map.of("method", "GET", "path", "/v2/keys/"), names));
+        Map<String, Object> root = exchange(Message.of(Map.of("method", "GET", "path", "/v2/keys/"), variables));
         return (Long) Paths.walk(root, "headers.X-Etcd-Index");
     }
 
@@ -61,8 +61,8 @@ final class Player implements AutoCloseable {
             return List.of();
         }
         Map<String, Object> want = map(step.get("response"));
-        Object before = step.get("deltaOf") instanceof String name ? names.captured(name) : Map.of();
-        Comparison comparison = new Comparison(names, optional(step), before);
+        Object before = step.get("deltaOf") instanceof String name ? variables.captured(name) : Map.of();
+        Comparison comparison = new Comparison(variables, optional(step), before);
         Map<String, Object> got = seen.get().answer();
         for (String part : List.of("status", "headers", "extraHeaders", "body")) {
             if (want.get(part) != null) {
@@ -110,7 +110,7 @@ final class Player implements AutoCloseable {
             return body(lines);
         }
         if (step.get("open") instanceof String name) {
-            return Optional.of(open(name, Message.of(map(step.get("request")), names)));
+            return Optional.of(open(name, Message.of(map(step.get("request")), variables)));
         }
         return Optional.of(request(step));
     }
@@ -127,7 +127,7 @@ final class Player implements AutoCloseable {
     private void passUntilExpired(List<?> events) throws IOException {
         for (Object event : events) {
             if ("expire".equals(map(event).get("action"))) {
-                long expired = names.index(Paths.walk(event, "node.modifiedIndex.$index"));
+                long expired = variables.index(Paths.walk(event, "node.modifiedIndex.$index"));
                 for (long passed = 0; index() < expired && passed < MAX_WAIT.toMillis(); passed += TICK_MILLIS) {
                     pass(TICK_MILLIS);
                 }
@@ -146,13 +146,13 @@ final class Player implements AutoCloseable {
     private Seen request(Map<String, Object> step) throws IOException {
         Map<String, Object> answer = Map.of();
         for (long turn = 1; turn <= (Long) step.getOrDefault("repeat", 1L); turn++) {
-            names.capture("i", turn);
-            answer = exchange(Message.of(map(step.get("request")), names));
+            variables.capture("i", turn);
+            answer = exchange(Message.of(map(step.get("request")), variables));
         }
         for (Map.Entry<String, Object> capture :
                 map(step.getOrDefault("capture", Map.of())).entrySet()) {
             Object body = Optional.ofNullable(answer.get("body")).orElseThrow();
-            names.capture(capture.getKey(), Paths.walk(body, (String) capture.getValue()));
+            variables.capture(capture.getKey(), Paths.walk(body, (String) capture.getValue()));
         }
         return new Seen(answer);
     }

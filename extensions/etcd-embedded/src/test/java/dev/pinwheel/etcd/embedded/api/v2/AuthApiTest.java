@@ -22,7 +22,7 @@ final class AuthApiTest {
     private final InProcess etcd = new InProcess();
 
     @BeforeEach
-    void userAndRole_lifecycle() {
+    void createUsersAndRole() {
         etcd.keys("PUT /app/w value=x");
         etcd.json("PUT /v2/auth/roles/app", """
             {"role":"app","permissions":{"kv":{"read":["/app/*","/exact"],"write":["/app/w*"]}}}\

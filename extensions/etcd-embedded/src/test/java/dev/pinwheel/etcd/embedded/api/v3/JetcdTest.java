@@ -70,7 +70,7 @@ class JetcdTest {
     }
 
     @Test
-    void lock_isHeldOnce(EmbeddedEtcd cluster) throws Exception {
+    void lock_afterUnlock_goesToTheNextLease(EmbeddedEtcd cluster) throws Exception {
         ByteSequence name = ByteSequence.from("lock", UTF_8);
         try (Client client = Client.builder().endpoints(cluster.endpoints()).build()) {
             long first = client.getLeaseClient().grant(60).get().getID();

@@ -125,14 +125,14 @@ final class V3FaultsTest {
     }
 
     @Test
-    void truncatedMessage_isNoMessage() throws IOException {
+    void truncatedResponse_isNotDelivered_butThePutIsApplied() throws IOException {
         etcd.faults().next(1).matching(PUTS).inject(Fault.truncateBody(Fault.BodyFraming.CHUNKED));
         assertThat(lostPut().messages()).isEmpty();
         assertThat(client.get("k")).isEqualTo("1");
     }
 
     @Test
-    void proxyAnswer_hasNoGrpcStatus() throws IOException {
+    void httpErrorFromProxy_deliversNoMessage_andAppliesNothing() throws IOException {
         etcd.faults().next(1).matching(PUTS).inject(Fault.answer(503, "busy"));
         try (TestCall call = TestCall.open(client.server(), V3Client.PUT, Map.of())) {
             call.send(ProtoWriter.encode(put -> put.item(1, "k")));

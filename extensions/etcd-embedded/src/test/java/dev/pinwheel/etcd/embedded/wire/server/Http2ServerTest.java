@@ -132,7 +132,7 @@ class Http2ServerTest {
                 received += client.awaitType(Frame.DATA).payload().length;
             }
             assertThat(received).as("the window of the connection").isEqualTo(65_535);
-            echoOfNothing(client, 3);
+            callUnknownMethod(client, 3);
             client.send(Frame.ofNumbers(Frame.WINDOW_UPDATE, CONNECTION, 1_000_000));
             while (received < 100_005) {
                 received += client.awaitType(Frame.DATA).payload().length;
@@ -142,7 +142,7 @@ class Http2ServerTest {
     }
 
     /** Calls an unknown method. The error response has no DATA frames, so flow control cannot block it. */
-    private static void echoOfNothing(FrameClient client, int stream) throws Exception {
+    private static void callUnknownMethod(FrameClient client, int stream) throws Exception {
         client.send(FrameClient.call(stream, "/test/Unknown"), FrameClient.message(stream, END_STREAM, new byte[0]));
         assertThat(client.awaitType(Frame.HEADERS).stream()).isEqualTo(stream);
     }

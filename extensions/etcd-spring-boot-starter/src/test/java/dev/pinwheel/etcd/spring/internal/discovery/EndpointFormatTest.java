@@ -47,7 +47,7 @@ class EndpointFormatTest {
     }
 
     @Test
-    void read_whatGoAllows_givesTexts() {
+    void read_anyMetadataFromGo_convertsItToStrings() {
         assertThat(read("{\"Op\":0,\"Addr\":\"a:1\",\"Metadata\":null}").metadata())
                 .isEmpty();
         assertThat(read("{\"addr\":\"my_host:1\",\"metadata\":\"\\u003cb\"}"))
