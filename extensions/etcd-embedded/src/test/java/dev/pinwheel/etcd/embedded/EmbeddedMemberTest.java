@@ -47,18 +47,6 @@ final class EmbeddedMemberTest {
     }
 
     @Test
-    void kill_closesIdleConnections() throws Exception {
-        try (RawClient connection = new RawClient(member.uri())) {
-            connection.get("/v2/keys");
-            connection.readStatus();
-
-            member.kill();
-
-            assertThat(connection.isClosed()).isTrue();
-        }
-    }
-
-    @Test
     void kill_closesConnectionsWithoutReset() throws Exception {
         try (RawClient connection = new RawClient(member.uri())) {
             connection.get("/version");

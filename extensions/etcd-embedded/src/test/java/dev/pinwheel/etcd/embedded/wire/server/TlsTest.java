@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.embedded.wire.server;
 
 import static dev.pinwheel.etcd.embedded.wire.server.Servers.bytes;
 import static dev.pinwheel.etcd.embedded.wire.server.Servers.ok;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,6 +12,7 @@ import dev.pinwheel.etcd.embedded.tls.CertificateSpec;
 import dev.pinwheel.etcd.embedded.tls.ServerTls;
 import dev.pinwheel.etcd.embedded.tls.ServerTls.ClientAuth;
 import java.io.IOException;
+import java.util.HexFormat;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -101,11 +103,20 @@ final class TlsTest {
         assertThatThrownBy(() -> selected(server, "h2")).isInstanceOf(SSLException.class);
     }
 
+    /** Sends a raw ClientHello, because the JDK's client rejects TLS 1.1 before it sends anything. */
     @Test
     void olderTls_isRefused() throws Exception {
-        HttpServer server = start(ClientAuth.NONE, Servers::echo);
+        String headers = "160302002d" + "01000029";
+        // TLS 1.1, the client random, no session ID, one cipher suite, and no compression.
+        String hello = "0302" + "00".repeat(32) + "00" + "0002c009" + "0100";
+        try (RawClient socket = new RawClient(start(ClientAuth.NONE, Servers::echo))) {
+            socket.send(new String(HexFormat.of().parseHex(headers + hello), ISO_8859_1));
 
-        assertThatThrownBy(() -> connect(server, client, "TLSv1.1")).isInstanceOf(SSLException.class);
+            assertThat(HexFormat.of().formatHex(bytes(socket.read(7))))
+                    .as("a fatal protocol_version alert")
+                    .startsWith("15")
+                    .endsWith("0246");
+        }
     }
 
     @ParameterizedTest
