@@ -31,7 +31,7 @@ class OldNamesTest {
     @TempDir
     private Path dir;
 
-    /** Runs the program both as compiled now and as compiled against the earliest releases. */
+    /** Runs two builds of the program: a fresh one, and a jar compiled against the earliest releases. */
     @ParameterizedTest
     @ValueSource(strings = {"target/test-classes", "src/test/resources/first-programs.jar"})
     void quickstart_runs(String programs) throws IOException, InterruptedException {

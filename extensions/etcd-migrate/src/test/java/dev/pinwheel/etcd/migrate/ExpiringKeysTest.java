@@ -181,7 +181,7 @@ class ExpiringKeysTest extends WithCluster {
         }));
     }
 
-    /** Tests each write separately. If they were combined, detecting one would hide a failure to detect another. */
+    /** Tests one write at a time, because a single detected difference is enough to block the deletion. */
     private void assertEachUncopiedWriteBlocksTheDeletion(SplittableRandom random) {
         List<Runnable> writes = new ArrayList<>(List.of(
                 () -> set("added=1"),

@@ -213,7 +213,7 @@ class JobModelTest extends ApplicationFixture {
                 apply(Step.REQUEST);
                 hasEtcdChanged = false;
             } else if (hadBeanFault) {
-                scope.refresh("plain"); // Wakes the starter, which would otherwise retry the failed bean after 5 s.
+                scope.refresh("plain"); // Makes the starter retry the failed bean now instead of after 5 s.
             }
         }
 

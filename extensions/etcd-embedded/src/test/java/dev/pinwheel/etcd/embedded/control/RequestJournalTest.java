@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** Tests the journal's size limits and thread safety, and updates to an entry after its response was sent. */
+/** Tests the journal's size limits, its thread safety, and how it records writes that are applied late. */
 final class RequestJournalTest {
 
     @Test

@@ -72,7 +72,7 @@ final class TransactionTest {
                 arguments(new Transaction(List.of(), most, most), false),
                 arguments(new Transaction(List.of(), tooMany, List.of()), true),
                 arguments(new Transaction(List.of(), List.of(), tooMany), true),
-                // The nested transaction itself counts as one operation, so it may contain only 127.
+                // The nested transaction uses one of the 128 allowed operations, so it may contain only 127.
                 arguments(transaction(new Transaction(List.of(), most, List.of())), true));
     }
 
