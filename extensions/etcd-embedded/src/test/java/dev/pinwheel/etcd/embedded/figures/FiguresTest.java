@@ -19,13 +19,14 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-/** Measures the figures in the benchmarks' measuring.md, and prints them. */
+/** Measures and prints the embedded cluster's performance figures, which are quoted in measuring.md. */
 @EnabledIfSystemProperty(
         named = "embedded.figures",
         matches = "true",
         disabledReason = "measures; run it alone with -Dembedded.figures=true")
 class FiguresTest {
-    private static final int WATCHES = 9_900; // With what else is open, within the usual limit of file handles.
+    // Leaves room for other open files within the usual file descriptor limit.
+    private static final int WATCHES = 9_900;
     private static final int CLIENTS = 64;
     private static final Duration LOAD = Duration.ofSeconds(5);
 
@@ -52,10 +53,10 @@ class FiguresTest {
     @Test
     void throughput_isThousandsOfRequestsASecond() throws Exception {
         withMember((member, process) -> {
-            try (ManyClients crowd = new ManyClients(member, CLIENTS)) {
-                crowd.keepAsking(ManyClients.put("/v2/keys/k", "value=x"), LOAD);
-                long writes = crowd.keepAsking(ManyClients.put("/v2/keys/k", "value=x"), LOAD) / LOAD.toSeconds();
-                long reads = crowd.keepAsking(ManyClients.get("/v2/keys/k"), LOAD) / LOAD.toSeconds();
+            try (ManyClients clients = new ManyClients(member, CLIENTS)) {
+                clients.keepAsking(ManyClients.put("/v2/keys/k", "value=x"), LOAD);
+                long writes = clients.keepAsking(ManyClients.put("/v2/keys/k", "value=x"), LOAD) / LOAD.toSeconds();
+                long reads = clients.keepAsking(ManyClients.get("/v2/keys/k"), LOAD) / LOAD.toSeconds();
                 print(CLIENTS + " clients: " + reads + " reads or " + writes + " writes a second");
                 assertThat(Math.min(reads, writes)).isGreaterThan(5_000);
             }
@@ -76,10 +77,10 @@ class FiguresTest {
                 long more = threads(process) - threads;
                 writer.send(ManyClients.put("/v2/keys/k", "value=x"));
                 watchers.awaitOneAnswerEach();
-                long told = System.nanoTime();
+                long notified = System.nanoTime();
                 print(WATCHES + " watches: open in " + (open - started) / 1_000_000 + " ms, one event to all in "
-                        + (told - open) / 1_000_000 + " ms, " + more + " more threads of " + threads);
-                assertThat(more).isLessThan(4); // The compiler's own come and go.
+                        + (notified - open) / 1_000_000 + " ms, " + more + " more threads of " + threads);
+                assertThat(more).isLessThan(4); // Allow for JIT compiler threads, which the JVM starts on demand.
             }
         });
     }
@@ -88,7 +89,10 @@ class FiguresTest {
         void of(URI member, Process process) throws IOException;
     }
 
-    /** Starts a separate process, so that each side has enough file handles, and the test can count its threads. */
+    /**
+     * Runs the measurement against a member in a separate process. That gives the client and the server their own file
+     * descriptor limits, and lets the test count the server's threads.
+     */
     private static void withMember(Measurement measurement) throws IOException, InterruptedException {
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Runs one scenario on a cluster, and returns the differences of each step. */
+/** Replays a recorded v2 scenario against a cluster, and reports where the responses differ from the recording. */
 final class Player implements AutoCloseable {
     private static final long TICK_MILLIS = 100;
     private static final Duration MAX_WAIT = Waits.LIMIT;
@@ -27,7 +27,7 @@ final class Player implements AutoCloseable {
     private final SettableClock clock;
     private final URI endpoint;
     private final Map<String, OpenResponse> watches = new HashMap<>();
-    private ScenarioVariables names = new ScenarioVariables(0);
+    private ScenarioVariables variables = new ScenarioVariables(0);
 
     Player(EmbeddedEtcd etcd, SettableClock clock) {
         this.etcd = etcd;
@@ -35,34 +35,34 @@ final class Player implements AutoCloseable {
         this.endpoint = etcd.endpoints().get(0);
     }
 
-    /** The observed parts of a response, named as in a recording. */
+    /** An actual response, with the same field names as the recordings. */
     private record Seen(Map<String, Object> answer) {}
 
-    /** Creates a user, because the first change of users takes more indexes than later ones. */
+    /** Creates and deletes a user up front, because a cluster's first auth change consumes extra indexes. */
     void prime() throws IOException {
         Map<String, Object> user = Map.of("user", "primer", "password", "x");
-        exchange(Message.of(Map.of("method", "PUT", "path", "/v2/auth/users/primer", "json", user), names));
-        exchange(Message.of(Map.of("method", "DELETE", "path", "/v2/auth/users/primer"), names));
+        exchange(Message.of(Map.of("method", "PUT", "path", "/v2/auth/users/primer", "json", user), variables));
+        exchange(Message.of(Map.of("method", "DELETE", "path", "/v2/auth/users/primer"), variables));
     }
 
     void begin() throws IOException {
-        names = new ScenarioVariables(index());
+        variables = new ScenarioVariables(index());
     }
 
     private long index() throws IOException {
-        Map<String, Object> root = exchange(Message.of(Map.of("method", "GET", "path", "/v2/keys/"), names));
+        Map<String, Object> root = exchange(Message.of(Map.of("method", "GET", "path", "/v2/keys/"), variables));
         return (Long) Paths.walk(root, "headers.X-Etcd-Index");
     }
 
-    /** Runs a step, and returns the differences. */
+    /** Runs a step, and returns the differences between the actual and recorded responses. */
     List<String> play(Map<String, Object> step) throws IOException, InterruptedException {
         Optional<Seen> seen = run(step);
         if (seen.isEmpty()) {
             return List.of();
         }
         Map<String, Object> want = map(step.get("response"));
-        Object before = step.get("deltaOf") instanceof String name ? names.captured(name) : Map.of();
-        Comparison comparison = new Comparison(names, optional(step), before);
+        Object before = step.get("deltaOf") instanceof String name ? variables.captured(name) : Map.of();
+        Comparison comparison = new Comparison(variables, optional(step), before);
         Map<String, Object> got = seen.get().answer();
         for (String part : List.of("status", "headers", "extraHeaders", "body")) {
             if (want.get(part) != null) {
@@ -110,12 +110,12 @@ final class Player implements AutoCloseable {
             return body(lines);
         }
         if (step.get("open") instanceof String name) {
-            return Optional.of(open(name, Message.of(map(step.get("request")), names)));
+            return Optional.of(open(name, Message.of(map(step.get("request")), variables)));
         }
         return Optional.of(request(step));
     }
 
-    // Moves only the server's clock. Expires nodes on the way.
+    // Advances the server's clock without sleeping, and expires keys after each tick.
     private void pass(long millis) {
         for (long passed = 0; passed < millis; passed += TICK_MILLIS) {
             clock.advance(Duration.ofMillis(TICK_MILLIS));
@@ -123,11 +123,11 @@ final class Player implements AutoCloseable {
         }
     }
 
-    /** Moves the clock just far enough for the expirations among these recorded events. */
+    /** Advances the clock until every expire event in the given list has happened. */
     private void passUntilExpired(List<?> events) throws IOException {
         for (Object event : events) {
             if ("expire".equals(map(event).get("action"))) {
-                long expired = names.index(Paths.walk(event, "node.modifiedIndex.$index"));
+                long expired = variables.index(Paths.walk(event, "node.modifiedIndex.$index"));
                 for (long passed = 0; index() < expired && passed < MAX_WAIT.toMillis(); passed += TICK_MILLIS) {
                     pass(TICK_MILLIS);
                 }
@@ -146,13 +146,13 @@ final class Player implements AutoCloseable {
     private Seen request(Map<String, Object> step) throws IOException {
         Map<String, Object> answer = Map.of();
         for (long turn = 1; turn <= (Long) step.getOrDefault("repeat", 1L); turn++) {
-            names.capture("i", turn);
-            answer = exchange(Message.of(map(step.get("request")), names));
+            variables.capture("i", turn);
+            answer = exchange(Message.of(map(step.get("request")), variables));
         }
         for (Map.Entry<String, Object> capture :
                 map(step.getOrDefault("capture", Map.of())).entrySet()) {
             Object body = Optional.ofNullable(answer.get("body")).orElseThrow();
-            names.capture(capture.getKey(), Paths.walk(body, (String) capture.getValue()));
+            variables.capture(capture.getKey(), Paths.walk(body, (String) capture.getValue()));
         }
         return new Seen(answer);
     }

@@ -125,14 +125,14 @@ final class V3FaultsTest {
     }
 
     @Test
-    void truncatedMessage_isNoMessage() throws IOException {
+    void truncatedResponse_isNotDelivered_butThePutIsApplied() throws IOException {
         etcd.faults().next(1).matching(PUTS).inject(Fault.truncateBody(Fault.BodyFraming.CHUNKED));
         assertThat(lostPut().messages()).isEmpty();
         assertThat(client.get("k")).isEqualTo("1");
     }
 
     @Test
-    void proxyAnswer_hasNoGrpcStatus() throws IOException {
+    void httpErrorFromProxy_deliversNoMessage_andAppliesNothing() throws IOException {
         etcd.faults().next(1).matching(PUTS).inject(Fault.answer(503, "busy"));
         try (TestCall call = TestCall.open(client.server(), V3Client.PUT, Map.of())) {
             call.send(ProtoWriter.encode(put -> put.item(1, "k")));
@@ -142,7 +142,10 @@ final class V3FaultsTest {
         assertThat(client.get("k")).isEmpty();
     }
 
-    /** Sends a put whose response does not arrive. The lost connection can also end the attempt to send. */
+    /**
+     * Sends a put whose response will be lost. Ignores I/O errors, because the connection may be reset while the
+     * request is still being sent.
+     */
     private V3Client.Answer lostPut() {
         try {
             return client.put("k", "1");

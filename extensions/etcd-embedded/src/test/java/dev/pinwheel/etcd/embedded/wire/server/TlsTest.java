@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.embedded.wire.server;
 
 import static dev.pinwheel.etcd.embedded.wire.server.Servers.bytes;
 import static dev.pinwheel.etcd.embedded.wire.server.Servers.ok;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,6 +12,7 @@ import dev.pinwheel.etcd.embedded.tls.CertificateSpec;
 import dev.pinwheel.etcd.embedded.tls.ServerTls;
 import dev.pinwheel.etcd.embedded.tls.ServerTls.ClientAuth;
 import java.io.IOException;
+import java.util.HexFormat;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -27,7 +29,6 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The server with TLS. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class TlsTest {
     private static final String TLS_1_2 = "TLSv1.2";
@@ -52,7 +53,8 @@ final class TlsTest {
         HttpServer server = start(ClientAuth.NONE, Servers::echo);
         SSLSocket socket = connect(server, client, protocol);
         try (RawClient client = new RawClient(socket)) {
-            client.get("/" + "x".repeat(5_000)); // no limit of 4094 bytes here
+            // The 4094-byte limit on the first request line doesn't apply over TLS.
+            client.get("/" + "x".repeat(5_000));
             assertThat(client.readThrough("\r\n\r\n")).contains("200 OK");
             client.readThrough("0\r\n\r\n");
             client.send("PUT / HTTP/1.1\r\nHost: x\r\nContent-Length: 3000000\r\n\r\n" + large);
@@ -101,11 +103,20 @@ final class TlsTest {
         assertThatThrownBy(() -> selected(server, "h2")).isInstanceOf(SSLException.class);
     }
 
+    /** Sends a raw ClientHello, because the JDK's client rejects TLS 1.1 before it sends anything. */
     @Test
     void olderTls_isRefused() throws Exception {
-        HttpServer server = start(ClientAuth.NONE, Servers::echo);
+        String headers = "160302002d" + "01000029";
+        // TLS 1.1, the client random, no session ID, one cipher suite, and no compression.
+        String hello = "0302" + "00".repeat(32) + "00" + "0002c009" + "0100";
+        try (RawClient socket = new RawClient(start(ClientAuth.NONE, Servers::echo))) {
+            socket.send(new String(HexFormat.of().parseHex(headers + hello), ISO_8859_1));
 
-        assertThatThrownBy(() -> connect(server, client, "TLSv1.1")).isInstanceOf(SSLException.class);
+            assertThat(HexFormat.of().formatHex(bytes(socket.read(7))))
+                    .as("a fatal protocol_version alert")
+                    .startsWith("15")
+                    .endsWith("0246");
+        }
     }
 
     @ParameterizedTest
@@ -119,7 +130,7 @@ final class TlsTest {
     }
 
     @Test
-    @Tag("real-time") // The server reads the rest of the handshake for only 500 ms.
+    @Tag("real-time") // The server drains the rejected handshake for only 500 ms before closing.
     void noCertificate_tls12_failsInHandshake() throws Exception {
         HttpServer server = start(ClientAuth.REQUIRED, Servers::echo);
 
@@ -173,7 +184,7 @@ final class TlsTest {
         try (RawClient socket = new RawClient(server)) {
             socket.send("\u0016\u0003\u0001\u0000\u0005");
             server.resume();
-            // The server has read those bytes when it has served a later connection.
+            // Complete a handshake on a second connection, to be sure that the server has read the bytes above.
             assertThat(selected(server)).isEmpty();
             assertThat(socket.isSilentFor(200)).isTrue();
             server.stop();
