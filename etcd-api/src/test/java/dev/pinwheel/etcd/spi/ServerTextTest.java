@@ -7,7 +7,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Rules E9 and E10. */
+/** Tests that text from a server is made safe to print: secrets are masked (E9), and the rest is sanitized (E10). */
 class ServerTextTest {
 
     @ParameterizedTest

@@ -35,7 +35,10 @@ class UnprocessedAndRoutingTest {
                 .isFalse();
     }
 
-    /** A transport that wraps another one, and maps hosts, may have been written without knowledge of routes. */
+    /**
+     * A wrapper transport that rewrites hosts may not know about routes, so changing the host must drop the old host's
+     * IP address.
+     */
     @ParameterizedTest
     @CsvSource({"http://other:2379/, false", "http://etcd_1:2379/, false", "https://ETCD_0:1/other, true", "/x, false"})
     void changedUri_keepsAddressOnlyForItsHost(URI changed, boolean isKept) {

@@ -13,9 +13,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** T1.5: the host name check that the adapters share. */
+/** Tests the hostname verification that all transports share (T1.5). */
 class CertificateNamesTest {
-    /** Names: etcd.example.com, *.cluster.example.com, 10.0.0.1 and fd00::1. Common name: common.example.com. */
+    /**
+     * A certificate with the common name common.example.com, and the subject alternative names etcd.example.com,
+     * *.cluster.example.com, 10.0.0.1 and fd00::1.
+     */
     private static final X509Certificate WITH_NAMES = certificate("""
         -----BEGIN CERTIFICATE-----
         MIIB3zCCAYWgAwIBAgIUaFCwHgJA/OCmkEBdWoEWU57tBOIwCgYIKoZIzj0EAwIw
@@ -32,7 +35,7 @@ class CertificateNamesTest {
         -----END CERTIFICATE-----
         """);
 
-    /** No alternative names. Common name: etcd.example.com. */
+    /** A certificate with the common name etcd.example.com, and no subject alternative names. */
     private static final X509Certificate COMMON_NAME_ONLY = certificate("""
         -----BEGIN CERTIFICATE-----
         MIIBmTCCAUCgAwIBAgIUU7xZymXVBR/17TDCDltlkEZAFnowCgYIKoZIzj0EAwIw

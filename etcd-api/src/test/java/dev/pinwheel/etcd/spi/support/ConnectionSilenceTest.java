@@ -13,7 +13,9 @@ class ConnectionSilenceTest {
     private long millis;
     private final ConnectionSilence silence = new ConnectionSilence(() -> millis * 1_000_000);
 
-    /** An event is a request's method, some input, or a wait in milliseconds. */
+    /**
+     * In each row, an HTTP method sends a request, "input" receives data, and a number waits that many milliseconds.
+     */
     @ParameterizedTest
     @CsvSource({
         "9000,                     false",

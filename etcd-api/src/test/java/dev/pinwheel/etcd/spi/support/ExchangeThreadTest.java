@@ -7,7 +7,7 @@ import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Rule T2.8: an interrupted caller waits for the end of its cancelled exchange. */
+/** Tests that an interrupted caller waits until its cancelled exchange has finished (T2.8). */
 class ExchangeThreadTest {
     private static final int WAITS = 5;
 
@@ -36,11 +36,12 @@ class ExchangeThreadTest {
 
         assertThat(keepsFlag).isTrue();
         assertThat(listener.signals).containsExactly("start", "failure CANCELLED");
-        // Setting the flag ends the next wait at once, so a thread that sets it between two waits spins.
+        // The interrupt flag must stay clear between waits. If it were set, each wait would return immediately and the
+        // thread would spin.
         assertThat(events).containsSequence(Collections.nCopies(WAITS, "wait")).doesNotContain("wait with flag");
     }
 
-    /** A thread that records when its flag is set. */
+    /** A thread that records each call to {@code interrupt()}. */
     private final class Runner extends Thread {
         private final ExchangeThread caller;
         private final SerialExchange exchange;

@@ -37,7 +37,7 @@ class IdleChannelTest {
         server.close();
     }
 
-    /** Waits for the next byte, or for the end of the connection, which can be read again. */
+    /** Blocks until the next byte or EOF arrives. Reading EOF does not consume it, so a later read sees it again. */
     private int read() throws IOException {
         client.socket().setSoTimeout(10_000);
         return client.socket().getInputStream().read();

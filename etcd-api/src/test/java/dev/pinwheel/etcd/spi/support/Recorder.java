@@ -10,7 +10,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Records the signals of one exchange as words: "start", "head 200", "data abc", "complete", "failure CANCELLED". */
+/** Records each listener callback as a string, such as "start", "head 200", "data abc" or "failure CANCELLED". */
 final class Recorder implements ResponseListener {
     final List<String> signals = new CopyOnWriteArrayList<>();
 
@@ -18,7 +18,7 @@ final class Recorder implements ResponseListener {
     private @Nullable Exchange exchange;
     private @Nullable TransportException failure;
 
-    /** Does something inside each callback. */
+    /** Sets an action that runs inside every callback and receives the recorded string. */
     Recorder reacting(Consumer<String> inCallback) {
         reaction = inCallback;
         return this;

@@ -10,7 +10,10 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** An HTTP stack that only records its calls, as "read" and "abort CANCELLED". Tests report the response themselves. */
+/**
+ * A fake HTTP stack that records its calls as strings, such as "read" or "abort CANCELLED". It never responds, so tests
+ * pass the response to the exchange directly.
+ */
 final class RecordingStack implements SerialExchange.Stack {
     final List<String> calls = new ArrayList<>();
 

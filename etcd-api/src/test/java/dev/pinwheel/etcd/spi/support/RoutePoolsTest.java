@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import org.junit.jupiter.api.Test;
 
-/** Rules T9.1 and T9.3. */
+/** Tests that each route has its own connection pool (T9.1), and that outdated pools are closed (T9.3). */
 class RoutePoolsTest {
     private final OpenExchanges open = new OpenExchanges();
     private final RoutePools<Counting> pools = new RoutePools<>(Duration.ZERO, Runnable::run, target -> new Counting());

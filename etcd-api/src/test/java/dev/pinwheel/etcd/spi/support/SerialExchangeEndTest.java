@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.Queue;
 import org.junit.jupiter.api.Test;
 
-/** How exchanges end: by the stack, by the listener or by the transport. */
+/** Tests what happens when the HTTP stack, the listener or the transport ends an exchange. */
 class SerialExchangeEndTest {
     private final OpenExchanges open = new OpenExchanges();
     private final Recorder listener = new Recorder();
@@ -165,7 +165,7 @@ class SerialExchangeEndTest {
         exchange.attach(new SerialExchange.Stack() {
             @Override
             public void read() {
-                // Nothing comes.
+                // This stack never delivers data.
             }
 
             @Override

@@ -97,7 +97,7 @@ class SerialExchangeRaceTest {
         }
     }
 
-    /** Answers each read from a thread of its own with the next number. */
+    /** Responds to each {@code read()} with the next integer, on a separate thread. */
     private static final class Feeder implements SerialExchange.Stack, Runnable {
         private final SerialExchange exchange;
         private final Semaphore wanted = new Semaphore(0);
@@ -120,7 +120,7 @@ class SerialExchangeRaceTest {
         public void run() {
             for (int i = 0; i < CHUNKS; i++) {
                 while (!wanted.tryAcquire()) {
-                    Thread.onSpinWait(); // To sleep would miss the moment.
+                    Thread.onSpinWait(); // Spin, because a sleeping thread would wake too late for the race.
                 }
                 exchange.data(ByteBuffer.allocate(Integer.BYTES).putInt(i).flip());
             }
@@ -140,7 +140,7 @@ class SerialExchangeRaceTest {
 
         @Override
         public void onHeaders(ResponseHead head) {
-            // Of no interest.
+            // Only the body matters here.
         }
 
         @Override

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The order of the signals, and the demand for chunks. */
+/** Tests that listener callbacks arrive in order, and that body chunks are delivered only on demand. */
 class SerialExchangeTest {
     private final OpenExchanges open = new OpenExchanges();
     private final Recorder listener = new Recorder();

@@ -42,7 +42,7 @@ class KeyRangeTest {
         assertRefused(() -> KeyRange.prefix(""), "KeyRange.all()");
         assertRefused(() -> KeyRange.between("b", "a"), "end \"a\" is before start \"b\"");
         assertRefused(() -> KeyRange.between("a", ""), "end must not be empty");
-        // etcd would take this for all keys, and a deletion would remove everything.
+        // etcd would interpret this range as "all keys", so a delete would remove everything.
         assertRefused(() -> KeyRange.between("\0", "\0"), "the range would be empty");
     }
 

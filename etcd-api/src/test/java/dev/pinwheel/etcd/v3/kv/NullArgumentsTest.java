@@ -18,7 +18,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.Test;
 
-/** A null is refused with the name of the argument (E8), whatever the method passes it on to. */
+/** Tests that a null argument is rejected by its own name, even if the method only delegates to another (E8). */
 @NullUnmarked
 class NullArgumentsTest {
     private static final List<Object> VALUES = List.of(
@@ -64,7 +64,7 @@ class NullArgumentsTest {
         assertThat(checked).isGreaterThan(50);
     }
 
-    /** Calls the method with one null, and returns the message of its exception. */
+    /** Calls the method with null as the argument at {@code index}, and returns the exception's message. */
     private static Optional<String> messageFor(Object target, Method method, int index) throws IllegalAccessException {
         Object[] arguments = Arrays.stream(method.getParameters())
                 .map(NullArgumentsTest::value)

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
-/** What is refused before it is sent (E6, E8), and how requests and results look. */
+/** Tests client-side validation of operations (E6, E8), and the basic methods of requests and results. */
 class OperationsTest {
     private static final Header HEADER = Header.of(-1, 0x8e9e, 12, 3);
 
@@ -48,7 +48,7 @@ class OperationsTest {
                         .otherwise(put)
                         .thenBranch())
                 .hasSize(3);
-        // etcd does not check ranges without end.
+        // etcd does not check open-ended delete ranges for overlap with a put, so neither does the client.
         assertThat(Txn.when().then(Delete.range(KeyRange.all()), put).thenBranch())
                 .hasSize(2);
     }

@@ -66,7 +66,7 @@ class PlayedExchangeTest {
 
         @Override
         public void close() {
-            // It has no resources.
+            // There is nothing to close.
         }
     }
 }

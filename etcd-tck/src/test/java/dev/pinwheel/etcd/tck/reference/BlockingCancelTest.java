@@ -24,7 +24,7 @@ import org.junit.platform.engine.support.descriptor.MethodSource;
 import org.junit.platform.launcher.PostDiscoveryFilter;
 import org.junit.platform.testkit.engine.EngineTestKit;
 
-/** A cancel that waits for the end of its exchange breaks T4.1, also if it gives up after some seconds. */
+/** Tests that the TCK rejects a blocking {@code cancel()} (T4.1), even one that returns after a few seconds. */
 class BlockingCancelTest {
 
     @Test

@@ -5,7 +5,7 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the bytes that have arrived, in new buffers of 1 to 65,536 bytes (T3.6, T3.9). */
+/** Reads the available bytes into newly allocated buffers of 1 to 65,536 bytes (T3.6, T3.9). */
 final class Bytes {
     private static final int MAX = 65_536;
 

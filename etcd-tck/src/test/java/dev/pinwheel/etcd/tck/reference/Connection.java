@@ -36,10 +36,10 @@ final class Connection {
     private volatile CompletableFuture<Void> sent = CompletableFuture.completedFuture(null);
 
     /**
-     * Uses what a {@link Connector} has opened.
+     * Wraps a connection opened by a {@link Connector}.
      *
-     * @param channel the bare connection
-     * @param socket the same, or TLS on top of it
+     * @param channel the TCP connection
+     * @param socket the channel's socket, or a TLS socket layered over it
      */
     Connection(Origin origin, SocketChannel channel, Socket socket, Flaws flaws) throws IOException {
         this.origin = origin;
@@ -93,7 +93,7 @@ final class Connection {
         return done;
     }
 
-    /** Lets the next exchange wait for its response forever. */
+    /** Marks the connection as paused, so that the next exchange on it never receives its response. */
     void pauseReading() {
         isPaused = true;
     }
@@ -138,7 +138,7 @@ final class Connection {
                 .anyMatch(option -> option.strip().equalsIgnoreCase("close"));
     }
 
-    /** Keeps this exchange's unread bytes, so that the next exchange reads them. */
+    /** Disables the check for leftover bytes, so that the next exchange reads the rest of this response. */
     void keepAsItIs() {
         isKeptAsItIs = true;
     }
@@ -161,7 +161,7 @@ final class Connection {
         }
     }
 
-    /** Closes the socket at once, without close_notify, which might have to wait for a write. Thread-safe. */
+    /** Closes the socket without a TLS close_notify, which could block behind another write. Thread-safe. */
     @SuppressWarnings("FutureReturnValueIgnored") // Closing does not throw.
     void close() {
         sent.whenComplete((nothing, failure) -> Connector.closeQuietly(channel));

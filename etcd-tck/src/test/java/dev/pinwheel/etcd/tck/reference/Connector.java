@@ -60,9 +60,9 @@ final class Connector {
     }
 
     /**
-     * Connects to the first address that accepts.
+     * Connects to the first address that accepts the connection.
      *
-     * @param state learns of each channel before it is used, so that another thread can close it
+     * @param state receives each channel before it connects, so that another thread can abort by closing the channel
      */
     SocketChannel connect(Origin origin, List<InetAddress> addresses, ExchangeState state)
             throws IOException, ExchangeAbortedException {
@@ -86,7 +86,10 @@ final class Connector {
         throw failure;
     }
 
-    /** Connects on another thread and returns the channel late, so that an exchange may end without closing it. */
+    /**
+     * Connects on another thread and returns the channel after a delay. An exchange that is cancelled during the delay
+     * leaks the channel.
+     */
     CompletableFuture<SocketChannel> connectAside(Origin origin, List<InetAddress> addresses) {
         CompletableFuture<SocketChannel> connected = new CompletableFuture<>();
         config.threads()
@@ -188,7 +191,7 @@ final class Connector {
         try {
             channel.shutdownInput();
         } catch (IOException gone) {
-            // Then there is nothing to read.
+            // The channel is already closed, so no read can be blocked.
         }
     }
 

@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 
-/** Decodes a body with gzip, which breaks T3.7. */
+/** Decompresses a gzip body. This is a deliberate flaw: transports must deliver bodies unchanged (T3.7). */
 final class DecodedBody implements Body {
     private final Body body;
     private boolean decoded;

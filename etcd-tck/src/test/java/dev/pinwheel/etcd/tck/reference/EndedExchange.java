@@ -11,6 +11,6 @@ record EndedExchange() implements Exchange {
 
     @Override
     public void cancel() {
-        // There is nothing to end.
+        // There is nothing to cancel.
     }
 }

@@ -9,15 +9,15 @@ import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state that an exchange shares with other threads, which add demand or end it early. The exchange's own thread
- * waits here (T3.4, T4.1, T4.2).
+ * The thread-safe state of an exchange. The exchange's thread waits on this object, and other threads use it to request
+ * chunks or to abort the exchange (T3.4, T4.1, T4.2).
  *
- * <p>Only the first early end counts. It closes the connection in use.
+ * <p>The first abort closes the connection in use. Later aborts are ignored.
  */
 final class ExchangeState {
     private final Flaws flaws;
 
-    // All guarded by this.
+    // All of these fields are guarded by this object's monitor.
     private long demand;
     private Phase phase = Phase.QUEUED;
     private @Nullable SocketChannel inUse;
@@ -46,7 +46,6 @@ final class ExchangeState {
         return demand > 0;
     }
 
-    /** Waits for demand. */
     synchronized void awaitDemand() throws ExchangeAbortedException, InterruptedException {
         while (demand <= 0 && early == null) {
             wait();
@@ -54,7 +53,7 @@ final class ExchangeState {
         check();
     }
 
-    /** Waits for demand, and takes one off it. */
+    /** Waits until the listener has requested a chunk, then decrements the demand. */
     synchronized void takeDemand() throws ExchangeAbortedException, InterruptedException {
         awaitDemand();
         if (demand != Long.MAX_VALUE) {
@@ -62,8 +61,8 @@ final class ExchangeState {
         }
     }
 
-    /** Waits for something that another thread does. */
-    @SuppressWarnings("FutureReturnValueIgnored") // It only wakes this thread, which asks the future itself.
+    /** Waits for the future's result, or throws if the exchange is aborted first. */
+    @SuppressWarnings("FutureReturnValueIgnored") // The callback only wakes this thread.
     <T> T await(CompletableFuture<T> future) throws ExchangeAbortedException, InterruptedException, ExecutionException {
         future.whenComplete((value, failure) -> wake());
         synchronized (this) {
@@ -75,7 +74,7 @@ final class ExchangeState {
         return future.get();
     }
 
-    /** The same, but an interruption takes effect only after the future is done. */
+    /** Like {@link #await}, but defers interrupts until the future is done. */
     <T> T awaitUninterrupted(CompletableFuture<T> future)
             throws ExchangeAbortedException, InterruptedException, ExecutionException {
         try {
@@ -117,7 +116,7 @@ final class ExchangeState {
         return isWithdrawn;
     }
 
-    /** From now on an early end closes this connection. */
+    /** Registers the channel to close if the exchange is aborted. */
     synchronized void use(SocketChannel channel) throws ExchangeAbortedException {
         inUse = channel;
         check();
@@ -133,7 +132,7 @@ final class ExchangeState {
         }
     }
 
-    /** Ends the exchange, unless it has ended; never waits. */
+    /** Aborts the exchange unless it has already finished. Never blocks. */
     synchronized void early(TransportException how) {
         if (over || early != null) {
             if (over && flaws.has(Flaw.CANCELS_AFTER_THE_END) && inUse != null) {
@@ -164,7 +163,7 @@ final class ExchangeState {
         return isListenerError() && flaws.has(Flaw.LOSES_A_CONNECTION_WHEN_A_LISTENER_THROWS);
     }
 
-    /** The listener gets the first chunk now. */
+    /** Records that the listener is about to receive body data. */
     synchronized void enterBody() {
         inBody = true;
     }
@@ -173,7 +172,7 @@ final class ExchangeState {
         return inBody;
     }
 
-    /** Whether the connection stays in use though the listener threw in its first chunk. */
+    /** Whether a deliberate flaw keeps the connection for reuse even though the listener threw in {@code onData}. */
     synchronized boolean isKeptAfterThrow() {
         return inBody && isListenerError() && flaws.has(Flaw.TAKES_THE_REST_AFTER_A_THROW_FOR_THE_NEXT_RESPONSE);
     }
@@ -190,7 +189,7 @@ final class ExchangeState {
         return early != null && early.kind() == Kind.LISTENER;
     }
 
-    /** Whether cancel stops the reading and leaves the connection as it is. */
+    /** Sets whether cancelling only stops the read, instead of closing the connection. */
     synchronized void spare(boolean spares) {
         sparing = spares;
     }
@@ -213,14 +212,14 @@ final class ExchangeState {
         }
     }
 
-    /** The connect deadline has passed. */
+    /** Aborts the exchange with a connect timeout if it is still connecting. */
     synchronized void connectDeadline() {
         if (phase.isDialling()) {
             early(new TransportException(Kind.CONNECT_TIMEOUT, true, "no connection within the connect timeout", null));
         }
     }
 
-    /** Commits to completing. After this, the exchange can no longer be aborted. */
+    /** Marks the exchange as successful. After this, it can no longer be aborted. */
     synchronized void finish() throws ExchangeAbortedException {
         check();
         over = true;
@@ -229,7 +228,7 @@ final class ExchangeState {
         }
     }
 
-    /** Commits to failing, and returns the reason if the exchange was already aborted. */
+    /** Marks the exchange as failed. If it had already been aborted, returns the reason. */
     synchronized Optional<TransportException> fail() {
         over = true;
         notifyAll();

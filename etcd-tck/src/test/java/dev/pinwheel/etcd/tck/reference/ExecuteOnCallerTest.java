@@ -20,13 +20,19 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The tests that the suite repeats with {@code executeOnCaller} certify their own rules. */
+/**
+ * The TCK repeats many tests with {@code executeOnCaller}. Their results must be reported under the same rules as the
+ * original tests.
+ */
 @Tag("slow")
 class ExecuteOnCallerTest {
     private static final Path REPORTS = Path.of("target", "etcd-tck", "on-caller");
     private static final String TEST_OF_HEADERS = "headers_keepOrderAndDuplicates";
 
-    /** The first flaw fails an assertion of the test. The listener finds the second one, which breaks another rule. */
+    /**
+     * The first flaw is caught by the test's own assertion. The second is caught by the listener's built-in checks, so
+     * it is reported under a different rule.
+     */
     @ParameterizedTest
     @CsvSource({"LOSES_DUPLICATE_HEADERS, T3_3", "SIGNALS_THE_HEAD_TWICE, T2_3"})
     void failureOnCaller_namesBrokenRuleAndItsHint(Flaw flaw, Rule rule) throws IOException {
@@ -57,11 +63,11 @@ class ExecuteOnCallerTest {
 
         run(unrelated, "Head");
 
-        // The rule has two methods, and each of them runs in both ways.
+        // The rule has two tests, and each runs with execute and with executeOnCaller. Only one of those four ran.
         assertThat(report()).containsPattern("T3\\.3 .*\\| incomplete: passed 1, methods not run 3 ");
     }
 
-    /** Runs the test of headers in these chapters, and returns the failures in their order. */
+    /** Runs the header test in the given nested test classes, and returns the failures in order. */
     private static List<BrokenRuleError> run(Flaw flaw, String... chapters) {
         return SuiteTests.failures(flaw, SuiteTests.select(Suite.class, Set.of(TEST_OF_HEADERS), chapters));
     }

@@ -10,13 +10,15 @@ enum FailoverFlaw {
     CALLS_CANCELLED_REQUESTS_UNSENT(FailoverFlaw.WRONG_EFFECT),
     /** Loses the third chunk of each watch stream. */
     LOSES_A_CHUNK_OF_A_STREAM("a watch to deliver every change"),
-    /** Does nothing in close. */
+    /** Ignores {@code close()}. */
     STAYS_OPEN("release all threads and sockets");
 
-    /** Which check first sees the effect of such a write depends on the sample. */
+    /**
+     * Matches several messages, because different checks can be the first to detect a duplicated or misreported write.
+     */
     private static final String WRONG_EFFECT = "applied|that no other call|see the last successful put";
 
-    /** A regular expression for a part of the property's message. */
+    /** A regular expression that must match part of the failure message. */
     final String symptom;
 
     FailoverFlaw(String symptom) {

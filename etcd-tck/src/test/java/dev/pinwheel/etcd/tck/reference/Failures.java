@@ -44,7 +44,7 @@ final class Failures {
         if (failure instanceof MalformedResponse) {
             return flaws.has(Flaw.CALLS_A_MALFORMED_RESPONSE_A_LOST_CONNECTION) ? Kind.CONNECTION_LOST : Kind.PROTOCOL;
         }
-        // A client certificate that is refused late, in TLS 1.3 (T5.6).
+        // With TLS 1.3, the server's rejection of a client certificate can arrive after the request was sent (T5.6).
         return failure instanceof SSLHandshakeException ? Kind.TLS : ioOr(failure, Kind.CONNECTION_LOST);
     }
 

@@ -12,16 +12,17 @@ import java.util.Set;
 
 /** Flaws that HTTP stacks and their adapters are known to have, and the rules that each breaks. */
 enum Flaw {
-    /** Allowed, so it breaks no rule. */
+    /** A transport may reject any option, so this breaks no rule. */
     REFUSES_ALL_OPTIONS(),
 
-    /** Also allowed: a stack does not have to read from an idle connection. */
+    /** This breaks no rule, because a transport does not have to read from an idle connection. */
     DELAYS_SETTINGS_ACKS_WHILE_IDLE(),
 
-    /** Only the isolation test finds this flaw. */
+    /** Only the TCK's random isolation test finds this flaw. See {@link RandomNeighboursTest}. */
     ENDS_THE_CONNECTION_FOR_A_LATE_FRAME(),
 
-    // These show in only one connection state. FlawedMatrixTest lists the cell and the rule for each.
+    // Each flaw in this group appears only in a specific connection state. FlawedMatrixTest lists that state and the
+    // broken rule.
     FORGETS_A_BLOCKED_UPLOAD_ON_CONNECTION_LOSS(),
     REPORTS_A_BACKLOGGED_CONNECTION_AS_UNSENT(),
     CORRUPTS_UPLOADS_AFTER_GOAWAY(),
@@ -216,7 +217,7 @@ enum Flaw {
     IGNORES_ADDRESSES(T9_2),
     KEEPS_OLD_GENERATIONS(T9_3);
 
-    @SuppressWarnings("ImmutableEnumChecker") // It is unmodifiable.
+    @SuppressWarnings("ImmutableEnumChecker") // The set is unmodifiable.
     private final Set<Rule> breaks;
 
     Flaw(Rule... breaks) {
@@ -229,7 +230,7 @@ enum Flaw {
         return breaks;
     }
 
-    /** Whether only the tests of gRPC can find the flaw. */
+    /** Whether the TCK can find the flaw only if the transport declares gRPC support. */
     boolean isAboutGrpc() {
         return this == IGNORES_HOST_NAMES_OVER_HTTP2
                 || this == TRUSTS_EVERY_REFUSAL
@@ -255,14 +256,14 @@ enum Flaw {
                 || breaks.stream().anyMatch(rule -> rule.capability().equals(Optional.of(Capability.GRPC)));
     }
 
-    /** Whether only a transport with routes and a server name fails a test for the flaw. */
+    /** Whether the TCK can find the flaw only if the transport declares the ROUTES and SERVER_NAME capabilities. */
     boolean needsRoutes() {
         return breaks.stream()
                 .anyMatch(rule ->
                         rule.isAddedWithRoutes() || rule == T1_8 || rule.id().startsWith("T9."));
     }
 
-    /** Whether only the check after each test finds the flaw. {@link LeakedSocketsTest} covers these. */
+    /** Whether only the leak check after each test finds the flaw. {@link LeakedSocketsTest} covers these flaws. */
     boolean needsLeakCheck() {
         return this == LEAKS_THE_SOCKET_OF_A_MALFORMED_RESPONSE || this == LEAKS_SOCKETS_THAT_THE_SERVER_CLOSED;
     }
@@ -279,7 +280,7 @@ enum Flaw {
         return breaks.contains(T2_8);
     }
 
-    /** As in "retries once". */
+    /** Returns the name as lowercase words, such as "retries once". */
     String inWords() {
         return name().toLowerCase(Locale.ROOT).replace('_', ' ');
     }

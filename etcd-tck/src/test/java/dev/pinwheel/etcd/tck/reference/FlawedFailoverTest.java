@@ -25,8 +25,8 @@ import org.junit.platform.launcher.TagFilter;
 import org.junit.platform.testkit.engine.EngineTestKit;
 
 /**
- * Runs the failover property of the v3 API on flawed transports. With {@code -Detcd.tck.shrink=true}, jqwik also looks
- * for the smallest failing sample, which takes minutes.
+ * Checks that the TCK's random v3 failover test fails on flawed transports. With {@code -Detcd.tck.shrink=true}, jqwik
+ * also looks for the smallest failing sample, which takes minutes.
  */
 @Tag("slow")
 class FlawedFailoverTest {
@@ -69,7 +69,7 @@ class FlawedFailoverTest {
 
         @Override
         protected double timeFactor() {
-            return 0.9; // Below 1, a wait for an event that never comes is much shorter.
+            return 0.9; // A factor below 1 makes tests give up much sooner on events that never come.
         }
 
         @Override
@@ -78,7 +78,7 @@ class FlawedFailoverTest {
         }
     }
 
-    /** Allows more samples than usual, so that chance does not decide this test. */
+    /** Runs more samples than usual, so that the flaw is not missed by chance. */
     static final class UntilItFails implements AroundPropertyHook {
         @Override
         public PropertyExecutionResult aroundProperty(PropertyLifecycleContext context, PropertyExecutor property)

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** Passes signals to a listener, and adds flaws. */
+/** Wraps a listener, and injects flaws into the callbacks it receives. */
 final class FlawedListener implements ResponseListener {
     private final ResponseListener listener;
     private final Flaws flaws;

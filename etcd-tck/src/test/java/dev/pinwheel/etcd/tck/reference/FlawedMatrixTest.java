@@ -20,7 +20,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** For each invariant and event of the state matrix, a transport that gets it wrong fails a cell. */
+/**
+ * The TCK's state matrix tests combinations of protocol, connection state and event, called cells. This test checks
+ * that the cells catch a flawed transport for every invariant and every event.
+ */
 @Tag("slow")
 class FlawedMatrixTest {
     private static final Timeouts SHORT = new Timeouts(1, Duration.ofSeconds(2), Duration.ofSeconds(2));
@@ -76,7 +79,7 @@ class FlawedMatrixTest {
     void flawedTransport_failsCell(Flaw flaw, Protocol protocol, State state, Event event, Rule rule) {
         Cell cell = new Cell(protocol, state, event);
         BrokenRuleError failure = failure(flaw, cell, SHORT);
-        // On a busy machine, an earlier step may have timed out.
+        // On a busy machine, an earlier step may have timed out, so retry with the default timeouts.
         if (!failure.rules().contains(rule) || failure.seen().contains("before the event")) {
             failure = failure(flaw, cell, Timeouts.DEFAULT);
         }

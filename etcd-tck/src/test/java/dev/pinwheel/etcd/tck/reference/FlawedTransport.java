@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 
-/** Passes calls to the reference transport, and adds flaws. */
+/** Wraps the reference transport, and injects flaws. */
 final class FlawedTransport implements Transport {
     private final ReferenceTransport transport;
     private final Flaws flaws;
@@ -58,7 +58,10 @@ final class FlawedTransport implements Transport {
         }
     }
 
-    /** Waits as if for the lock of a pool. It slows down only threads that have been interrupted before. */
+    /**
+     * Simulates an interruptible wait for a pool's lock, and returns whether the wait was interrupted. Only threads
+     * whose interrupt flag is already set wait, so other tests are not slowed down.
+     */
     private static boolean isInterruptedMeanwhile() {
         if (!Thread.interrupted()) {
             return false;
@@ -107,7 +110,7 @@ final class FlawedTransport implements Transport {
         if (flaws.has(Flaw.RETURNS_FROM_CALLS_EARLY)) {
             transport.execute(request, listener);
         } else if (flaws.has(Flaw.HANDS_CALLS_TO_ANOTHER_THREAD)) {
-            // Not the common pool, whose few and lasting threads would break other rules.
+            // Use a new thread, because the common pool's few, long-lived threads would break other rules as well.
             Executor newThread = task -> DaemonThread.start("tck-other-caller", task);
             CompletableFuture.runAsync(() -> transport.executeOnCaller(request, listener), newThread)
                     .join();

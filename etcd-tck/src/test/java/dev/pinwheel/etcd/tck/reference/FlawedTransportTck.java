@@ -10,7 +10,7 @@ import java.util.EnumSet;
 import java.util.Set;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The suite on a flawed transport. Only {@link FlawedTransportsTest} runs it. */
+/** The TCK, set up for a flawed transport. Other tests launch it, such as {@link FlawedTransportsTest}. */
 @ExtendWith(FlawParameters.class)
 class FlawedTransportTck extends TransportTck {
     private static final Set<Rule> COSTLY = EnumSet.of(Rule.T6_5, Rule.T7_2);

@@ -34,18 +34,19 @@ import org.junit.platform.testkit.engine.EngineTestKit;
 import org.junit.platform.testkit.engine.Event;
 
 /**
- * Runs the suite on flawed transports: each {@link Flaw} must fail the rules that it breaks, and no others.
+ * Runs the TCK on flawed transports. Each {@link Flaw} must fail the rules that it breaks, and no others.
  *
- * <p>By default only the tests of these rules run. The system property {@code etcd.tck.flaws} runs the whole suite on
- * {@code all} flawed transports, or on some that it names, separated by commas. The state matrix never runs here,
- * because a basic flaw would time out in most cells; see {@link FlawedMatrixTest}.
+ * <p>By default, only the tests for those rules run. To run the whole suite, set the {@code etcd.tck.flaws} system
+ * property to {@code all} or to a comma-separated list of flaws. The state matrix is always skipped, because a basic
+ * flaw would make most of its tests time out. {@link FlawedMatrixTest} covers the matrix instead.
  */
 @Tag("slow")
 class FlawedTransportsTest {
     private static final int SUITES_AT_ONCE = 16;
-    private static final double SHORT_TIMEOUTS = 0.4; // Most of the time is spent waiting for events that never come.
+    // Timeouts are scaled down, because most of the run is spent waiting for events that never come.
+    private static final double SHORT_TIMEOUTS = 0.4;
 
-    // Discovered once, because that takes more CPU time than the tests of most flaws.
+    // All TCK tests. They are discovered only once, because discovery takes more CPU time than testing a typical flaw.
     private final Set<? extends TestDescriptor> suite = EngineTestKit.engine("junit-jupiter")
             .selectors(selectClass(FlawedTransportTck.class))
             .discover()
@@ -66,7 +67,7 @@ class FlawedTransportsTest {
         boolean wholeSuite = !wanted.isEmpty();
         Set<Flaw> flaws = EnumSet.allOf(Flaw.class);
         if (!wholeSuite) {
-            flaws.removeIf(flaw -> flaw.breaks().isEmpty()); // There is no test to select for them.
+            flaws.removeIf(flaw -> flaw.breaks().isEmpty()); // Tests are selected by rule, and these flaws break none.
         } else if (!wanted.equals("all")) {
             flaws = EnumSet.copyOf(
                     Arrays.stream(wanted.split(",")).map(Flaw::valueOf).toList());
@@ -91,10 +92,11 @@ class FlawedTransportsTest {
 
     private Map<Flaw, Result> runAll(Set<Flaw> flaws, boolean wholeSuite) throws Exception {
         Map<Flaw, Result> results = new EnumMap<>(Flaw.class);
-        if (flaws.remove(Flaw.USES_THE_SYSTEM_PROXY)) { // Alone, because it sets a proxy for the whole JVM.
+        // This flaw runs alone, because its test sets a proxy for the whole JVM.
+        if (flaws.remove(Flaw.USES_THE_SYSTEM_PROXY)) {
             results.put(Flaw.USES_THE_SYSTEM_PROXY, run(Flaw.USES_THE_SYSTEM_PROXY, wholeSuite, 1));
         }
-        // Each suite needs its own thread group, to tell its threads from those of the others.
+        // Each suite gets its own thread group, so that it can identify the threads it started.
         ExecutorService runners = Executors.newFixedThreadPool(
                 SUITES_AT_ONCE, task -> new Thread(new ThreadGroup("suite"), task, "suite"));
         try {
@@ -106,7 +108,7 @@ class FlawedTransportsTest {
         } finally {
             runners.shutdownNow();
         }
-        // A busy machine breaks short timeouts, so unexpected results are checked again.
+        // Short timeouts can expire on a busy machine, so rerun unexpected results with the normal timeouts.
         results.replaceAll((flaw, result) -> result.isExpectedFor(flaw) ? result : run(flaw, wholeSuite, 1));
         return results;
     }

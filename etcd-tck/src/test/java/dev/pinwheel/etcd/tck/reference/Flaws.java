@@ -3,9 +3,9 @@ package dev.pinwheel.etcd.tck.reference;
 import java.util.Optional;
 
 /**
- * The flaw of a transport, if it has one.
+ * The flaw injected into a transport, if any.
  *
- * @param one the flaw; none for the reference itself
+ * @param one the flaw, or empty for a correct transport
  */
 record Flaws(Optional<Flaw> one) {
 
@@ -17,12 +17,12 @@ record Flaws(Optional<Flaw> one) {
         return new Flaws(Optional.of(flaw));
     }
 
-    /** Whether a cancelled exchange leaves its connection as it is. */
+    /** Whether cancelling an exchange leaves its connection open. */
     boolean sparesConnections() {
         return has(Flaw.LEAVES_THE_CONNECTION_OPEN_AFTER_CANCEL) || has(Flaw.REUSES_A_DIRTY_CONNECTION);
     }
 
-    /** Whether the window of an HTTP/2 connection grows only when the listener takes bytes. */
+    /** Whether the HTTP/2 connection window is replenished only when the listener consumes data. */
     boolean widensOnDelivery() {
         return has(Flaw.SHARES_ONE_WINDOW) || has(Flaw.LEAKS_THE_WINDOW_OF_CANCELLED_STREAMS);
     }

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the end of a body: by length, by chunks, or by the end of the connection. */
+/** Finds the end of an HTTP/1.1 body, using Content-Length, chunked encoding or EOF. */
 final class Framing {
     private final HeadReader lines;
     private final Flaws flaws;
@@ -21,7 +21,7 @@ final class Framing {
         this.bytes = new Bytes(in, flaws);
     }
 
-    /** Returns the body that follows a head. */
+    /** Returns a reader for the body that follows these response headers. */
     Body bodyOf(String method, ResponseHead head) throws IOException {
         if (method.equals("HEAD") || head.status() < 200 || head.status() == 204 || head.status() == 304) {
             return new ByLength(0);

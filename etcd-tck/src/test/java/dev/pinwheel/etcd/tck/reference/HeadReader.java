@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads lines and header blocks, of bounded length. */
+/** Reads HTTP/1.1 lines and header blocks, and enforces a size limit on them. */
 final class HeadReader {
     private static final int MAX_HEAD = 65_536;
     private static final Pattern STATUS_LINE = Pattern.compile("(HTTP/1\\.[01]) ([1-9]\\d\\d)( .*)?");
@@ -27,7 +27,7 @@ final class HeadReader {
         this.flaws = flaws;
     }
 
-    /** Reads the final head, and skips interim ones (T3.2). */
+    /** Reads the status line and headers of the final response, skipping any 1xx responses (T3.2). */
     ResponseHead read() throws IOException {
         ResponseHead head = readAny();
         while (head.status() < 200) {
@@ -56,9 +56,9 @@ final class HeadReader {
     }
 
     /**
-     * Reads a block of fields, which may be trailers.
+     * Reads a block of headers or trailers.
      *
-     * @param takingHalf the flaw that accepts a block whose end is missing
+     * @param takingHalf if the transport has this flaw, a truncated block is accepted
      */
     Headers readFields(Flaw takingHalf) throws IOException {
         List<Headers.Field> fields = new ArrayList<>();

@@ -36,7 +36,8 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client's side of an HTTP/2 connection. One thread connects and reads, another writes, and the loop does the rest.
+ * The client side of an HTTP/2 connection. One thread connects and reads, and another writes. Everything else runs on
+ * the event loop.
  */
 final class Http2Connection {
     private static final byte[] PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(US_ASCII);
@@ -51,7 +52,7 @@ final class Http2Connection {
     private final Loop loop;
     private final Flaws flaws;
     private final Socket socket = new Socket();
-    private final ExecutorService writer; // Keeps a full socket from blocking the loop.
+    private final ExecutorService writer; // A separate thread, so that a full socket cannot block the event loop.
     private final HpackDecoder headers = new HpackDecoder();
     private final IndexingEncoder indexing = new IndexingEncoder();
     private final SendWindow window = new SendWindow();
@@ -119,7 +120,7 @@ final class Http2Connection {
         return origin.equals(wanted) && (!hasGoAway || flaws.has(Flaw.KEEPS_REQUESTS_QUEUED_AFTER_GOAWAY));
     }
 
-    /** Returns the buffer from which a whole body is sent. */
+    /** Wraps a complete request body in a buffer for sending. */
     ByteBuffer buffer(byte[] body) {
         return flaws.has(Flaw.REUSES_THE_BUFFER_OF_A_WAITING_BODY) ? inSharedBuffer(body) : ByteBuffer.wrap(body);
     }
@@ -150,7 +151,7 @@ final class Http2Connection {
         return accepts(wanted) && !hasSettings && isNew && !flaws.has(Flaw.OPENS_STREAMS_BEFORE_THE_SETTINGS);
     }
 
-    /** Returns whether the connection has ended before the server's settings. */
+    /** Returns whether the connection failed before the server's SETTINGS frame arrived. */
     boolean hasFailedToConnect() {
         return isEnded() && !hasSettings && !isAbandoned;
     }
@@ -206,7 +207,7 @@ final class Http2Connection {
 
     private void received(Frame frame) {
         if (flaws.has(Flaw.CLOSES_THE_CONNECTION_AFTER_CANCEL) && isAbandoned && socket.isClosed()) {
-            return; // Otherwise a server that answers between the reset and the close would hide the flaw.
+            return; // Drop the frame. A response that arrived just before the close would hide the flaw.
         }
         try {
             boolean lowersWindow = hasSettings
@@ -266,7 +267,8 @@ final class Http2Connection {
         initialWindow = announced;
         if (hasSettings && added > 0) {
             for (int stream : streams.keySet()) {
-                window.sent(stream, added); // This also narrows the connection's window.
+                // sent() also shrinks the connection window, so restore that window afterwards.
+                window.sent(stream, added);
                 window.received(Frame.ofNumbers(Frame.WINDOW_UPDATE, Frame.CONNECTION, added));
             }
         }
@@ -300,7 +302,7 @@ final class Http2Connection {
         }
     }
 
-    /** Finishes the streams that the server has accepted, and fails the others. */
+    /** Handles GOAWAY: streams that the server has accepted continue, and the others fail. */
     private void leave(int lastStream) {
         if (isLeaving && flaws.has(Flaw.IGNORES_A_SECOND_GOAWAY)) {
             return;
@@ -326,7 +328,7 @@ final class Http2Connection {
                 && !streams.containsKey(frame.stream())) {
             return;
         }
-        // Also for streams that have ended, because later header blocks depend on this one.
+        // Decode headers even for closed streams, to keep the HPACK table in sync.
         List<Header> fields = frame.type() == Frame.HEADERS ? decoded(frame) : List.of();
         Http2Stream stream = streams.get(frame.stream());
         if (stream == null) {
@@ -390,7 +392,7 @@ final class Http2Connection {
         }
     }
 
-    /** Forgets a stream. If it was the last, the connection is idle from now on. */
+    /** Removes a finished stream. If it was the last one, closes the connection or starts the idle timer. */
     void ended(int stream) {
         streams.remove(stream);
         boolean isIdle = streams.isEmpty() || flaws.has(Flaw.STARTS_THE_IDLE_TIMER_AFTER_EACH_STREAM);
@@ -458,7 +460,8 @@ final class Http2Connection {
             bytes[bytes.length - 1]++;
         }
         if (flaws.has(Flaw.DELAYS_PAYLOADS) && frame.type() == Frame.DATA) {
-            int head = bytes.length - frame.payload().length; // Nagle's algorithm holds back what follows it.
+            // Write the frame header separately, so that Nagle's algorithm delays the payload.
+            int head = bytes.length - frame.payload().length;
             write(Arrays.copyOf(bytes, head));
             write(frame.payload());
         } else {
@@ -475,7 +478,7 @@ final class Http2Connection {
             try {
                 to.write(bytes);
             } catch (IOException broken) {
-                loop.execute(this::close); // The thread that reads reports it.
+                loop.execute(this::close); // The reader thread will report the failure.
             }
         });
     }

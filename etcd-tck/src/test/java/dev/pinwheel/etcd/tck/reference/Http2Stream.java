@@ -20,11 +20,11 @@ import java.util.Locale;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** One exchange on an HTTP/2 connection. Used only by the loop, except for the methods of {@code Stack}. */
+/** One exchange on an HTTP/2 connection. Confined to the event loop, except for the {@code Stack} methods. */
 final class Http2Stream implements SerialExchange.Stack {
     private static final int CANCEL = 8;
     private static final int PARTS_OF_A_FULL_QUEUE = 100;
-    private static final int CHUNKS_OF_A_PAUSE = 32; // Half a window.
+    private static final int CHUNKS_OF_A_PAUSE = 32; // This many full frames fill half the stream's window.
 
     private record Part(ByteBuffer data, boolean isLast) {}
 
@@ -43,7 +43,7 @@ final class Http2Stream implements SerialExchange.Stack {
     private boolean isRequestComplete;
     private boolean isResponseComplete;
     private boolean hasPaused;
-    private volatile @Nullable Thread signalling; // The loop's thread, from the head on.
+    private volatile @Nullable Thread signalling; // The event loop's thread. Null until the headers arrive.
 
     Http2Stream(
             int id, Http2Connection connection, HttpRequest request, SerialExchange exchange, Loop loop, Flaws flaws) {

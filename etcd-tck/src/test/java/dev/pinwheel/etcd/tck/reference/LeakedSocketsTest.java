@@ -22,7 +22,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.platform.testkit.engine.EngineTestKit;
 
-/** A leaked socket fails a test that is about another rule. */
+/** Tests the socket leak check that runs after every TCK test, whichever rule that test covers. */
 @Tag("slow")
 class LeakedSocketsTest {
     private static final Timeouts SHORT = new Timeouts(0.2);
@@ -47,7 +47,7 @@ class LeakedSocketsTest {
         }
     }
 
-    /** When tests run in parallel, another server can take over the port of one that has closed. */
+    /** When tests run in parallel, another test's server can reuse a closed server's port. */
     @Test
     @EnabledOnOs(OS.LINUX)
     void socketToAnotherServerOnTheSamePort_isNotALeak() throws IOException {

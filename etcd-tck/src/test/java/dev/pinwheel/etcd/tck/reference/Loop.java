@@ -9,7 +9,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
-/** The one thread that uses the connections and streams of an HTTP/2 transport, except for connecting and reading. */
+/** The event loop of an HTTP/2 transport. This single thread does all the work except blocking socket I/O. */
 final class Loop implements Executor {
     private final ScheduledThreadPoolExecutor thread;
 
@@ -23,7 +23,7 @@ final class Loop implements Executor {
         try {
             thread.execute(task);
         } catch (RejectedExecutionException ended) {
-            task.run(); // Nothing else uses the connections any more.
+            task.run(); // The loop has shut down, so no other thread uses the connections.
         }
     }
 

@@ -3,7 +3,7 @@ package dev.pinwheel.etcd.tck.reference;
 import java.io.IOException;
 import java.io.Serial;
 
-/** What came is not HTTP (T5.2). */
+/** Thrown when the response is not valid HTTP (T5.2). */
 final class MalformedResponse extends IOException {
     @Serial
     private static final long serialVersionUID = 1L;

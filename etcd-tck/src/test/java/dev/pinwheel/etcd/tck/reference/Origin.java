@@ -8,16 +8,16 @@ import java.net.URI;
 import java.util.Optional;
 
 /**
- * The server of a connection. The pool keeps connections by origin.
+ * Identifies the server that a connection goes to. The pool groups connections by origin.
  *
- * @param secure whether over TLS
- * @param host a name or an address, IPv6 without brackets
- * @param port never the default of -1
- * @param route as far as the transport respects it
+ * @param secure whether the connection uses TLS
+ * @param host a hostname or IP address, without brackets for IPv6
+ * @param port the actual port, never -1
+ * @param route the request's route, unless a flaw has changed it
  */
 record Origin(boolean secure, String host, int port, Route route) {
 
-    /** The origin of a request; not http or https is refused (T6.4). */
+    /** Returns the request's origin. Rejects schemes other than http and https (T6.4). */
     static Origin of(HttpRequest request, Flaws flaws) {
         URI uri = request.uri();
         Route route =
@@ -32,19 +32,19 @@ record Origin(boolean secure, String host, int port, Route route) {
         return new Origin(secure, host, uri.getPort() >= 0 ? uri.getPort() : secure ? 443 : 80, route);
     }
 
-    /** Returns the address to connect to, if the route has chosen one. */
+    /** Returns the IP address to connect to, if the route specifies one. */
     Optional<InetAddress> address(Flaws flaws) {
         return route.address().filter(any -> !flaws.has(Flaw.IGNORES_ADDRESSES));
     }
 
-    /** Returns the name for SNI and for the check of the certificate. */
+    /** Returns the name to use for SNI and hostname verification. */
     String tlsName(TransportConfig config, Flaws flaws) {
         return config.serverName()
                 .filter(any -> !flaws.has(Flaw.IGNORES_THE_SERVER_NAME))
                 .orElse(host);
     }
 
-    /** Returns whether this is a newer generation of the other. */
+    /** Returns whether this origin equals {@code other} except for a higher route generation number. */
     boolean replaces(Origin other, Flaws flaws) {
         Route same = new Route(route.address(), other.route.generation());
         return !flaws.has(Flaw.KEEPS_OLD_GENERATIONS)
@@ -52,7 +52,7 @@ record Origin(boolean secure, String host, int port, Route route) {
                 && other.equals(new Origin(secure, host, port, same));
     }
 
-    /** True for an address, which needs no look-up. */
+    /** Whether the host is an IP address, which needs no DNS lookup. */
     boolean isLiteral() {
         return host.indexOf(':') >= 0 || host.chars().allMatch(c -> c == '.' || Character.isDigit(c));
     }

@@ -6,7 +6,7 @@ enum Phase {
     QUEUED("waiting for a connection"),
     /** Looking up the host, or connecting. */
     CONNECTING("connecting"),
-    /** Making the TLS connection, if there is one. */
+    /** Performing the TLS handshake, if TLS is used. */
     SHAKING_HANDS("making a TLS connection"),
     /** Entered just before the request's first byte is written. */
     SENDING("sending the request"),
@@ -23,7 +23,7 @@ enum Phase {
         return this == CONNECTING || this == SHAKING_HANDS;
     }
 
-    /** Whether it is certain that the server has not got the request (T5.3). */
+    /** Whether the server definitely has not received the request (T5.3). */
     boolean isNotSent() {
         return compareTo(SENDING) < 0;
     }

@@ -20,9 +20,9 @@ import java.util.function.Consumer;
 final class Pool {
 
     /**
-     * The right to have one connection.
+     * A slot in the pool, which entitles its holder to one connection.
      *
-     * @param idle one that is open already
+     * @param idle a connection to reuse, or empty if the holder must open one
      */
     record Place(Optional<Connection> idle) {}
 
@@ -47,7 +47,10 @@ final class Pool {
         this.flaws = flaws;
     }
 
-    /** Returns a place, now or later. Cancel the future, or give the place back, if it is no longer needed. */
+    /**
+     * Acquires a slot as soon as one is free. A caller that no longer needs the slot must cancel the future or release
+     * the slot.
+     */
     synchronized CompletableFuture<Place> take(Origin origin) {
         PerOrigin here = at(origin);
         origins.forEach((other, there) -> {
@@ -75,17 +78,17 @@ final class Pool {
         return later;
     }
 
-    /** Takes back a place that has not been used. */
+    /** Releases an unused slot. */
     void giveBack(Origin origin, Place place) {
         place.idle().ifPresentOrElse(this::giveBack, () -> giveUp(origin));
     }
 
-    /** Takes back a connection that another request may follow on. */
+    /** Returns a reusable connection to the pool. */
     void giveBack(Connection connection) {
         pass(connection.origin(), new Place(Optional.of(connection)), here -> keep(here, connection));
     }
 
-    /** Takes back a place whose connection is closed, or was never opened. */
+    /** Releases a slot whose connection was closed or never opened. */
     void giveUp(Origin origin) {
         pass(origin, new Place(Optional.empty()), here -> here.connections--);
     }

@@ -28,7 +28,7 @@ import org.junit.platform.launcher.TagFilter;
 import org.junit.platform.testkit.engine.EngineTestKit;
 import org.junit.platform.testkit.engine.Events;
 
-/** A subclass of the failover test may create its factory in a method of jqwik's life cycle. */
+/** Tests that a {@code FailoverTck} subclass can create its factory in a jqwik lifecycle method. */
 class PreparedFactoryTest {
     private static final Path REPORTS = Path.of("target", "etcd-tck", "prepared");
 

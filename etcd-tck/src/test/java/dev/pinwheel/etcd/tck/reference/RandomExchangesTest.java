@@ -22,7 +22,7 @@ import org.junit.platform.engine.reporting.ReportEntry;
 import org.junit.platform.testkit.engine.EngineTestKit;
 import org.junit.platform.testkit.engine.Events;
 
-/** The random exchanges of the suite find flaws. */
+/** Tests that the TCK's randomly generated exchanges catch flawed transports. */
 @Tag("slow")
 class RandomExchangesTest {
 
@@ -32,7 +32,10 @@ class RandomExchangesTest {
             return new ReferenceTransportFactory(Flaws.only(Flaw.DELIVERS_WITHOUT_DEMAND));
         }
 
-        /** The flaw shows only if a chunk arrives within a pause of the script, and a busy machine needs over 10 ms. */
+        /**
+         * Lengthens the listener's pauses. The flaw is only visible if a chunk arrives during a pause, which can take
+         * over 10 ms on a busy machine.
+         */
         @Override
         protected double timeFactor() {
             return 10;

@@ -17,7 +17,7 @@ import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.testkit.engine.EngineTestKit;
 import org.junit.platform.testkit.engine.Events;
 
-/** The isolation test finds a flaw, unless the transport skips its rule. */
+/** Checks that the TCK's random isolation test catches a flawed transport, and that skipping its rule disables it. */
 @Tag("slow")
 class RandomNeighboursTest {
     private static final Flaw FLAW = Flaw.ENDS_THE_CONNECTION_FOR_A_LATE_FRAME;

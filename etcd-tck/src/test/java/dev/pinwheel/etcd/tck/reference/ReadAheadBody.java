@@ -10,7 +10,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a body into memory without demand, which breaks T3.8. */
+/** Buffers the whole body regardless of demand. This is a deliberate flaw that violates back pressure (T3.8). */
 final class ReadAheadBody implements Body {
     private final Body body;
     private final BlockingQueue<CompletableFuture<Optional<ByteBuffer>>> ahead = new LinkedBlockingQueue<>();

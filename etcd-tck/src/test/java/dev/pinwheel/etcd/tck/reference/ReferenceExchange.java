@@ -22,8 +22,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs one exchange on one thread, which gives all signals except onStart. Other threads use only its
- * {@link ExchangeState}.
+ * Runs one exchange on a single thread, which makes all listener callbacks except {@code onStart}. Other threads
+ * interact with the exchange only through its {@link ExchangeState}.
  */
 final class ReferenceExchange implements Exchange {
     private static final int MAX_READ_AHEAD = 131_072;
@@ -40,7 +40,8 @@ final class ReferenceExchange implements Exchange {
     private boolean headed;
     private boolean isPooledEarly;
     private boolean allRead; // Known only for responses with a Content-Length.
-    private long readAhead; // What a stack that has paused for demand could deliver before it resumes reading.
+    // Simulates a stack that pauses reading when demand runs out. This many buffered bytes remain before it resumes.
+    private long readAhead;
 
     ReferenceExchange(
             HttpRequest request,
@@ -119,12 +120,12 @@ final class ReferenceExchange implements Exchange {
         }
     }
 
-    /** Signals onStart; after this, {@link #run} gives all other signals. */
+    /** Calls the listener's {@code onStart}. All later callbacks come from {@link #run}. */
     void start() {
         tell(to -> to.onStart(this));
     }
 
-    /** True when it has been ended early. */
+    /** Whether the exchange has been aborted. */
     boolean isEnded() {
         return state.isEarly();
     }
@@ -178,7 +179,7 @@ final class ReferenceExchange implements Exchange {
             throw failed;
         } finally {
             if (isPooledEarly) {
-                // The pool has the connection already.
+                // The connection is already back in the pool.
             } else if (connection != null && state.isKeptAfterThrow()) {
                 connection.keepAsItIs();
                 parts.pool().giveBack(connection);
@@ -239,7 +240,7 @@ final class ReferenceExchange implements Exchange {
         }
     }
 
-    /** True when another exchange may use the connection. */
+    /** Sends the request and delivers the response. Returns whether the connection can be reused. */
     private boolean exchange(Connection connection) throws Exception {
         connected.countDown();
         state.use(connection.channel());
@@ -367,7 +368,7 @@ final class ReferenceExchange implements Exchange {
         finish(to -> to.onFailure(why));
     }
 
-    /** Gives the terminal signal, and lets go of the listener (T2.9). */
+    /** Makes the final callback, then drops the reference to the listener (T2.9). */
     private void finish(Consumer<ResponseListener> terminal) {
         connected.countDown();
         whenEnded.accept(this);

@@ -10,7 +10,7 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Makes transports on the JDK's sockets: HTTP/1.1 with one thread for each exchange, or HTTP/2. */
+/** Creates transports that use plain JDK sockets. They speak either HTTP/2, or HTTP/1.1 with a thread per exchange. */
 final class ReferenceTransportFactory implements TransportFactory {
     private final Flaws flaws;
     private final Set<ReferenceTransport> siblings = ConcurrentHashMap.newKeySet();
@@ -40,7 +40,7 @@ final class ReferenceTransportFactory implements TransportFactory {
         if (flaws.one().filter(Flaw::isAboutGrpc).isPresent()) {
             return Set.of(Capability.THREAD_PER_EXCHANGE, Capability.GRPC);
         }
-        // With CALLER_RUNS, most tests would run twice and find the same flaw.
+        // Most flawed transports omit CALLER_RUNS, because it would run most tests twice just to find the same flaw.
         return flaws.one().isPresent() && !flaws.one().get().isAboutCalls()
                 ? Set.of(Capability.THREAD_PER_EXCHANGE)
                 : Set.of(Capability.THREAD_PER_EXCHANGE, Capability.CALLER_RUNS, Capability.GRPC);

@@ -4,9 +4,9 @@ import dev.pinwheel.etcd.spi.TransportFactory;
 import dev.pinwheel.etcd.tck.TransportTck;
 import org.junit.jupiter.api.Tag;
 
-/** The reference transport keeps every rule. */
+/** Runs the TCK on the reference transport, which must pass every rule. */
 @Tag("slow")
-@net.jqwik.api.Tag("slow") // jqwik does not read the tags of JUnit.
+@net.jqwik.api.Tag("slow") // jqwik ignores JUnit's tags.
 class ReferenceTransportTest extends TransportTck {
     @Override
     protected TransportFactory factory() {

@@ -9,7 +9,7 @@ import java.util.Set;
 record RequestText(HttpRequest request, Flaws flaws) {
     private static final Set<String> WITH_LENGTH = Set.of("PUT", "POST", "PATCH");
 
-    /** Request line and headers, one character per byte. */
+    /** Returns the request line and headers. Each character represents one byte. */
     String head() {
         StringBuilder head = new StringBuilder();
         head.append(request.method()).append(' ').append(target()).append(" HTTP/1.1\r\n");

@@ -19,7 +19,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.ShrinkingMode;
 
-/** A transport that skips T6.3 may send any Host header in the random exchanges. */
+/** If a transport opts out of the request header rule (T6.3), the random tests must accept any Host header. */
 class SkippedHostRuleTest {
     private final ExchangeCheck check = new ExchangeCheck(new Factory(), Timeouts.DEFAULT.forHangs());
 

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** A transport that skips T7.1 does not fail other rules because of its own limit. */
+/** If a transport opts out of the connection limit rule (T7.1), its built-in limit must not fail other tests. */
 class SkippedLimitRuleTest {
 
     static class FiveAtOnce extends TransportTck {

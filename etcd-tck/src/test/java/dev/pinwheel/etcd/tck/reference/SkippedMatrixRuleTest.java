@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.platform.testkit.engine.EngineExecutionResults;
 
-/** The state matrix does not fail a transport for a rule that it skips. */
+/** If a transport opts out of a rule, the TCK must skip the state matrix tests that depend on that rule. */
 class SkippedMatrixRuleTest {
 
     static class WaitsInExecute extends TransportTck {
@@ -62,7 +62,7 @@ class SkippedMatrixRuleTest {
     @Test
     @Tag("slow")
     void frameRuleIsSkipped_skipsOnlyItsCells() {
-        // The CONNECT_TIMEOUT cells are skipped because of T6.5.
+        // The CONNECT_TIMEOUT cases are skipped as well, because the suite also opts out of T6.5.
         long own = Cell.sample().stream()
                 .filter(cell -> cell.event() == Event.IGNORABLE_FRAMES || cell.event() == Event.CONNECT_TIMEOUT)
                 .count();

@@ -9,7 +9,7 @@ import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import org.jspecify.annotations.Nullable;
 
-/** Stops a blocked read without closing the connection. */
+/** An input stream whose blocked reads can be aborted without closing the connection. */
 final class StoppableStream extends FilterInputStream {
     private static final int LOOK_EVERY_MILLIS = 10;
 

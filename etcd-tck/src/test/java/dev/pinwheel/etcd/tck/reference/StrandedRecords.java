@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.concurrent.locks.LockSupport;
 
-/** Imitates a TLS stack that reads a short record together with a long one, but delivers it only with later bytes. */
+/** Simulates a TLS bug: a short record that arrives right after a long one stays buffered until more data arrives. */
 final class StrandedRecords extends FilterInputStream {
     private static final int MAX_RECORD = 16_384;
     private static final long POLL_NANOS = 1_000_000;
@@ -20,7 +20,8 @@ final class StrandedRecords extends FilterInputStream {
 
     @Override
     public int read(byte[] into, int start, int length) throws IOException {
-        while (stranded > 0 && encrypted.available() <= stranded) { // Throws once the socket is closed.
+        // If the socket is closed, available() throws and ends this loop.
+        while (stranded > 0 && encrypted.available() <= stranded) {
             LockSupport.parkNanos(POLL_NANOS);
         }
         int count = in.read(into, start, length);

@@ -12,12 +12,15 @@ import org.junit.platform.engine.support.descriptor.MethodSource;
 import org.junit.platform.launcher.PostDiscoveryFilter;
 import org.junit.platform.testkit.engine.EngineTestKit;
 
-/** Runs single tests of the suite. It selects their chapters, because discovering all takes longer than the tests. */
+/**
+ * Runs individual TCK tests. Only the named nested classes are scanned, because discovering the whole suite takes
+ * longer than running the tests.
+ */
 final class SuiteTests {
     private SuiteTests() {}
 
     /**
-     * Prepares a run of some methods.
+     * Prepares a run of the given test methods.
      *
      * @param chapters paths of nested classes, such as "OverHttp2/Failure"
      */
@@ -36,7 +39,7 @@ final class SuiteTests {
         return run;
     }
 
-    /** Runs the tests on a transport with this flaw, and returns the failures in their order. */
+    /** Runs the tests on a transport with this flaw, and returns the failures in order. */
     static List<BrokenRuleError> failures(Flaw flaw, EngineTestKit.Builder tests) {
         return failures(flaw, tests, 1);
     }

@@ -6,7 +6,7 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** The parts of one transport. */
+/** The components that all exchanges of one transport share. */
 record TransportParts(
         TransportConfig config,
         ScheduledThreadPoolExecutor timer,

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Stands in for a stream while its exchange waits for a place. Its state is used only by the loop. */
+/** A placeholder for an HTTP/2 stream while its request is queued. Its state is confined to the event loop. */
 final class WaitingStream implements SerialExchange.Stack {
     private final SerialExchange exchange;
     private final Loop loop;

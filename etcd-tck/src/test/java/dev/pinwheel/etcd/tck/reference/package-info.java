@@ -1,6 +1,6 @@
 /**
- * A reference transport on the JDK's sockets that keeps all rules, and flaws that make it break some. They prove that
- * the suite finds broken transports.
+ * A reference transport that uses plain JDK sockets and follows every rule. Tests inject flaws into it to prove that
+ * the TCK catches broken transports.
  */
 @NullMarked
 package dev.pinwheel.etcd.tck.reference;

@@ -7,7 +7,7 @@ import java.io.OutputStream;
 import org.junit.jupiter.api.Test;
 
 class StreamSocketTest {
-    /** Byte by byte, a large request would take as long as the delay that T6.7 looks for. */
+    /** Reading a large request byte by byte would be slow enough to fail the TCK's check for send delays (T6.7). */
     @Test
     void request_isReadInBlocks() throws Exception {
         Http2Gateway gateway = new Http2Gateway(

@@ -9,19 +9,18 @@ import dev.pinwheel.etcd.tck.fixture.Timeouts;
 import java.time.Duration;
 import java.util.function.UnaryOperator;
 
-/** Creates what many tests need. */
 final class ApacheFixtures {
-    /** A limit in time that only a hang reaches. It is below the default idle timeout of connections. */
+    /** Long enough to expire only if something hangs, but shorter than the default connection idle timeout. */
     static final Duration LONG_TIMEOUT = Duration.ofSeconds(30);
 
     private ApacheFixtures() {}
 
-    /** The connect timeout is longer than any wait, so it cannot hide a cancellation that has no effect. */
+    /** Uses a connect timeout that is longer than any wait in the tests, so that it cannot mask a broken cancel. */
     static TransportConfig.Builder config() {
         return TransportConfig.builder().connectTimeout(LONG_TIMEOUT.multipliedBy(2));
     }
 
-    /** Returns a fixture whose timeouts only a hang reaches. */
+    /** Returns a fixture with timeouts so long that they expire only if something hangs. */
     static Fixture fixture(ApacheTransportFactory factory) {
         return new Fixture(factory, new Timeouts(3));
     }
@@ -47,7 +46,7 @@ final class ApacheFixtures {
         return listener;
     }
 
-    /** Runs an exchange on a thread that waits for it. */
+    /** Calls the blocking {@code executeOnCaller} on a new thread, and returns that thread. */
     static Thread executeOnCaller(Transport transport, HttpRequest request, RecordingListener listener) {
         Thread caller = new Thread(() -> transport.executeOnCaller(request, listener), "test-caller");
         caller.setDaemon(true);

@@ -31,12 +31,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** For chunked bodies, HttpClient's own window lets a fast server send 100 MB ahead of demand. */
+/**
+ * Tests the transport's back pressure. On its own, HttpClient reads up to 100 MB of a chunked body that the listener
+ * has not requested.
+ */
 class BackPressureTest {
     private static final String SMALL_CHUNK =
             "64\r\n" + "x".repeat(100) + "\r\n"; // With small chunks, HttpClient reads furthest ahead.
 
-    /** The kernel's buffers on both sides, and the bytes in flight. */
+    /** This factor and the next constant allow for data in the kernel's socket buffers and in flight. */
     private static final int KERNEL_FACTOR = 5;
 
     private static final int IN_FLIGHT = 64 * 1024;
@@ -55,7 +58,8 @@ class BackPressureTest {
     @CsvSource({
         "Content-Length: 1000000000, false, 8192",
         "Connection: close, false, 8192",
-        "Transfer-Encoding: chunked, false, 131072", // Large enough for the server to be faster than the decoder.
+        // The next row's buffer is large enough for the server to outpace the decoder.
+        "Transfer-Encoding: chunked, false, 131072",
         "Content-Length: 1000000000, true, 8192",
         "Transfer-Encoding: chunked, true, 8192",
     })
@@ -102,7 +106,7 @@ class BackPressureTest {
         }
     }
 
-    /** How much of what the server has written has been delivered. */
+    /** Returns how many bytes the delivered data took on the wire, including chunk framing. */
     private static long onTheWire(RecordingListener listener, String framing) {
         long delivered = listener.body().length();
         return framing.startsWith("Transfer") ? delivered / 100 * SMALL_CHUNK.length() : delivered;

@@ -38,7 +38,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Exchanges on their callers' threads: on the classic client, or with a relay if connections are limited. */
+/**
+ * Tests {@code executeOnCaller}. It normally uses the classic HttpClient. With a connection limit, it uses the
+ * asynchronous client and relays the callbacks to the calling thread.
+ */
 class CallerTest {
 
     private static Transport transport(boolean limited) {
@@ -202,7 +205,7 @@ class CallerTest {
                 transport.executeOnCaller(put(server.uri("/"), "value=" + i), listener);
                 assertThat(listener.awaitBody()).isEqualTo("x");
                 Timeouts.DEFAULT.await(() -> server.openConnections() == 0, "the server has closed the connection");
-                Timeouts.DEFAULT.pause(Duration.ofMillis(100)); // Until the close has arrived.
+                Timeouts.DEFAULT.pause(Duration.ofMillis(100)); // Give the server's FIN time to arrive.
             }
             assertThat(server.requests()).hasSize(5);
         }
@@ -257,7 +260,7 @@ class CallerTest {
         }
     }
 
-    /** Records only failures and does nothing else, so that many callers use the pool at the same time. */
+    /** Records only failures. It does as little work as possible, to maximize contention on the pool. */
     private record FailureCollector(Queue<TransportException> failures) implements ResponseListener {
         @Override
         public void onStart(Exchange exchange) {
@@ -266,17 +269,17 @@ class CallerTest {
 
         @Override
         public void onHeaders(ResponseHead head) {
-            // Expected.
+            // Only failures are recorded.
         }
 
         @Override
         public void onData(ByteBuffer chunk) {
-            // Expected.
+            // Only failures are recorded.
         }
 
         @Override
         public void onComplete() {
-            // Expected.
+            // Only failures are recorded.
         }
 
         @Override

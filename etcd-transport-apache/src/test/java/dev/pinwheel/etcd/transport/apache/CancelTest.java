@@ -21,7 +21,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** HttpClient's own cancel leaves connections open and leased, above all reused ones. */
+/**
+ * Tests that cancelling closes the connection. HttpClient's own cancel can leave a connection open and leased,
+ * especially a reused one.
+ */
 class CancelTest {
     private static final int MANY = 100;
     private static final Duration SOON = Duration.ofSeconds(3);

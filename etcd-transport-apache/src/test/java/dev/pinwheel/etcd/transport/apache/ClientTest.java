@@ -15,7 +15,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** The main path of both clients on this transport, against an embedded member. */
+/** Smoke tests for the v2 and v3 clients on this transport, against an embedded etcd member. */
 class ClientTest {
     @AutoClose
     private final EmbeddedEtcd etcd =

@@ -35,7 +35,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** HttpClient itself looks up names on the caller's thread, and has one timeout for each address and handshake. */
+/**
+ * Tests DNS lookups and connect timeouts. On its own, HttpClient would block the caller during a lookup, and restart
+ * the timeout for every address and handshake.
+ */
 class ConnectTest {
     private static final String HOST = "several.test";
 

@@ -44,11 +44,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** With the usual customizers, a request is sent once, and "not sent" is true (T5.3, T6.1). */
+/** Tests that common customizers cannot cause a request to be misreported as not sent (T5.3) or sent twice (T6.1). */
 class CustomizersTest {
     private static final ApacheTransportFactory PLAIN = new ApacheTransportFactory();
 
-    /** Repeats a DELETE or PUT at once, after any failure and after status 503. */
+    /** Retries a DELETE or PUT immediately after any failure or a 503 response. */
     private static final HttpRequestRetryStrategy RETRIES =
             new DefaultHttpRequestRetryStrategy(2, TimeValue.ZERO_MILLISECONDS, List.of(), List.of(503)) {};
 
@@ -211,7 +211,7 @@ class CustomizersTest {
         assertThat(failure.requestNotSent()).as("not sent: %s", failure).isFalse();
     }
 
-    /** Returns a write without a body. HttpClient repeats it more readily than one with a body. */
+    /** Returns a DELETE without a body, because HttpClient retries such requests in more cases. */
     private static HttpRequest delete(RawServer server) {
         return request("DELETE", server.uri("/"), null);
     }
@@ -262,7 +262,7 @@ class CustomizersTest {
         return fixture.plain(client == Client.ASYNC_HTTP2 ? Http2Peer.speaking(http2) : http1);
     }
 
-    /** Creates one of HttpClient's retrying interceptors. Since 5.7, they take another type of strategy. */
+    /** Creates one of HttpClient's retry interceptors by reflection, because their constructors changed in 5.7. */
     private static <T> T retrying(Class<T> interceptor) {
         try {
             Constructor<?> constructor = interceptor.getConstructors()[0];

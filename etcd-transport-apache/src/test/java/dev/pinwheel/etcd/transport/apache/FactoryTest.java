@@ -21,7 +21,7 @@ import java.util.ServiceLoader;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** The factory, and its customizers for the native builders. */
+/** Tests the factory, and its hooks for customizing HttpClient's builders. */
 class FactoryTest {
     private static final TransportConfig DEFAULTS = ApacheFixtures.config().build();
 

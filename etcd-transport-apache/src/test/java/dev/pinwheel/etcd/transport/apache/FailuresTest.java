@@ -28,7 +28,7 @@ import org.apache.hc.core5.http.RequestNotExecutedException;
 import org.apache.hc.core5.http.TruncatedChunkException;
 import org.junit.jupiter.api.Test;
 
-/** The type of a failure and the phase in which it came decide what it is (T5.5). */
+/** Tests that failures are classified by exception type and by whether the request may have been sent (T5.5). */
 class FailuresTest {
     private static final boolean UNSENT = false;
     private static final boolean SENT = true;

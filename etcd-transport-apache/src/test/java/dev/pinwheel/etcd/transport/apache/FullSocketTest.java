@@ -23,16 +23,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Streams are cancelled while an upload fills the socket. Their resets must not count towards HttpCore's limit of
- * pings.
+ * Cancels many streams while an upload fills the socket. The pending stream resets must not trigger HttpCore's limit on
+ * queued pings.
  */
 @Tag("slow")
 class FullSocketTest {
     private static final int CANCELLED = 600;
-    private static final int UPLOAD = 1; // The first stream of a connection.
+    private static final int UPLOAD = 1; // The upload's stream ID.
     private static final int UPLOAD_BYTES = 32 * 1024 * 1024;
 
-    /** The client writes a frame of the upload at each event, so this many events offer more than a socket takes. */
+    /** The number of I/O events needed to fill the socket. The client writes one upload frame per event. */
     private static final int EVENTS = 1_000;
 
     @AutoClose

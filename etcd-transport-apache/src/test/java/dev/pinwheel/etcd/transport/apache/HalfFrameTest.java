@@ -25,10 +25,13 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** On a slow link, reads end within frames. That must not keep the transport from ending other streams. */
+/**
+ * On a slow link, reads often stop in the middle of a frame. The transport must still be able to reset or fail other
+ * streams.
+ */
 class HalfFrameTest {
     private static final String PART = "0123456789";
-    private static final int DOWNLOAD = 1; // The first stream of a connection.
+    private static final int DOWNLOAD = 1; // The download's stream ID.
 
     @AutoClose
     private final Fixture fixture = ApacheFixtures.fixture(new ApacheTransportFactory());
@@ -100,12 +103,12 @@ class HalfFrameTest {
         RawScript speaking = connection -> {
             response.sendOn(connection);
             Http2Peer.speaking(script).serve(connection);
-            new Semaphore(0).acquire(); // Until the server is closed, because the test still writes.
+            new Semaphore(0).acquire(); // Keep the connection open, because the test thread still writes to it.
         };
         return tls ? fixture.tls(fixture.certificates().server().agreeingTo("h2"), speaking) : fixture.plain(speaking);
     }
 
-    /** The body of the download, sent in pieces that end one byte before the end of a frame. */
+    /** Sends the download's body, always holding back the last byte of the latest frame. */
     private static final class SlowResponse {
         private final ByteArrayOutputStream unsent = new ByteArrayOutputStream();
         private @Nullable ServerConnection connection;

@@ -13,7 +13,10 @@ import java.io.IOException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** HttpCore ends a shared connection for many reasons that concern only one of its streams. */
+/**
+ * Tests that cancelling a stream leaves its connection open. On its own, HttpCore often closes the whole connection
+ * because of a problem with one stream.
+ */
 class Http2CancelTest {
     private static final int MANY = 1_000;
 

@@ -7,7 +7,10 @@ import java.util.concurrent.TimeUnit;
 import org.apache.hc.core5.http2.frame.RawFrame;
 import org.junit.jupiter.api.Test;
 
-/** T8.8.1: each ping gets one answer with its own payload, and only that to a measuring ping may wait. */
+/**
+ * Tests that every PING is acknowledged once, with the same payload. Only ACKs for etcd's bandwidth-measuring pings may
+ * be delayed (T8.8.1).
+ */
 class Http2FrameFactoryTest {
     private final ByteBuffer measuring = ByteBuffer.wrap(new byte[] {2, 4, 16, 16, 9, 14, 7, 7});
     private long millis;

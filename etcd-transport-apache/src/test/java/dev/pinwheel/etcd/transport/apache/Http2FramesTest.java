@@ -15,7 +15,7 @@ import java.io.IOException;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** The frames of a server that HttpCore would misunderstand. */
+/** Tests valid server frames that HttpCore would mishandle without the transport's workarounds. */
 class Http2FramesTest {
     @AutoClose
     private final Fixture fixture = ApacheFixtures.fixture(new ApacheTransportFactory());
@@ -48,7 +48,8 @@ class Http2FramesTest {
             peer.data(firstPart.stream(), Frame.END_STREAM, firstPart.payload());
             peer.stall();
         }));
-        fixture.execute(transport, get(server.uri("/"))).awaitBody(""); // Now the client has read both settings.
+        // After this round trip, the client has read both SETTINGS frames.
+        fixture.execute(transport, get(server.uri("/"))).awaitBody("");
 
         fixture.execute(transport, put(server.uri("/"), "abc")).awaitBody("a");
     }

@@ -26,12 +26,12 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The transport resets cancelled streams itself, and the other streams of the connection notice nothing. */
+/** Tests that the transport resets cancelled streams without affecting other streams on the connection. */
 class Http2ResetTest {
-    /** HttpCore 5.4 accepts frames on a stream for one second after its own reset, by the system's clock. */
+    /** After HttpCore 5.4 resets a stream, it tolerates late frames for one second of real time. This waits longer. */
     private static final Duration BEYOND_LINGER = Duration.ofMillis(1_200);
 
-    /** After any later event, it forgets the stream. */
+    /** Gives HttpCore time to discard an expired stream, which it does on the next I/O event. */
     private static final Duration TIME_TO_FORGET = Duration.ofMillis(100);
 
     @AutoClose
@@ -65,7 +65,7 @@ class Http2ResetTest {
         other.awaitBody("x");
     }
 
-    /** At its limit, HttpCore opens no further stream until it has forgotten a cancelled one. */
+    /** HttpCore must discard cancelled streams, or they would count toward its stream limit and block new requests. */
     @Test
     void serverMergesAcksOfSettings_cancelledStreamsAreForgotten() throws Exception {
         int limit = 3;
@@ -89,7 +89,8 @@ class Http2ResetTest {
         int limit = 4;
         AtomicInteger mostOpen = new AtomicInteger();
         RawServer server = fixture.plain(Http2Peer.speaking(limit, peer -> {
-            peer.send(Frame.ofSetting(Frame.INITIAL_WINDOW_SIZE, 1 << 20)); // As etcd does after a large request.
+            // etcd also sends this setting after it receives a large request.
+            peer.send(Frame.ofSetting(Frame.INITIAL_WINDOW_SIZE, 1 << 20));
             int first = peer.awaitRequest();
             peer.head(first, 0);
             countOpenStreams(peer, first, mostOpen);
@@ -136,7 +137,8 @@ class Http2ResetTest {
             int upload = peer.awaitRequest();
             peer.head(upload, 0);
             peer.await(Frame.RST_STREAM);
-            peer.send(Frame.ofNumbers(Frame.WINDOW_UPDATE, upload, 100)); // It has crossed the reset.
+            // Simulate a WINDOW_UPDATE that was already in flight when the client reset the stream.
+            peer.send(Frame.ofNumbers(Frame.WINDOW_UPDATE, upload, 100));
             peer.send(new Frame(Frame.PING, 0, Frame.CONNECTION, new byte[Long.BYTES]));
             serverIsReady.release();
             clientIsReady.acquire();

@@ -23,10 +23,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class Http2SessionTest {
     private final ReentrantLock lock = new ReentrantLock();
-    private final List<Integer> written = new ArrayList<>(); // The bytes of each system call.
+    private final List<Integer> written = new ArrayList<>(); // The size of each socket write.
     private final ByteBuffer wire = ByteBuffer.allocate(200_000);
     private final Command request = () -> true;
-    private int free = Integer.MAX_VALUE; // The bytes that the socket still takes.
+    private int free = Integer.MAX_VALUE; // The free space in the socket's send buffer.
     private int events;
 
     private final Http2Session session = new Http2Session(

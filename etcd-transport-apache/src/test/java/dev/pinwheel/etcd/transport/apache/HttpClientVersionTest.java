@@ -120,7 +120,7 @@ class HttpClientVersionTest {
         }
     }
 
-    /** Testcontainers brings such a copy. */
+    /** Testcontainers bundles a shaded copy of HttpClient, whose version must not be mistaken for the real one. */
     @Test
     void relocatedCopyEarlierOnThePath_isIgnored() throws Exception {
         describe(CLIENT, "5.0.3");

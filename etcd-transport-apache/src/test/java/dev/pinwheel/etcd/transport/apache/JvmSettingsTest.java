@@ -21,7 +21,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** T1.4: both clients use the JVM's proxy and credentials only if a customizer asks for them. */
+/** Tests that HttpClient uses the JVM's default proxy and credentials only if a customizer enables them (T1.4). */
 @Isolated("changes the JVM's proxy and credentials")
 class JvmSettingsTest {
     private static final ApacheTransportFactory PLAIN = new ApacheTransportFactory();

@@ -9,16 +9,16 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.Semaphore;
 
 /**
- * An HTTP/2 server that acknowledges several SETTINGS frames only once, as Go's server does while it is busy. This one
- * is busy as long as a stream is open. It answers each request with a head, and sends no body.
+ * An HTTP/2 server that sends a single ACK for several SETTINGS frames, as Go's server does under load. It delays the
+ * ACK until no stream is open. It responds to each request with headers only.
  */
 final class MergingServer {
     private static final int PREFACE_LENGTH = 24;
-    private static final byte STATUS_200 = (byte) 0x88; // From the static table of HPACK.
+    private static final byte STATUS_200 = (byte) 0x88; // ":status: 200" in HPACK's static table.
 
     private MergingServer() {}
 
-    /** Returns the script of a server with this limit of streams. It releases a permit for each reset. */
+    /** Returns a server script with the given stream limit. Each RST_STREAM releases a permit on {@code resets}. */
     static Script allowing(int streams, Semaphore resets) {
         return (RawScript) connection -> {
             connection.read(PREFACE_LENGTH);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.platform.commons.support.HierarchyTraversalMode;
 import org.junit.platform.commons.support.ReflectionSupport;
 
-/** A connection has 2^30 stream ids, which last 12 days at 1,000 calls a second. */
+/** Tests running out of stream IDs. A connection has 2^30 of them, which last 12 days at 1,000 calls per second. */
 class StreamIdsTest {
     private static final int IDS_LEFT = 3;
 
@@ -55,7 +55,7 @@ class StreamIdsTest {
         }
     }
 
-    /** Returns HttpCore's counter, which version 5.4 has moved to another class. */
+    /** Returns HttpCore's stream ID counter, which moved to a different class in 5.4. */
     private static AtomicInteger lastStreamId(IOSession session) throws Exception {
         Object multiplexer = read(session.getHandler(), "streamMultiplexer");
         boolean isMoved = fields(multiplexer, "lastStreamId").isEmpty();

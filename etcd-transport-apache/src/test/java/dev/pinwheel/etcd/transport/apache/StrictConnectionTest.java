@@ -19,11 +19,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** HTTP/1.1 connections are strict where HttpCore is not. */
+/** Tests the safety checks that the transport adds to HttpCore's HTTP/1.1 connections. */
 class StrictConnectionTest {
     private static final int ROUNDS = 20;
 
-    /** The test acts as HttpCore's thread that has queued the request, and finds the connection closed afterwards. */
+    /**
+     * Simulates a race in HttpCore. A thread queues a request, then finds the connection closed and reports "not
+     * executed", even though the request has already been sent.
+     */
     @Test
     void sentRequest_thatHttpCoreCallsNotExecuted_isInDoubt() throws Exception {
         // T5.3
@@ -43,7 +46,7 @@ class StrictConnectionTest {
         }
     }
 
-    /** The certification suite sends whole surplus responses. HttpCore notices those, but not a part of one. */
+    /** HttpCore detects a complete unsolicited response, but not a partial one. The TCK only tests complete ones. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void partOfASecondResponse_preventsReuse(boolean onCaller) throws Exception {

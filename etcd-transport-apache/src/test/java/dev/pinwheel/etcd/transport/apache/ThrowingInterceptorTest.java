@@ -21,7 +21,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** An interceptor that throws fails its own exchange, and the others on the HTTP/2 connection notice nothing. */
+/** An interceptor that throws must fail only its own request, not others on the same HTTP/2 connection. */
 class ThrowingInterceptorTest {
     @AutoClose
     private final Fixture fixture = ApacheFixtures.fixture(new ApacheTransportFactory());

@@ -21,7 +21,7 @@ import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Rule T2.4: the end of TLS arrives together with the bytes that use up HttpCore's window. */
+/** Tests that an exchange still finishes if TLS close_notify arrives just as HttpCore's read window fills up (T2.4). */
 class TlsEndTest {
     private static final String BODY = "x".repeat(32 * 1024);
 
@@ -76,7 +76,7 @@ class TlsEndTest {
         try {
             socket.getInputStream().transferTo(OutputStream.nullOutputStream());
         } catch (SocketException reset) {
-            // A reset is an end, too.
+            // A reset also means that the client has closed the connection.
         }
     }
 }

@@ -6,7 +6,7 @@ import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import org.junit.jupiter.api.Test;
 
-/** {@code connect} names no transport, so this test needs a class path with exactly one. */
+/** {@code connect} discovers its transport, so this test lives in a module with exactly one on the class path. */
 class V2ConnectTest {
     @Test
     void connect_findsTheTransport_andUsesTheEndpoint() {

@@ -1,4 +1,4 @@
-/** Tests of rules T where HttpClient needs special care; the certification suite tests the others. */
+/** Runs the TCK on this transport, and tests the workarounds that are specific to HttpClient. */
 @NullMarked
 package dev.pinwheel.etcd.transport.apache;
 

@@ -57,7 +57,7 @@ class CallerWakeupsTest {
         assertThat(tasks).hasSize(3);
     }
 
-    /** One of the two callers sleeps, whichever thread reads. */
+    /** Only one thread reads the connection, so at least one of the two callers is parked and must be woken. */
     @Test
     @Tag("slow")
     void headsWithoutTheRest_reachAllCallers() throws Exception {

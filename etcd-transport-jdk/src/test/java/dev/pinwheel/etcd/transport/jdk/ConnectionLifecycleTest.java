@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** When connections begin, take another request, and end. */
+/** Tests when connections are opened, reused and closed. */
 class ConnectionLifecycleTest {
     private static final int CONNECTION = 0;
     private static final int SECONDS = 30; // Less than the default idle timeout.
@@ -46,7 +46,7 @@ class ConnectionLifecycleTest {
         assertThat(threads.alive()).isEmpty();
     }
 
-    /** Waits until the connection's own thread waits for the server. */
+    /** Waits until the connection's background thread is blocked waiting for data from the server. */
     private void awaitReading() {
         await().until(() -> threads.alive().stream()
                 .flatMap(thread -> Arrays.stream(thread.getStackTrace()))
@@ -71,7 +71,10 @@ class ConnectionLifecycleTest {
         }
     }
 
-    /** A caller that reads a ping leaves the answer to the next request. Here none follows until it has arrived. */
+    /**
+     * When a calling thread reads a PING, the ACK normally goes out with the next request. Here the server waits for
+     * the ACK before it responds, so the ACK must be sent on its own.
+     */
     @Test // T8.8
     @Tag("slow")
     void pingThatCallerReads_isAnsweredWithoutRequest() throws Exception {

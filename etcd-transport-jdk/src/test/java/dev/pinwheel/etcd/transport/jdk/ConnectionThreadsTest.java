@@ -11,7 +11,7 @@ import java.util.concurrent.ThreadFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** {@code close()} waits briefly for the threads of the connections. */
+/** Tests that {@code close()} waits briefly for the connection threads to exit. */
 class ConnectionThreadsTest {
     private final CompletableFuture<Void> release = new CompletableFuture<>();
 
@@ -41,7 +41,7 @@ class ConnectionThreadsTest {
         }
     }
 
-    /** Each wait would take 100 ms, so all of them would exceed the timeout. */
+    /** If a connection thread waited for itself, each call would take 100 ms and the test would time out. */
     @Test
     void ownThread_doesNotWait() {
         ConnectionThreads threads = new ConnectionThreads(Thread::new);

@@ -31,7 +31,8 @@ class ConnectorTest {
                 Socket notListening = new Socket();
                 JdkTransport transport = JdkFixtures.transport()) {
             notListening.bind(new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), 0));
-            // On macOS, the port of a socket that is only bound is silent, and refuses nothing.
+            // Connect the socket too. If it is only bound, macOS ignores connections to its port instead of refusing
+            // them.
             notListening.connect(other.getLocalSocketAddress());
             URI server = URI.create("http://127.0.0.1:" + notListening.getLocalPort());
             assertThat(JdkFixtures.start(transport, HttpRequest.builder("POST", server))

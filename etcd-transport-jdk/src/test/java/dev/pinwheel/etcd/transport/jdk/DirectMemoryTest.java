@@ -19,12 +19,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Containers often allow a JVM only 10 MB of direct memory, and a web server has 200 threads. */
+/**
+ * Tests that the transport uses little direct memory. Containers often limit it to 10 MB, which a web server's 200
+ * threads have to share.
+ */
 @Tag("slow")
 class DirectMemoryTest {
     private static final int THREADS = 100;
     private static final int ATTEMPTS = 10;
-    private static final int CALLS = 3; // The connection's own thread may read the first response.
+    // Each caller makes several calls, because the connection's background thread may read the first response for it.
+    private static final int CALLS = 3;
 
     @Test
     void callersOverTls_keepNoLargeBuffers() throws Exception {
@@ -66,7 +70,8 @@ class DirectMemoryTest {
             for (int i = 0; i < ATTEMPTS; i++) {
                 long before = directMemory();
                 JdkFixtures.start(transport, HttpRequest.builder("POST", uri)).awaitFailure();
-                growth += Math.max(0, directMemory() - before); // A garbage collection hides only one attempt.
+                // Measure each attempt separately, so that a garbage collection can hide only one attempt's growth.
+                growth += Math.max(0, directMemory() - before);
             }
 
             assertThat(growth / ATTEMPTS).isLessThan(32 * 1024);

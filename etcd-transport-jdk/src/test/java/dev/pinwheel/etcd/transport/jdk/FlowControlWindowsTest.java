@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** How much the server may send before the client has to say anything more. */
+/** Tests how much data the server may send before it needs a WINDOW_UPDATE from the client. */
 class FlowControlWindowsTest {
     private static final long MIB = 1 << 20;
     private static final int LIMIT = 4 << 20;
@@ -29,7 +29,10 @@ class FlowControlWindowsTest {
         return new JdkTransport(config().bodyLimit(bodyLimit).build());
     }
 
-    /** Returns the frames up to the first DATA of a stream. A large body would hold up all that follow. */
+    /**
+     * Returns the frames that precede the stream's first DATA frame. Later frames are ignored, because they could be
+     * stuck behind a large request body.
+     */
     private static List<Frame> framesUntilBody(Http2Peer peer, int stream) throws IOException {
         List<Frame> frames = new ArrayList<>();
         for (Frame frame = peer.next(); frame.type() != Frame.DATA || frame.stream() != stream; frame = peer.next()) {
@@ -38,7 +41,10 @@ class FlowControlWindowsTest {
         return frames;
     }
 
-    /** Sends requests whose listeners take everything or not, and returns their windows. */
+    /**
+     * Sends one request per flag, and returns each stream's receive window. A true flag gives the listener unlimited
+     * demand, and a false flag gives it none.
+     */
     private List<Long> windows(int bodyLimit, boolean... takesAll) throws Exception {
         try (RawServer server = RawServer.plain(Http2Peer.speaking(peer -> {
                     SendWindow window = new SendWindow();

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 
-/** The steps of races between the threads of a connection, one by one. Nothing connects. */
+/** Replays races between a connection's threads step by step, without opening a real connection. */
 class FrameOrderTest {
     private final Map<Integer, Stream> streams = new ConcurrentHashMap<>();
     private final Output output = new Output(false, 1, 1 << 20, streams);

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class FrameReaderTest {
     private static final int INPUT = 64 * 1024;
 
-    /** Writes down each call as a line. */
+    /** Records each callback as a string. */
     private static final class Recorder implements FrameReader.Handler {
         final List<String> calls = new ArrayList<>();
 
@@ -95,15 +95,15 @@ class FrameReaderTest {
     void frames_areTheSameInPortionsOfAnySize() throws Http2Exception {
         byte[] frames = bytes(
                 "00000c 04 00 00000000 0003ffffffff 000400100000" // SETTINGS
-                        + "000000 04 01 00000000" // Their confirmation.
+                        + "000000 04 01 00000000" // SETTINGS ACK
                         + "000008 06 00 00000000 0000000000000007" // PING
                         + "000008 01 2c 00000003 01 0000000000 88 00" // HEADERS with padding and priority
-                        + "000001 01 01 00000005 88 000001 09 00 00000005 89 000001 09 04 00000005 8a" // In three
-                        // frames.
+                        // HEADERS and two CONTINUATION frames
+                        + "000001 01 01 00000005 88 000001 09 00 00000005 89 000001 09 04 00000005 8a"
                         + "000005 00 09 00000003 02 6162 0000" // DATA with padding
                         + "000004 03 00 00000005 00000008" // RST_STREAM
                         + "000004 08 00 00000000 0000ffff" // WINDOW_UPDATE
-                        + "000005 02 00 00000003 0000000000" // PRIORITY, which means nothing.
+                        + "000005 02 00 00000003 0000000000" // PRIORITY, which is ignored
                         + "000001 77 00 00000003 00" // An unknown type.
                         + "000009 07 00 00000000 00000005 00000000 21"); // GOAWAY
         List<String> expected = List.of(

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Gives the header blocks of a connection to the transport's decoder and to that of the embedded server. Both must read
- * the same fields, and refuse the same block. In an input, each block follows a byte with its length.
+ * Compares the transport's HPACK decoder with the embedded server's. Both must decode the same fields and reject the
+ * same blocks. A fuzz input is a series of header blocks, each prefixed with a length byte.
  */
 class HeaderDecoderFuzzTest {
 

@@ -29,7 +29,7 @@ class HeaderDecoderTest {
         return decoder.decode(ByteBuffer.wrap(HexFormat.of().parseHex(hex.replace(" ", ""))));
     }
 
-    /** RFC 7541, appendix C.6, but with the usual size of the table. */
+    /** Uses the examples from RFC 7541, appendix C.6, but with the default table size. */
     @Test
     void responsesOfRfc_areDecoded() throws Http2Exception {
         HeaderDecoder decoder = new HeaderDecoder();
@@ -46,10 +46,10 @@ class HeaderDecoderTest {
     @Test
     void repeatedBlock_followsTheTable() throws Http2Exception {
         HeaderDecoder decoder = new HeaderDecoder();
-        decode(decoder, "88 40 01 61 01 31"); // Adds "a: 1".
+        decode(decoder, "88 40 01 61 01 31"); // Adds "a: 1" to the dynamic table.
         assertThat(decode(decoder, "88 be")).isEqualTo(new Block(200, Headers.of("a", "1")));
         assertThat(decode(decoder, "88 be")).isEqualTo(new Block(200, Headers.of("a", "1")));
-        decode(decoder, "88 40 01 62 01 32"); // Adds "b: 2", which has the same index now.
+        decode(decoder, "88 40 01 62 01 32"); // Adds "b: 2", which takes over the index of "a: 1".
         assertThat(decode(decoder, "88 be")).isEqualTo(new Block(200, Headers.of("b", "2")));
         decode(decoder, "20 88"); // Empties the table.
         assertThatExceptionOfType(Http2Exception.class).isThrownBy(() -> decode(decoder, "88 be"));
@@ -85,7 +85,7 @@ class HeaderDecoderTest {
                         assertThat(refused.getMessage()).hasSizeLessThan(300).doesNotContain("\n"));
     }
 
-    /** One byte refers to a field of 4,000. */
+    /** An HPACK bomb: each one-byte index expands to a 4,000-byte field. */
     @Test
     void smallBlockWithLargeFields_isRefused() throws Http2Exception {
         HeaderDecoder decoder = new HeaderDecoder();

@@ -67,7 +67,7 @@ class HeaderEncoderTest {
                 .ofMaxSize(7);
     }
 
-    /** All blocks of a connection, some with a smaller table. */
+    /** Encodes a series of requests as if on one connection, and sometimes resizes the HPACK table between them. */
     @Property(tries = 300)
     void requests_areReadByAnotherDecoder(@ForAll("requests") List<Headers> requests, @ForAll boolean isTableChanged)
             throws Exception {

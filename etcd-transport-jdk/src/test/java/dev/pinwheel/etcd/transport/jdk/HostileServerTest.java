@@ -18,12 +18,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A server that breaks a rule of HTTP/2, or wants too much, loses its connection. The next one works. */
+/**
+ * If a server violates HTTP/2 or floods the client, the client must drop the connection and work again on a new one.
+ */
 @Tag("slow")
 class HostileServerTest {
     private static final int CONNECTION = 0;
 
-    /** What the server does instead of an answer. */
+    /** The ways in which the server misbehaves instead of responding. */
     private static final Map<String, Http2Peer.FrameScript> ATTACKS = Map.of(
             "pings without end", peer -> flood(peer, new Frame(Frame.PING, 0, CONNECTION, new byte[8])),
             "settings without end", peer -> flood(peer, Frame.ofSetting(Frame.MAX_HEADER_LIST_SIZE, 1)),
@@ -48,7 +50,7 @@ class HostileServerTest {
                         peer.head(1, 0);
                     });
 
-    /** Sends a frame until the client has ended the connection, and never reads. */
+    /** Sends the frame repeatedly, without reading, until the client closes the connection. */
     private static void flood(Http2Peer peer, Frame frame) throws java.io.IOException {
         while (true) {
             peer.send(frame);

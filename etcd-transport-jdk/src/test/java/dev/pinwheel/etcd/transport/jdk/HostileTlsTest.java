@@ -24,7 +24,7 @@ import javax.net.ssl.X509TrustManager;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** No exchange waits for ever, whatever happens below HTTP/2. */
+/** Tests that no exchange hangs when something goes wrong in the TLS layer. */
 @Tag("slow")
 class HostileTlsTest {
     private static final byte[] HELLO_REQUEST = {0x16, 3, 3, 0, 4, 0, 0, 0, 0};
@@ -54,7 +54,7 @@ class HostileTlsTest {
     void newKeysWithoutEnd_endTheConnection() throws Exception {
         RawScript flood = connection -> {
             while (true) {
-                connection.negotiated(); // From the second time on, this asks the client for new keys.
+                connection.negotiated(); // Every call after the first requests a TLS key update.
             }
         };
         try (RawServer server =
@@ -69,13 +69,13 @@ class HostileTlsTest {
         byte[] settings = {0, 0, 0, 4, 0, 0, 0, 0, 0};
         byte[] ping = {0, 0, 8, 6, 0, 0, 0, 0, 0, 1, 2, 3, 4, 5, 6, 7, 8};
         byte[] response = {0, 0, 1, 1, 5, 0, 0, 0, 1, (byte) 0x88};
-        Timeouts longTimeouts = new Timeouts(10); // On a busy machine, each round trip waits for a core.
+        Timeouts longTimeouts = new Timeouts(10); // Round trips are slow on a busy machine.
         RawScript renewing = connection -> {
             connection.write(settings);
             for (int i = 0; i < 2_000; i++) {
                 connection.negotiated();
                 connection.write(ping);
-                connection.read(ping.length); // As long as the answer.
+                connection.read(ping.length); // The ACK has the same length as the PING.
             }
             connection.write(response);
             connection.stall();
@@ -91,7 +91,8 @@ class HostileTlsTest {
 
     @Test
     void handshakeWithoutEnd_endsAtConnectTimeout() throws Exception {
-        SSLContext old = SSLContext.getInstance("TLSv1.2"); // Ignores these messages during a handshake.
+        // Use TLS 1.2, whose clients ignore HelloRequest messages during a handshake.
+        SSLContext old = SSLContext.getInstance("TLSv1.2");
         X509TrustManager trust = certificates.client().trustManager();
         old.init(null, new TrustManager[] {trust}, null);
         RawScript flood = connection -> {

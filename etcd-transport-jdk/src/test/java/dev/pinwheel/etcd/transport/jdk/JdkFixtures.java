@@ -12,7 +12,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 
-/** What the tests with a scripted server have in common. */
+/** Helpers for tests that use a scripted server. */
 final class JdkFixtures {
     private JdkFixtures() {}
 
@@ -40,7 +40,7 @@ final class JdkFixtures {
         }
     }
 
-    /** Starts a server that allows any amount of data, sends the head of one response, and then reads nothing. */
+    /** Starts a server that grants huge flow-control windows, sends one response's headers, and then stops reading. */
     static RawServer serverThatStopsReading() {
         return RawServer.plain(Http2Peer.speaking(
                 Frame.ofSetting(Frame.INITIAL_WINDOW_SIZE, Integer.MAX_VALUE), peer -> {

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.extension.ExecutionCondition;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** Runs the certification suite for rules T. */
+/** Runs the TCK on this transport. */
 @ExtendWith(JdkTckTest.SampleOfChapters.class)
 @Tag(Sampled.TAG)
 @org.junit.jupiter.api.Tag(Sampled.TAG)
@@ -21,7 +21,9 @@ class JdkTckTest extends TransportTck {
         return new JdkTransportFactory();
     }
 
-    /** In the default run, skips repeated chapters, three chapters about addresses, and most of the matrix. */
+    /**
+     * Shortens the default build by skipping repeated tests, routing and hostname tests, and most of the state matrix.
+     */
     static final class SampleOfChapters implements ExecutionCondition {
         private static final List<String> LEFT_OUT =
                 List.of("ExecuteOnCaller", "OverHttp2", "Routes", "HostName", "ServerName", "MatrixRest");

@@ -16,9 +16,9 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The client accepts exactly as many bytes of headers as it announces. */
+/** Tests that the client accepts headers up to exactly the MAX_HEADER_LIST_SIZE that it advertises. */
 class LargeHeadersTest {
-    /** What the status and the name of the header count: their texts, and 32 bytes for each field. */
+    /** The header list's size without the large value. HTTP/2 counts names and values, plus 32 bytes per field. */
     private static final int OVERHEAD = ":status200a".length() + 2 * 32;
 
     private static RawServer exceedingLimitBy(int bytes) {

@@ -18,8 +18,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /**
- * Callers that share a connection take turns at reading it. None may be forgotten, also if others are interrupted,
- * cancel or open streams meanwhile.
+ * Calling threads that share a connection take turns reading from it. Every caller must get its response, even while
+ * others are interrupted, cancel or open new streams.
  */
 class ManyCallersTest {
     private static final int CALLERS = 16;
@@ -56,7 +56,7 @@ class ManyCallersTest {
             String path = kind == 0 || kind == 1 ? "/silent" : "/";
             HttpRequest request = HttpRequest.builder("POST", server.uri(path)).build();
             RecordingListener listener = RecordingListener.unlimited();
-            if (kind == 0) { // Another thread reads the response, which never comes.
+            if (kind == 0) { // An asynchronous call that is cancelled without ever getting a response.
                 transport.execute(request, listener);
                 listener.cancel();
             } else if (kind == 1) {

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Failures name their cause. The client shows the message of a {@link StreamEndedException}. */
+/** Tests that failure messages explain the cause. Users see the message of any {@link StreamEndedException}. */
 class MessagesTest {
 
     private static TransportException failure(Script script) throws Exception {

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class PingAcksTest {
-    /** What etcd sends after a request. */
+    /** The payload of the PING that etcd sends after a request to measure bandwidth. */
     private static final byte[] PAYLOAD = {2, 4, 16, 16, 9, 14, 7, 7};
 
     private static final long MEASURING = ByteBuffer.wrap(PAYLOAD).getLong();

@@ -16,7 +16,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 
-/** What REFUSED_STREAM and GOAWAY prove about a request. */
+/** Tests when REFUSED_STREAM or GOAWAY proves that the server did not process a request. */
 class RefusalsTest {
     private static final Frame NO_WINDOW = Frame.ofSetting(Frame.INITIAL_WINDOW_SIZE, 0);
     private static final byte[] SETTINGS =
@@ -54,7 +54,7 @@ class RefusalsTest {
     void goAwayBelowStreamThenReset_isProof() throws Exception {
         RawScript leaving = connection -> {
             connection.write(SETTINGS);
-            connection.read(100); // More than the preface, and less than the request.
+            connection.read(100); // Read past the preface, but not the whole request.
             connection.write(GOAWAY);
             connection.reset();
         };

@@ -20,7 +20,9 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Which requests share a connection, and when the connections of old generations close. */
+/**
+ * Tests which requests share a connection, and that a route with a higher generation number retires older connections.
+ */
 class RoutesTest {
     private static final Optional<InetAddress> LOOPBACK = Optional.of(InetAddress.getLoopbackAddress());
 
@@ -55,7 +57,8 @@ class RoutesTest {
                 JdkTransport transport = transport()) {
             for (int i = 0; i < 3; i++) {
                 start(transport, post(server)).awaitBody("");
-                start(transport, generation(server, 7)).awaitBody(""); // Of another address, so it replaces nothing.
+                // This route has a different address, so it does not replace the first connection.
+                start(transport, generation(server, 7)).awaitBody("");
             }
             assertThat(server.accepted().availablePermits()).isEqualTo(2);
         }

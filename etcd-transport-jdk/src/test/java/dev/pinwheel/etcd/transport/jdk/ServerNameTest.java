@@ -23,7 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
-/** Which name the client sends in the TLS handshake, and expects in the certificate. */
+/** Tests which name the client uses for SNI and for hostname verification. */
 class ServerNameTest {
     private static final int RECORD_HEAD = 5;
 

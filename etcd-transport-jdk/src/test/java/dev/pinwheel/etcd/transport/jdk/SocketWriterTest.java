@@ -50,7 +50,10 @@ class SocketWriterTest implements SocketWriter.Reader {
         throw new AssertionError("the writer can write itself");
     }
 
-    /** Otherwise all later requests would wait for this write. The JDK needs memory of its own for each. */
+    /**
+     * A write can throw an Error, because the JDK allocates memory for it. The connection must then close, or all later
+     * requests would wait for that write forever.
+     */
     @Test
     void errorOfWrite_endsTheConnection_andIsItsCause() throws IOException {
         try (SocketChannel channel = SocketChannel.open()) {

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The client keeps the server's limit of concurrent streams. */
+/** Tests that the client respects the server's MAX_CONCURRENT_STREAMS. */
 class StreamLimitTest {
     /** Allows one stream, and never finishes a response. */
     private static final Script ONE_OPEN_STREAM = Http2Peer.speaking(1, peer -> {
@@ -105,7 +105,10 @@ class StreamLimitTest {
         }
     }
 
-    /** The stream ends with a cancellation, or with a response while its request is still open. */
+    /**
+     * The client resets the first stream, either because it is cancelled or because the response finishes before the
+     * request does. The RST_STREAM must be sent before the next request.
+     */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void reset_leavesBeforeNextRequest(boolean isCancelled) throws Exception {

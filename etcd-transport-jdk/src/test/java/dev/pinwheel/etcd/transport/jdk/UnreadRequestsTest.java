@@ -16,11 +16,14 @@ import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 
-/** A server with large windows that stops reading costs little memory. */
+/** Tests that the client buffers little data when a server grants large windows but stops reading. */
 class UnreadRequestsTest {
     private static final int MIB = 1 << 20;
 
-    /** A body that counts as sent is in the socket's buffers, which take a few MiB, or was copied. */
+    /**
+     * The socket buffers hold only a few MiB. If many more bodies are reported as sent, the client must have copied
+     * them into its own buffers.
+     */
     @Test
     void bodies_areNotCopiedBeforeSocketTakesThem() throws Exception {
         byte[] body = new byte[MIB];

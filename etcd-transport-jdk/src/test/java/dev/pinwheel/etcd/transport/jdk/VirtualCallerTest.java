@@ -19,11 +19,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.condition.JRE;
 
-/** A virtual thread that gets no carrier thread holds up no other caller. */
+/** Tests that a virtual thread that is starved of a carrier thread does not block other callers. */
 @EnabledForJreRange(min = JRE.JAVA_21)
 class VirtualCallerTest {
 
-    /** Only a new JVM can have a single carrier thread. */
+    /** Runs in a child JVM, because the number of carrier threads can only be set at startup. */
     @Test
     void busyCarrier_stopsNoOtherCaller() throws Exception {
         Process child = new ProcessBuilder(
@@ -84,7 +84,7 @@ class VirtualCallerTest {
             Thread.class.getMethod("startVirtualThread", Runnable.class).invoke(null, task);
         }
 
-        /** Waits for input that never comes. A virtual thread keeps its carrier meanwhile. */
+        /** Occupies the carrier thread by blocking on standard input, which never receives data. */
         private static void keepCarrier() {
             try {
                 assertThat(System.in.read()).isNegative();

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** An idle connection of which Jetty has not yet noticed what the server has done. */
+/** Tests reuse of an idle connection when the server has sent data or closed it, but Jetty has not noticed yet. */
 class ConnectionInputTest {
     private SocketChannel client;
     private SocketChannel server;
@@ -45,7 +45,7 @@ class ConnectionInputTest {
         server.close();
     }
 
-    /** Waits until the client's system has received something, and reads nothing. */
+    /** Waits until the client socket is readable, without reading from it. */
     private void awaitInput() throws IOException {
         try (Selector selector = Selector.open()) {
             client.register(selector, SelectionKey.OP_READ);

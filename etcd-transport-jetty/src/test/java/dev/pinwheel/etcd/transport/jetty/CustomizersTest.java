@@ -35,7 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** With the usual customizers, a request is sent once, and "not sent" is true (T5.3, T6.1). */
+/** Tests that common customizers cannot cause a request to be misreported as not sent (T5.3) or sent twice (T6.1). */
 class CustomizersTest {
     private static final List<ConnectionPool.Factory> POOLS = List.of(
             destination -> new DuplexConnectionPool(destination, 1),

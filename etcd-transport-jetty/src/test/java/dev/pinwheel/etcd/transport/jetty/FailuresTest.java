@@ -22,7 +22,7 @@ import org.eclipse.jetty.client.RetryableRequestException;
 import org.eclipse.jetty.http.HttpException;
 import org.junit.jupiter.api.Test;
 
-/** Rules T5: what Jetty's exceptions mean. */
+/** Tests how Jetty's exceptions are classified (T5). */
 class FailuresTest {
     private static final Failures FAILURES = new Failures(URI.create("http://h:1"));
 
@@ -67,7 +67,7 @@ class FailuresTest {
         assertKind(new IllegalStateException(), true, Kind.OTHER, false);
     }
 
-    /** Jetty's parser calls half a head malformed. */
+    /** Jetty's parser reports truncated headers as malformed, but the real cause is a lost connection. */
     @Test
     void malformedAtConnectionEnd_isConnectionLost() {
         // T5.7
@@ -76,7 +76,7 @@ class FailuresTest {
         assertThat(failure.kind()).isEqualTo(Kind.CONNECTION_LOST);
     }
 
-    /** The client shows the message of the cause. */
+    /** The cause's message is checked too, because the client shows it to users. */
     @Test // E10
     void dumpOfJettysObjects_isNotShown() {
         String dump = "oejct.HttpDestination[http://h:1]@5a8d57d2,state=STARTED".repeat(20);

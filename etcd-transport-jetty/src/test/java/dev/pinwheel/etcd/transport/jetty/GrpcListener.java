@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Demands the whole response of a gRPC call, and keeps its size and its status. */
+/** Consumes the whole response of a gRPC call, and records its size and status. */
 final class GrpcListener implements ResponseListener {
     private final CompletableFuture<Exchange> exchange = new CompletableFuture<>();
     private final CompletableFuture<String> status = new CompletableFuture<>();
@@ -69,7 +69,7 @@ final class GrpcListener implements ResponseListener {
         return status.isDone();
     }
 
-    /** Waits for the end; throws the exchange's failure. */
+    /** Waits for the call to finish and returns its gRPC status. Throws if the exchange failed. */
     String status() throws Exception {
         return status.get(JettyFixtures.LONG_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/** gRPC calls to real servers, of the versions in the system property {@code etcd.versions}. */
+/** Tests gRPC calls against each real etcd version listed in the {@code etcd.versions} system property. */
 @Tag("real-etcd")
 class GrpcOnRealEtcdTest {
     private static final Headers GRPC = Headers.of("content-type", "application/grpc", "te", "trailers");

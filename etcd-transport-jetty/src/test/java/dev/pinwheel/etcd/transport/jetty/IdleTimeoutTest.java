@@ -28,7 +28,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** T6.5: a request comes at the moment at which its connection's idle timeout ends. The tests act as Jetty's timer. */
+/**
+ * Tests races between a request and its connection's idle timeout (T6.5). The tests trigger the timeout themselves
+ * instead of waiting for Jetty's timer.
+ */
 class IdleTimeoutTest {
     private final List<HttpClient> clients = new CopyOnWriteArrayList<>();
     private final List<SocketEndPoint> sockets = new CopyOnWriteArrayList<>();
@@ -49,7 +52,8 @@ class IdleTimeoutTest {
         Transport transport = transportWithIdleConnection(server, mode);
         RecordingListener listener = fixture.execute(transport, get(server.uri("/")));
         fixture.timeouts().await(asked, "the server has the request");
-        fixture.timeouts().pause(Duration.ofMillis(20)); // Jetty itself spares a request in its first millisecond.
+        // Wait briefly, because Jetty ignores an idle timeout during a request's first millisecond anyway.
+        fixture.timeouts().pause(Duration.ofMillis(20));
 
         endIdleTimeout();
         mayAnswer.release();
@@ -59,7 +63,8 @@ class IdleTimeoutTest {
     }
 
     /**
-     * The expired connection stays open, because Jetty sees its recent use. So does one that a slow timer is closing.
+     * An expired connection must not be reused even if it is still open, as happens when the timer is slow to close it.
+     * In this test, Jetty keeps it open because it was used recently.
      */
     @ParameterizedTest
     @CsvSource({"false, OFF", "true, OFF", "false, PRIOR_KNOWLEDGE", "true, PRIOR_KNOWLEDGE"})
@@ -68,7 +73,7 @@ class IdleTimeoutTest {
         RawServer server = server(isEncrypted, mode);
         Transport transport = transportWithIdleConnection(server, mode);
 
-        // The timer has no effect until the thread that opened the connection is done with it.
+        // Retry, because the timeout has no effect until the thread that opened the connection has finished with it.
         await().untilAsserted(() -> {
             endIdleTimeout();
             mayAnswer.release();
@@ -86,7 +91,7 @@ class IdleTimeoutTest {
             int stream = peer.awaitRequest();
             peer.head(stream, 0);
             awaitPermission();
-            peer.goAway(Integer.MAX_VALUE); // Announces a shutdown, as a stopping server does first.
+            peer.goAway(Integer.MAX_VALUE); // This is the first step of a graceful shutdown.
             awaitPermission();
             peer.data(stream, Http2Peer.END_STREAM, "x");
             peer.stall();
@@ -106,7 +111,10 @@ class IdleTimeoutTest {
         listener.awaitBody("x");
     }
 
-    /** Jetty forgets a stream when its last bytes are read, which is before the listener has learned of the end. */
+    /**
+     * Jetty removes a stream as soon as its last bytes are read, so the connection looks idle before the listener has
+     * received {@code onComplete}.
+     */
     @Test
     void timerDuringLastBytesAfterGoAway_sparesResponse() throws Exception {
         RawServer server = fixture.plain(Http2Peer.speaking(peer -> {

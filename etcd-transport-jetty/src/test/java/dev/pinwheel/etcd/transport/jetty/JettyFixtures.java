@@ -9,16 +9,17 @@ import dev.pinwheel.etcd.tck.fixture.Timeouts;
 import java.time.Duration;
 import java.util.function.UnaryOperator;
 
-/** Creates what many tests need. */
 final class JettyFixtures {
-    /** Timeouts that only a hang reaches. The long one is below the default idle timeout of connections. */
+    /**
+     * These expire only if something hangs. Even the long timeout is shorter than the default connection idle timeout.
+     */
     private static final Timeouts TIMEOUTS = new Timeouts(3);
 
     static final Duration LONG_TIMEOUT = TIMEOUTS.longTimeout();
 
     private JettyFixtures() {}
 
-    /** The connect timeout is longer than any wait, so it cannot hide a cancellation that has no effect. */
+    /** Uses a connect timeout that is longer than any wait in the tests, so that it cannot mask a broken cancel. */
     static TransportConfig.Builder config() {
         return TransportConfig.builder().connectTimeout(LONG_TIMEOUT.multipliedBy(2));
     }

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class JettyRouteTest {
 
-    /** Only the first routes of a JVM can meet in this way, so each round loads the classes again. */
+    /** The deadlock can only happen during class initialization, so each round uses a new class loader. */
     @Test
     void firstRoutesOnTwoThreads_doNotDeadlock() throws Exception {
         URL[] path = Stream.of(JettyRoute.class, Transport.class, Promise.class, RoutePools.class)

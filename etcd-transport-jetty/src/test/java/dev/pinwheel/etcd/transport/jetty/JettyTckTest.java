@@ -6,7 +6,7 @@ import dev.pinwheel.etcd.testing.Sampled;
 import dev.pinwheel.etcd.testing.TckSample;
 import org.junit.jupiter.api.Tag;
 
-/** Runs the certification suite for rules T. The default run includes only a sample. */
+/** Runs the TCK on this transport. The default build runs only a sample of its tests. */
 @Tag(Sampled.TAG)
 @Tag(TckSample.TAG)
 @net.jqwik.api.Tag(Sampled.TAG)

@@ -43,7 +43,7 @@ import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The factory, and tests of rules T that need access to Jetty's own client. */
+/** Tests the factory, and behavior that can only be checked with access to Jetty's {@code HttpClient}. */
 class JettyTransportTest {
     private static final TransportConfig DEFAULTS = JettyFixtures.config().build();
 
@@ -159,7 +159,7 @@ class JettyTransportTest {
         }
     }
 
-    /** Jetty creates the TLS engine after it has started the idle timeout of the socket. */
+    /** Jetty starts the socket's idle timer before it creates the TLS engine, so a slow TLS setup could time out. */
     @Test
     void idleTimeout_sparesConnectionsBeingOpened() throws Exception {
         // T6.5
@@ -176,7 +176,9 @@ class JettyTransportTest {
         }
     }
 
-    /** Jetty creates the TLS engine after the connect, and before it opens the connection. */
+    /**
+     * Cancels while Jetty is creating the TLS engine. At that point TCP is connected, but the connection isn't set up.
+     */
     @Test
     void cancelWhileConnectionIsOpened_closesItWithoutWarning() throws Exception {
         // T4.3
@@ -205,7 +207,8 @@ class JettyTransportTest {
             cancelled.release(2);
 
             fixture.timeouts().await(() -> server.openConnections() == 0, "the connection is closed");
-            fixture.execute(transport, get(server.uri("/"))).awaitBody("x"); // By now Jetty would have logged it.
+            // Make another call, to give Jetty time to log any warning.
+            fixture.execute(transport, get(server.uri("/"))).awaitBody("x");
             assertThat(warnings.found()).isEmpty();
         }
     }

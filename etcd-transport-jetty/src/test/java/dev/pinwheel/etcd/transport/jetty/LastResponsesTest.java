@@ -15,7 +15,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Rule T8.7. After GOAWAY, Jetty closes a connection as soon as it has parsed the last response. */
+/**
+ * After GOAWAY, Jetty closes a connection as soon as it has parsed the last response. Responses that the listeners have
+ * not consumed yet must still be delivered (T8.7).
+ */
 class LastResponsesTest {
     private static final int CALLS = 50;
 

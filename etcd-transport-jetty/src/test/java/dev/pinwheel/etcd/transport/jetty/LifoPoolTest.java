@@ -89,7 +89,6 @@ class LifoPoolTest {
         assertThat(List.of(pending.remove(), used.remove(), idle.remove())).containsOnly(true);
     }
 
-    /** Compares the pool with a simple list. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
     @Tag("slow")

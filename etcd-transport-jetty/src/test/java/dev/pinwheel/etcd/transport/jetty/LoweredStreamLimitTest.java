@@ -24,7 +24,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Rule T7.1: the server lowers its limit of streams after Jetty's pool has given the connection to a request. */
+/**
+ * Tests a server that lowers its stream limit just after Jetty's pool has assigned the connection to a request (T7.1).
+ */
 class LoweredStreamLimitTest {
     private final Semaphore begun = new Semaphore(0);
     private final CompletableFuture<Boolean> lowered = new CompletableFuture<>();
@@ -90,7 +92,9 @@ class LoweredStreamLimitTest {
         fixture.timeouts().await(refused, "Jetty refuses to open the stream");
     }
 
-    /** Runs between the pool's choice and the opening of the stream. */
+    /**
+     * Blocks the "/late" request until the limit is lowered. The request already has a connection, but no stream yet.
+     */
     private void awaitLowerLimit(Request request) {
         if (request.getPath().equals("/late")) {
             begun.release();

@@ -11,7 +11,7 @@ import dev.pinwheel.etcd.tck.server.Http2Peer;
 import dev.pinwheel.etcd.tck.server.RawServer;
 import org.junit.jupiter.api.Test;
 
-/** Rule T8.3: the server lowers the initial window below what an open request has sent already. */
+/** Tests a send window that goes negative because the server lowers INITIAL_WINDOW_SIZE during an upload (T8.3). */
 class NegativeWindowTest {
     private static final int SENT = 100;
     private static final int DEFICIT = 90;

@@ -10,7 +10,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** The transport limits loggers that the application's own Jetty server uses, too (T1.6). */
+/**
+ * Tests how the transport disables Jetty's debug logging (T1.6). It warns about the change, because the application's
+ * own Jetty server shares those loggers.
+ */
 class QuietLoggersTest {
     private final Logger http = Logger.getLogger("org.eclipse.jetty.http");
     private final Logger io = Logger.getLogger("org.eclipse.jetty.io");

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Rules T9.2 and T9.3, as far as the certification cannot see them. */
+/** Tests Jetty-specific routing behavior that the TCK cannot observe (T9.2, T9.3). */
 class RoutesTest {
     private final Fixture fixture = JettyFixtures.fixture();
 

@@ -6,7 +6,9 @@ import java.nio.channels.SocketChannel;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Rule T4.6. The certification suite meets this moment only by chance. */
+/**
+ * Tests closing the transport before a new socket is registered with a selector (T4.6). The TCK rarely hits this race.
+ */
 class SocketTrackingConnectorTest {
 
     @Test

@@ -45,7 +45,9 @@ class StreamWindowsTest {
         }
     }
 
-    /** Lets the settings arrive after Jetty has listed a stream, and before that has its window. */
+    /**
+     * Simulates a SETTINGS frame that arrives after Jetty registers a stream, but before it sets the stream's window.
+     */
     private static FlowControlStrategy changingSettingsForNewStream(FlowControlStrategy windows) {
         return (FlowControlStrategy) Proxy.newProxyInstance(
                 FlowControlStrategy.class.getClassLoader(),

@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Servers that end TLS and reset the connection right after the response. The client cannot answer the end of TLS,
- * which must not affect the response (T3.11). Whether the reset comes before the answer is a race, hence the rounds.
+ * Tests a server that sends close_notify and resets the connection right after its response. The client then fails to
+ * send its own close_notify, which must not affect the response (T3.11). This is a race, so the tests repeat it.
  */
 class TlsCloseTest {
     private static final int ROUNDS = 20;
@@ -44,7 +44,7 @@ class TlsCloseTest {
         }
     }
 
-    /** Uses a new server, and so a new connection. */
+    /** Starts a new server for each request, to force a new connection. */
     private static RecordingListener response(String response, Transport transport, Fixture fixture) {
         RawServer server = fixture.tls(fixture.certificates().server(), connection -> {
             connection.readRequest();

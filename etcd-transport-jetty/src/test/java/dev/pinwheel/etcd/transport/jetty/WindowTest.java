@@ -16,8 +16,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * A proxy that cannot forward an upload reads nothing behind it, so a large response must not need an update of its
- * window.
+ * Tests that the client enlarges response windows in advance when there is an upload. If the upload stalls at a proxy,
+ * later WINDOW_UPDATE frames are stuck behind it, which would stall large responses.
  */
 class WindowTest {
     private static final int BODY_LIMIT = 50_000_000;
@@ -27,7 +27,7 @@ class WindowTest {
             fixture.transport(options -> options.http2(Http2.PRIOR_KNOWLEDGE).bodyLimit(BODY_LIMIT));
     private final List<String> seen = new CopyOnWriteArrayList<>();
 
-    /** Never responds, and notes the frames of each request by its path. */
+    /** A server that never responds. It records DATA and WINDOW_UPDATE frames, labelled with the request's path. */
     private final RawServer server = fixture.plain(Http2Peer.speaking(peer -> {
         while (true) {
             Frame frame = peer.next();

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What Jetty sends, and on which connection, as far as the certification suite does not check it. */
+/** Tests details of Jetty's request encoding and connection reuse that the TCK does not cover. */
 class WireTest {
 
     @ParameterizedTest
@@ -111,7 +111,7 @@ class WireTest {
         }
     }
 
-    /** The certification suite sends whole surplus responses, which Jetty drops without harm. */
+    /** Sends a partial unsolicited response. The TCK only sends complete ones, which Jetty safely discards. */
     @Test
     void bytesAfterAResponse_preventReuse() throws Exception {
         // T4.5

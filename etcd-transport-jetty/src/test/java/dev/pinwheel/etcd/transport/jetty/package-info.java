@@ -1,4 +1,4 @@
-/** Tests of rules T where Jetty needs special care, and the certification suite for the others. */
+/** Runs the TCK on this transport, and tests the workarounds that are specific to Jetty. */
 @NullMarked
 package dev.pinwheel.etcd.transport.jetty;
 

@@ -19,9 +19,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A server with large windows stops reading, as when it hangs or a NAT has forgotten the connection. */
+/** Tests a write that blocks on a full socket, as happens when the server hangs or a NAT drops the connection. */
 class BlockedWritesTest {
-    private static final int LARGE = 24 * 1024 * 1024; // More than the buffers of the sockets.
+    private static final int LARGE = 24 * 1024 * 1024; // Larger than the socket buffers.
 
     private final UploadWriter writer = new UploadWriter();
     private final Fixture fixture = OkHttpFixtures.fixture(builder -> builder.eventListener(writer));

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Rule T2.8: demand, cancellations and interrupts that come from other threads. */
+/** Tests {@code executeOnCaller} when other threads request data, cancel the call or interrupt the caller (T2.8). */
 class CallerThreadTest {
     private final Fixture fixture = OkHttpFixtures.fixture();
     private final AtomicBoolean interrupted = new AtomicBoolean();
@@ -163,7 +163,7 @@ class CallerThreadTest {
         assertThat(server.accepted().availablePermits()).isOne();
     }
 
-    /** OkHttp can write nothing on a thread whose flag is set. */
+    /** RST_STREAM must be sent even though OkHttp cannot write from a thread whose interrupt flag is set. */
     @Test
     void interruptionWithinABody_resetsTheStream() throws Exception {
         Semaphore isReset = new Semaphore(0);
@@ -266,7 +266,7 @@ class CallerThreadTest {
                 .connectTimeout(OkHttpFixtures.LONG_TIMEOUT.multipliedBy(2)));
     }
 
-    /** The flag tells the listener that the caller, and not someone else, has ended the exchange. */
+    /** The listener needs the interrupt flag to distinguish an interrupted caller from other cancellations. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void interruptedCall_listenerSeesTheFlag(boolean whileWaitingForAConnection) throws Exception {

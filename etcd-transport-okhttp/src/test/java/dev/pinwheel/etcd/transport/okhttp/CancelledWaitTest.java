@@ -21,7 +21,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A cancellation wakes a caller that waits for a new connection, so that short deadlines hold (T4.3). */
+/**
+ * Cancelling must immediately wake a caller that is waiting for a connection, or short deadlines would be missed
+ * (T4.3).
+ */
 @Tag("real-time")
 class CancelledWaitTest {
     private static final int CALLS = 7;

@@ -24,7 +24,7 @@ import okhttp3.logging.HttpLoggingInterceptor.Level;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** The main path of both clients on this transport, against an embedded member. */
+/** Smoke tests for the v2 and v3 clients on this transport, against an embedded etcd member. */
 class ClientTest {
     @AutoClose
     private final EmbeddedEtcd etcd =
@@ -58,7 +58,7 @@ class ClientTest {
             client.kv().put("key", "value");
 
             assertThat(watcher.next(LONG_TIMEOUT)).containsInstanceOf(WatchEvent.Put.class);
-            // The logger keeps each body that it reads in memory, and that of a snapshot is too large.
+            // The logger must skip every response body. It buffers bodies in memory, and a snapshot would be too large.
             assertThat(lines)
                     .filteredOn(line -> line.startsWith("<-- END"))
                     .hasSizeGreaterThan(1)

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Exchanges that begin while another one connects to the same server. */
+/** Tests requests that start while another request is still connecting to the same server. */
 class ConnectQueueTest {
     private final Fixture fixture = OkHttpFixtures.fixture();
 
@@ -55,7 +55,8 @@ class ConnectQueueTest {
     @Test
     void cancelledConnect_letsOthersConnect() throws Exception {
         // T4.3, T4.4
-        RawServer server = fixture.plain(connection -> connection.stall()); // So it never answers the TLS handshake.
+        // This server never responds to the TLS handshake.
+        RawServer server = fixture.plain(connection -> connection.stall());
         URI uri = URI.create("https://" + server.authority());
         Transport transport = transport();
         RecordingListener connecting = fixture.execute(transport, get(uri));
@@ -68,7 +69,8 @@ class ConnectQueueTest {
         cancelled.cancel();
         assertThat(cancelled.awaitFailure(Kind.CANCELLED).requestNotSent()).isTrue();
         connecting.cancel();
-        fixture.timeouts().await(server.accepted(), "the next exchange connects"); // Before any connect timeout.
+        // This wait is shorter than the connect timeout, so only the cancellation can unblock the next exchange.
+        fixture.timeouts().await(server.accepted(), "the next exchange connects");
         assertThat(waiting.endsWithin(Duration.ZERO)).isFalse();
     }
 }

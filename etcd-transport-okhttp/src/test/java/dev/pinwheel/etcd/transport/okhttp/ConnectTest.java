@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** From the lookup of the name to the end of the handshake: rules T2.2, T4.3, T4.6 and T5.2. */
+/** Tests connection setup, from the DNS lookup through the TLS handshake (T2.2, T4.3, T4.6, T5.2). */
 class ConnectTest {
 
     private static URI https(RawServer plain) {
@@ -98,7 +98,7 @@ class ConnectTest {
     @Test
     void deadAddress_nextOneIsTried() throws Exception {
         assumeLoopback("127.0.0.2");
-        // OkHttp 4 leaves the next address to the next request.
+        // OkHttp 4 does not try the next address until the next request.
         assumeTrue(
                 Stream.of(OkHttpClient.Builder.class.getMethods())
                         .map(Method::getName)
@@ -222,14 +222,17 @@ class ConnectTest {
             RecordingListener listener = fixture.execute(fixture.tlsTransport(), get(https(server)));
             exchange.complete(listener);
             listener.awaitFailure(Kind.CANCELLED);
-            // The server accepts this one last. OkHttp 5 may end the exchange before it connects.
+            // OkHttp 5 may cancel without ever connecting, so open a marker connection to wait for. The server accepts
+            // it after any connection from OkHttp.
             new Socket(server.uri("/").getHost(), server.uri("/").getPort()).close();
             fixture.timeouts().await(server.ended(), "a connection has ended");
             fixture.timeouts().await(() -> server.openConnections() == 0, "all connections are closed");
         }
     }
 
-    /** In the pool, other calls would take the connection before the cancellation has closed it. */
+    /**
+     * The connection must stay out of the pool, or another call could take it just before the cancellation closes it.
+     */
     @Test
     void cancelThatIsSlowToClose_keepsTheConnectionUnpooled() throws Exception {
         // T4.4
@@ -248,7 +251,7 @@ class ConnectTest {
         }
     }
 
-    /** Cancels an exchange once it is connected, and ignores the close that the cancellation causes. */
+    /** A socket that cancels the exchange as soon as it is connected, and ignores the resulting {@code close()}. */
     private static final class CancellingSocket extends Socket {
         private final CompletableFuture<RecordingListener> exchange;
         private volatile boolean isCancelling;

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Rule T7.1: a limit of connections, which OkHttp does not have. */
+/** Tests the connection limit, which the transport implements itself because OkHttp has none (T7.1). */
 class ConnectionPermitsTest {
 
     private static Permit acquire(ConnectionPermits permits, List<Integer> begun, int number) {

@@ -17,7 +17,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Responses that OkHttp would act on, or accept although they are malformed. */
+/**
+ * Tests responses that OkHttp would normally handle itself, such as redirects, and malformed ones that it would accept.
+ */
 class HeadInterceptorTest {
     private final Fixture fixture = OkHttpFixtures.fixture();
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Rule T4.5: where a response ends, whatever pieces it arrives in. */
+/** Tests that the end of a response is detected no matter how its bytes are split across reads (T4.5). */
 class Http1InputTest {
     private static final int BUFFER = 8_192;
 
@@ -72,7 +72,7 @@ class Http1InputTest {
         assertThat(input.isReusable()).isFalse();
     }
 
-    /** OkHttp 4 fails after the second one. */
+    /** 1xx responses are hidden from OkHttp, because OkHttp 4 fails if it receives more than one. */
     @Test
     void interimResponses_areDropped() throws IOException {
         String interim = "HTTP/1.1 103 Early Hints\r\nLink: x\r\n\r\n";

@@ -13,7 +13,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Rules T6.4, T3.11 and T8.12: the limit of streams, and connections that end. */
+/**
+ * Tests the input filter that fixes stream limits too large for OkHttp (T6.4), and turns EOF into an exception (T3.11,
+ * T8.12).
+ */
 class Http2InputTest {
     private static final String DATA = "000007" + "00" + "01" + "00000001" + "0003ffffffff00";
     private static final String ACK = "000000" + "04" + "01" + "00000000";
@@ -34,7 +37,10 @@ class Http2InputTest {
         return Stream.of("", hex(ESTABLISHED), hex(challenge) + likeSettings + hex(ESTABLISHED));
     }
 
-    /** Another type, an acknowledgement, a stream, and a length that no settings have. */
+    /**
+     * None of these is a valid first SETTINGS frame. They have the wrong type, flag, stream ID and length,
+     * respectively.
+     */
     @ParameterizedTest
     @ValueSource(strings = {DATA, ACK, "000000" + "04" + "00" + "00000001", "000001" + "04" + "00" + "00000000" + "00"})
     void read_withoutSettingsAtTheStart_changesNothing(String first) throws IOException {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** HTTP/2 where OkHttp would repeat a request, or where an interrupt might harm others. */
+/** Tests that HTTP/2 requests are never retried, and that interrupting one caller does not affect other streams. */
 class Http2Test {
     private final Fixture fixture = OkHttpFixtures.fixture();
 

@@ -21,7 +21,10 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 
-/** T8.8.1: OkHttp sees etcd's measuring pings later, and everything else as it was sent. Frames are in hex. */
+/**
+ * Tests that etcd's bandwidth-measuring pings are delayed before OkHttp sees them, while all other frames pass through
+ * unchanged (T8.8.1). Frames are written in hex.
+ */
 class MeasuringPingsTest {
     private static final HexFormat HEX = HexFormat.of();
     private static final String PAYLOAD = "02041010090e0707";
@@ -66,7 +69,8 @@ class MeasuringPingsTest {
 
     @Example
     void earlyPing_isShownTenMillisAfterTheLast() throws IOException {
-        String start = SETTINGS + frame(Frame.DATA, 0, 1, "00".repeat(16)); // So that each later read is one frame.
+        // Pad the start to a multiple of the read size, so that each later read returns exactly one frame.
+        String start = SETTINGS + frame(Frame.DATA, 0, 1, "00".repeat(16));
 
         List<String> seen = read(start + PING + PING + DATA.repeat(5), () -> PING.length() / 2, () -> 2);
 
@@ -85,7 +89,7 @@ class MeasuringPingsTest {
         return split(seen.toByteArray());
     }
 
-    /** Splits bytes into frames. A CONTINUATION is joined to the frame before it, because nothing may stand between. */
+    /** Splits bytes into frames. A CONTINUATION stays attached to the previous frame, because they must be adjacent. */
     private static List<String> split(byte[] bytes) {
         List<String> frames = new ArrayList<>();
         int at = 0;

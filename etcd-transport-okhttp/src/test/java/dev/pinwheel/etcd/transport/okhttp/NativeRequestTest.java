@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Rules T6.2 and T6.3: requests are sent without changes, or refused. */
+/** Tests that each request is either sent unchanged or rejected (T6.2, T6.3). */
 class NativeRequestTest {
     private final Fixture fixture = OkHttpFixtures.fixture();
     private RawServer server;

@@ -6,9 +6,10 @@ import java.time.Duration;
 import java.util.function.Consumer;
 import okhttp3.OkHttpClient;
 
-/** Creates what many tests need. */
 final class OkHttpFixtures {
-    /** Timeouts that only a hang reaches. The long one is below the default idle timeout of connections. */
+    /**
+     * These expire only if something hangs. Even the long timeout is shorter than the default connection idle timeout.
+     */
     private static final Timeouts TIMEOUTS = new Timeouts(3);
 
     static final Duration LONG_TIMEOUT = TIMEOUTS.longTimeout();

@@ -28,7 +28,7 @@ import okhttp3.EventListener;
 import okhttp3.OkHttpClient;
 import org.junit.jupiter.api.Test;
 
-/** How transports are found, created and customized. */
+/** Tests how transports are discovered, created and customized. */
 class OkHttpTransportFactoryTest {
     private static final TransportConfig DEFAULTS = TransportConfig.builder().build();
 

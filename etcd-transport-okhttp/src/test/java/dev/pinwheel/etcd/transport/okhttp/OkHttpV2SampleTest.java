@@ -8,7 +8,7 @@ import java.util.List;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
-/** A fixed sample of the TCK's v2 failover property for the default run, without its real-time assertions. */
+/** Runs a few fixed samples of the TCK's random v2 failover test in the default build, without timing assertions. */
 class OkHttpV2SampleTest {
 
     @Property(tries = 3)

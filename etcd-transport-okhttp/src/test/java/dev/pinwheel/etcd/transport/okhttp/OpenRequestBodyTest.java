@@ -53,7 +53,7 @@ class OpenRequestBodyTest {
         }
     }
 
-    /** OkHttp would wait for a larger window before it has flushed what the present one allows. */
+    /** On its own, OkHttp would hang here: it waits for a WINDOW_UPDATE without flushing the data it has written. */
     @Test
     void partBeyondASmallWindow_arrives() throws Exception {
         // T8.3
@@ -115,7 +115,10 @@ class OpenRequestBodyTest {
         }
     }
 
-    /** Otherwise OkHttp warns of a leak later. The end of the exchange races with that of the transport's threads. */
+    /**
+     * OkHttp logs a leak warning if the connection is not released. The test repeats because the release races with the
+     * shutdown of the transport's threads.
+     */
     @RepeatedTest(20)
     void closedTransport_releasesTheConnection() throws Exception {
         Semaphore released = new Semaphore(0);

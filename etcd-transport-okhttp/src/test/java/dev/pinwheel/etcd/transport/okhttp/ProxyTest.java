@@ -23,10 +23,12 @@ import okhttp3.Response;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** HTTP/2 through the proxy of a customizer. The proxies are also the server behind them. */
+/** Tests HTTP/2 through a proxy set by a customizer. Each fake proxy also acts as the target server. */
 @Tag("slow")
 class ProxyTest {
-    /** A SETTINGS frame with a limit of streams whose highest bit is set. */
+    /**
+     * Body data that looks like a SETTINGS frame with a huge stream limit, which the transport would normally rewrite.
+     */
     private static final String LIKE_SETTINGS = "\0\0\6\4\0\0\0\0\0" + "\0\3\u00ff\u00ff\u00ff\u00ff";
 
     private static final String VALUE = LIKE_SETTINGS.repeat(1_000);
@@ -79,14 +81,15 @@ class ProxyTest {
             throws InterruptedException {
         try (Fixture fixture = OkHttpFixtures.fixture(customizer)) {
             Transport transport = fixture.transport(options -> options.http2(Http2.PRIOR_KNOWLEDGE));
-            // More than the 4 MiB that "HTT" would be as the length of a frame.
+            // Transfer over 4 MiB. If the proxy's "HTTP/1.1" were misread as a frame header, the bogus frame would be
+            // about that long, and corruption could only start after it.
             for (int i = 0; i < 400; i++) {
                 fixture.execute(transport, put(proxy.uri("/"), "value=1")).awaitBody(VALUE);
             }
         }
     }
 
-    /** OkHttp first asks for a password without a response of the proxy. */
+    /** Whether this is the synthetic challenge that OkHttp creates before it has contacted the proxy. */
     private static boolean isPreemptive(Response response) {
         return "OkHttp-Preemptive".equals(response.header("Proxy-Authenticate"));
     }
@@ -96,7 +99,7 @@ class ProxyTest {
         return new Proxy(type, new InetSocketAddress(uri.getHost(), uri.getPort()));
     }
 
-    /** Speaks SOCKS 5 without a login. */
+    /** Performs the server side of a SOCKS 5 handshake, without authentication. */
     private static void acceptSocks(ServerConnection connection) throws IOException {
         connection.read(connection.read(2)[1]);
         connection.write("\5\0");

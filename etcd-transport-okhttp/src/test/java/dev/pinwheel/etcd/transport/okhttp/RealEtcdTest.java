@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/** HTTP/2 with real servers, of the versions in the system property {@code etcd.versions}. */
+/** Tests HTTP/2 against each real etcd version listed in the {@code etcd.versions} system property. */
 @Tag("real-etcd")
 class RealEtcdTest {
     private static final Headers FORM = Headers.of("Content-Type", "application/x-www-form-urlencoded");
@@ -106,7 +106,7 @@ class RealEtcdTest {
                         options -> options.http2(Http2.PRIOR_KNOWLEDGE).tls(tls)));
     }
 
-    /** T8.1 to T8.5. */
+    /** Runs 300 gRPC streams and a unary call over a single connection (T8.1 to T8.5). */
     private void exchangeMessages(URI endpoint, Transport transport) throws Exception {
         List<RecordingListener> streams = new ArrayList<>();
         for (int i = 0; i < 300; i++) {

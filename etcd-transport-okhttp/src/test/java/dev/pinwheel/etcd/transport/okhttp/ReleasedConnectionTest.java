@@ -23,7 +23,9 @@ class ReleasedConnectionTest {
         Semaphore hasResponse = new Semaphore(0);
         Semaphore released = new Semaphore(0);
         EventListener slowWriter = new EventListener() {
-            /** Does what OkHttp does if a cancellation and the response come while it writes the headers. */
+            /**
+             * Simulates how OkHttp fails if the response and a cancellation both arrive while it is writing headers.
+             */
             @Override
             public void requestHeadersEnd(Call call, Request request) {
                 hasResponse.acquireUninterruptibly();
@@ -51,7 +53,7 @@ class ReleasedConnectionTest {
         }
     }
 
-    @SuppressWarnings("unchecked") // The cast has no effect at run time.
+    @SuppressWarnings("unchecked") // The cast is erased, so this throws the IOException without declaring it.
     private static <E extends Exception> void fail(IOException failure) throws E {
         throw (E) failure;
     }

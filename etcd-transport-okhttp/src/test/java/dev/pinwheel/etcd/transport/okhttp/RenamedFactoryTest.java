@@ -15,7 +15,10 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The TCK grants OkHttp's exception to T4.2 to any transport that uses OkHttp, whatever its name. */
+/**
+ * OkHttp cannot cancel promptly while its socket is full, so the TCK relaxes that rule (T4.2). The exemption must also
+ * apply to a wrapper with a different name.
+ */
 @Tag("slow")
 class RenamedFactoryTest {
 

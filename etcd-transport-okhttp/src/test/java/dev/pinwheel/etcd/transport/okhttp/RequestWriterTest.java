@@ -38,7 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Rule T2.8 over HTTP/2: the caller runs the call, and another thread writes the request. */
+/** Tests {@code executeOnCaller} over HTTP/2, where a separate thread writes the request for the caller (T2.8). */
 class RequestWriterTest {
     private final List<String> arrived = new CopyOnWriteArrayList<>();
     private final Script answering = Http2Peer.speaking(peer -> {
@@ -131,7 +131,7 @@ class RequestWriterTest {
             RawServer server = fixture.plain(answering);
             Transport transport = fixture.transport(
                     options -> options.http2(Http2.PRIOR_KNOWLEDGE).threads(threads));
-            // A lookup would leave an idle thread, which would become the writer.
+            // Avoid a DNS lookup. Its thread would be reused as the writer, and the test can only delay new threads.
             Route withoutLookup = new Route(Optional.of(InetAddress.getLoopbackAddress()), 0);
             RecordingListener listener = fixture.executeOnCaller(
                     transport,
@@ -209,7 +209,7 @@ class RequestWriterTest {
         }
     }
 
-    /** Returns a server that answers its first request, and stops reading at the first part of a body. */
+    /** Returns a server script that responds to the first request, and stops reading after the first DATA frame. */
     private static Script deafInAnUpload(boolean endsFirstResponse, Semaphore isDeaf) {
         Frame largeWindow = Frame.ofSetting(Frame.INITIAL_WINDOW_SIZE, Http2Peer.MAX_WINDOW);
         return Http2Peer.speaking(largeWindow, peer -> {

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/** Rules T5.3 and T6.1 with customizers that send a request again. */
+/** Tests that customizers that retry cannot cause a write to be misreported as not sent (T5.3) or sent twice (T6.1). */
 class RetriesTest {
     static final List<Named<Consumer<OkHttpClient.Builder>>> RETRIES = List.of(
             Named.of("the setting", builder -> builder.retryOnConnectionFailure(true)),
@@ -212,7 +212,7 @@ class RetriesTest {
                 .build();
     }
 
-    /** Each connection answers one request, and ends after the next. */
+    /** Starts a server that responds to each connection's first request, and disconnects after reading the second. */
     private static RawServer losingSecondResponse(Fixture fixture) {
         return fixture.plain(connection -> {
             connection.readRequest();

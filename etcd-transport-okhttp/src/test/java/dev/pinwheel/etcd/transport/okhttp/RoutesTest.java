@@ -14,7 +14,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Rule T9.2 with a customizer. */
+/** Tests that a custom DNS resolver takes precedence over the IP address in a request's route (T9.2). */
 class RoutesTest {
     private final Fixture fixture = OkHttpFixtures.fixture();
 

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Pooled connections that must not carry another request (T4.5, T5.3, T6.1, T7.4). */
+/** Tests that stale pooled connections are not reused (T4.5, T5.3, T6.1, T7.4). */
 class StaleConnectionTest {
     private static final int TRIES = 5;
 
@@ -43,7 +43,9 @@ class StaleConnectionTest {
         fixture.close();
     }
 
-    /** OkHttp reads both responses into its buffer, so the socket shows nothing. */
+    /**
+     * OkHttp reads both responses into its buffer, so checking the socket for unread bytes would miss the second one.
+     */
     @Test
     void surplusResponse_isNotTakenForTheNext() throws Exception {
         RawServer server = fixture.plain(answering(ok("asked") + ok("surplus")));
@@ -53,7 +55,7 @@ class StaleConnectionTest {
         }
     }
 
-    /** How a server leaves a connection. */
+    /** The ways in which a server can end an idle connection. */
     private enum ServerClose {
         FIN,
         RST,
@@ -90,7 +92,7 @@ class StaleConnectionTest {
         assertSentOnce(leaving, tls, method, TRIES);
     }
 
-    /** The server waits long for the end of a TLS session. */
+    /** Uses fewer rounds, because the server is slow to shut down a TLS session. */
     @ParameterizedTest
     @ValueSource(strings = {"GET", "PUT"})
     @Tag("slow")
@@ -126,7 +128,10 @@ class StaleConnectionTest {
         assertThat(server.accepted().availablePermits()).isEqualTo(tries);
     }
 
-    /** OkHttp reads 8,192 bytes at a time, and TLS up to 16,384: the rest stays between the two. */
+    /**
+     * OkHttp reads 8,192 bytes at a time, but TLS decrypts up to 16,384. An extra byte can therefore sit in the TLS
+     * layer's buffer, where neither OkHttp nor the TCP socket sees it.
+     */
     @Test
     void bytesThatTlsHasDecrypted_countAsUnread() throws Exception {
         // T4.5
@@ -141,12 +146,13 @@ class StaleConnectionTest {
         assertThat(server.accepted().availablePermits()).isEqualTo(3);
     }
 
-    /** A script's thread ends after its connection. */
+    /** Waits for the server's connection threads to exit, which they do after closing their connections. */
     private void awaitClosed() throws InterruptedException {
         while (!scripts.isEmpty()) {
             scripts.remove().join(fixture.timeouts().longTimeout().toMillis());
         }
-        fixture.timeouts().pause(Duration.ofMillis(2)); // The transport need not notice it within a millisecond.
+        // The transport may skip its EOF check on a connection that was used within the last millisecond.
+        fixture.timeouts().pause(Duration.ofMillis(2));
     }
 
     @Test

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Rule T8.13, and connections that end before the server's settings. */
+/** Tests the server's stream limit (T8.13), and connections that close before the server sends SETTINGS. */
 class StreamLimitTest {
     private final Fixture fixture = OkHttpFixtures.fixture();
 
@@ -30,7 +30,7 @@ class StreamLimitTest {
         fixture.close();
     }
 
-    /** The server counts the stream until OkHttp has written its reset. */
+    /** A cancelled stream counts toward the server's limit until OkHttp sends RST_STREAM, so its slot is freed late. */
     @Test
     void cancelledStream_keepsItsPlaceForAWhile() throws Exception {
         Call cancelled = new OkHttpClient()
@@ -48,7 +48,7 @@ class StreamLimitTest {
         }
     }
 
-    /** A balancer without members, and a server that only speaks HTTP/1.1. */
+    /** Simulates a load balancer without backends, and a server that only speaks HTTP/1.1. */
     @ParameterizedTest
     @ValueSource(strings = {"", "HTTP/1.1 400 Bad Request\r\nContent-Length: 0\r\n\r\n"})
     void connectionWithoutSettings_leavesTheRequestUnsent(String response) throws Exception {

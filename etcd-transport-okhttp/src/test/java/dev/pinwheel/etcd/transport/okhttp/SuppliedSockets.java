@@ -5,7 +5,7 @@ import java.net.Socket;
 import java.util.function.Supplier;
 import javax.net.SocketFactory;
 
-/** A customizer's socket factory, which asks the test for each unconnected socket. */
+/** A socket factory that gets its unconnected sockets from the test's supplier. */
 final class SuppliedSockets extends SocketFactory {
     private final Supplier<Socket> sockets;
 

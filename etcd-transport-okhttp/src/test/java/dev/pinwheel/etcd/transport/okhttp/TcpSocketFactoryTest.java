@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Rule T4.6 for sockets. */
+/** Tests when the factory's sockets are closed (T4.6). */
 class TcpSocketFactoryTest {
 
     @ParameterizedTest

@@ -56,7 +56,7 @@ class ThreadsTest {
         assertThat(server.requests()).isEmpty();
     }
 
-    /** OkHttp 5 would connect on threads of its own, which outlive the transport. */
+    /** By default, OkHttp 5 connects on its own threads, which would outlive the transport. */
     @Test
     void connect_runsOnAThreadOfTheTransport() throws Exception {
         // T7.5

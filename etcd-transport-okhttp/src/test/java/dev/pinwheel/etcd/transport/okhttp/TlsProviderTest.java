@@ -88,7 +88,10 @@ class TlsProviderTest {
         assertThat(log.lines()).isEmpty();
     }
 
-    /** OkHttp picks its platform once per JVM, so let it do that first, or other tests would be affected. */
+    /**
+     * Registers a fake "BC" provider in first place. OkHttp is initialized beforehand, because it detects its TLS
+     * platform only once per JVM and the fake would affect other tests.
+     */
     private static void putBcFirst() {
         new OkHttpClient();
         Security.insertProviderAt(

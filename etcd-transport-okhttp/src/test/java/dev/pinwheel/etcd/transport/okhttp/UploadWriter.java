@@ -11,13 +11,13 @@ import okhttp3.EventListener;
 
 /** Observes the thread that writes the first request body of a transport. */
 final class UploadWriter extends EventListener {
-    /** About half a second. Polls are counted instead of time, so that a pause of the whole JVM does not count. */
+    /** About half a second. Counting polls instead of time keeps a JVM pause from looking like a blocked write. */
     private static final int POLLS_UNTIL_BLOCKED = 100;
 
     private final ThreadMXBean threads = ManagementFactory.getThreadMXBean();
     private final CompletableFuture<Long> threadId = new CompletableFuture<>();
     private volatile boolean hasFailed;
-    private long cpuTime; // Only touched by the test's thread, like the next one.
+    private long cpuTime; // This field and the next are confined to the test thread.
     private int pollsWithoutProgress;
 
     @Override
@@ -36,8 +36,8 @@ final class UploadWriter extends EventListener {
     }
 
     /**
-     * Waits until the socket is full, which can take seconds with TLS in a new JVM. No event tells of it, but the
-     * thread then stays in a system call and uses no CPU time.
+     * Waits until the socket is full, which can take seconds with TLS in a new JVM. OkHttp has no event for this, so
+     * the method waits until the writer thread stays in native code without using CPU time.
      */
     void awaitBlocked(Timeouts timeouts) throws InterruptedException {
         timeouts.await(() -> threadId.isDone() && staysBlocked(threadId.join()), "the upload fills the socket");

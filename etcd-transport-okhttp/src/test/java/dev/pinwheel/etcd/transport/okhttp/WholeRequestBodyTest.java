@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class WholeRequestBodyTest {
 
-    /** OkHttp would wait for a larger window before it has flushed what the present one allows. */
+    /** On its own, OkHttp would hang here: it waits for a WINDOW_UPDATE without flushing the data it has written. */
     @ParameterizedTest
     @ValueSource(ints = {1_001, 50_000})
     void bodyBeyondASmallWindow_arrives(int length) throws Exception {
@@ -39,7 +39,7 @@ class WholeRequestBodyTest {
         }
     }
 
-    /** Otherwise the last byte of a flushed body waits for the server's delayed ACK. */
+    /** Without TCP_NODELAY, the last byte of a request body would wait for the server's delayed ACK. */
     @Test
     void socketOfACustomizer_sendsWithoutDelay() throws Exception {
         try (Socket socket = new Socket();

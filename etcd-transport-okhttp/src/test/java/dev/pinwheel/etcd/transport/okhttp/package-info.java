@@ -1,4 +1,4 @@
-/** Tests of rules T where OkHttp needs special care, and the certification suite for the others. */
+/** Runs the TCK on this transport, and tests the workarounds that are specific to OkHttp. */
 @NullMarked
 package dev.pinwheel.etcd.transport.okhttp;
 

@@ -13,12 +13,15 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 
-/** A server that takes calls of all kinds, then sends any frames and bytes, and hangs up. */
+/** A scenario in which the server accepts several kinds of calls, sends arbitrary frames and bytes, and disconnects. */
 final class BrokenConversation {
     private static final int MAX_BYTES = 4 * 1024 * 1024;
     private static final int NO_FRAME = 11;
 
-    /** A head, a head that changes the table, trailers that use it, a head of status 100, and numbers. */
+    /**
+     * Plausible payloads. The first four are header blocks: status 200, status 200 with a new HPACK table entry,
+     * trailers that use that entry, and status 100. The rest are numbers for control frames.
+     */
     private static final List<String> COMMON_PAYLOADS = List.of(
             "88", "884001610131", "be", "0803313030", "00000007", "7fffffff", "0000000300000000", "00040fffffff");
 
@@ -54,12 +57,12 @@ final class BrokenConversation {
         return new Frame(type, flags, stream, payload).encoded();
     }
 
-    /** Returns when each call has ended. The first one has started already. */
+    /** Runs the scenario until every call has finished. The first call must already have been started. */
     void run() throws IOException {
         server.begin(Frame.ofSetting(Frame.INITIAL_WINDOW_SIZE, 100));
         client.start(Headers.none(), 10, true, true);
         client.start(Headers.none(), Call.OPEN, false, false);
-        client.start(Headers.none(), 1_000, true, false); // Waits for its window.
+        client.start(Headers.none(), 1_000, true, false); // This body blocks on flow control.
         while (server.model.streams.size() < client.calls.size()) {
             server.catchUp();
         }
@@ -67,7 +70,7 @@ final class BrokenConversation {
         try {
             server.write(bytes);
         } catch (SocketException closed) {
-            // The client has had enough.
+            // The client has already rejected the input and closed the connection.
         }
         server.hangUp(this::noteEndOfRequest);
         for (Call call : client.calls) {
@@ -92,7 +95,8 @@ final class BrokenConversation {
             if (call.failure != null) {
                 assertThat(call.failure.kind()).isIn(Kind.PROTOCOL, Kind.CONNECTION_LOST, Kind.UNPROCESSED);
             }
-            if (call.request.hasOpenBody()) { // Its listener has asked for nothing until the connection had ended.
+            // This listener requested no data until the connection closed, so the transport had buffered all of it.
+            if (call.request.hasOpenBody()) {
                 assertThat(call.responseBytes).isLessThanOrEqualTo(Client.MAX_HELD);
             }
         }

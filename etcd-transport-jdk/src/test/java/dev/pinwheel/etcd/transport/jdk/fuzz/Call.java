@@ -11,11 +11,11 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** A request and its listener, which notes each signal as a letter. */
+/** A request and its listener. Each callback is recorded as one letter. */
 final class Call implements ResponseListener {
     static final String SECRET = "a-secret-token";
 
-    /** The length of a body that is sent in parts. */
+    /** Pass this as the length to stream the request body in parts. */
     static final int OPEN = -1;
 
     final int number;
@@ -23,12 +23,12 @@ final class Call implements ResponseListener {
     final CompletableFuture<Exchange> started = new CompletableFuture<>();
     private final boolean takesAll;
 
-    // Written by the thread of the test.
+    // These fields are written by the test thread.
     long requestBytes;
     boolean isRequestEnded;
     boolean isCancelled;
 
-    // Written by the signals, which come one after the other.
+    // These fields are written by the listener callbacks, which never run concurrently.
     final StringBuilder signals = new StringBuilder();
     final CompletableFuture<Boolean> ended = new CompletableFuture<>();
     long responseBytes;

@@ -3,7 +3,7 @@ package dev.pinwheel.etcd.transport.jdk.fuzz;
 import java.util.Arrays;
 import java.util.List;
 
-/** Turns the input of the fuzzer into decisions. After its end, each decision is the first possibility. */
+/** Turns the fuzzer's input into choices. Once the input runs out, every choice picks the first option. */
 final class Choices {
     private final byte[] input;
     private int position;
@@ -16,7 +16,7 @@ final class Choices {
         return position < input.length;
     }
 
-    /** Returns a number from 0 to just below a bound, which is at most 256. */
+    /** Returns a number from 0 (inclusive) to {@code bound} (exclusive). The bound must not exceed 256. */
     int below(int bound) {
         return hasMore() ? (input[position++] & 0xff) % bound : 0;
     }

@@ -17,12 +17,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** A transport, its calls, and all their threads. */
+/** The client side of a fuzz run. It owns the transport, and tracks its calls and threads. */
 final class Client implements AutoCloseable {
     static final int TIMEOUT_SECONDS = 30;
     private static final int BODY_LIMIT = 100_000;
 
-    /** What the transport may hold of one response. */
+    /** The maximum number of bytes that the transport may buffer for one response. */
     static final int MAX_HELD = BODY_LIMIT + 1024 * 1024;
 
     final List<Call> calls = new ArrayList<>();
@@ -53,7 +53,7 @@ final class Client implements AutoCloseable {
     /**
      * Starts a call.
      *
-     * @param isBlocking whether a thread waits for the response, and reads the connection meanwhile
+     * @param isBlocking whether to use {@code executeOnCaller}, on a new thread
      */
     void start(Headers headers, int length, boolean takesAll, boolean isBlocking) {
         Call call = new Call(calls.size(), server, headers, length, takesAll);
@@ -73,7 +73,7 @@ final class Client implements AutoCloseable {
         assertThat(call.ended).as("the end of %s", call).succeedsWithin(TIMEOUT_SECONDS, SECONDS);
     }
 
-    /** Closes the transport, and checks that each call has ended once, and each thread. */
+    /** Closes the transport. Checks that every call finished exactly once, and that every thread has exited. */
     @Override
     public void close() {
         transport.close();

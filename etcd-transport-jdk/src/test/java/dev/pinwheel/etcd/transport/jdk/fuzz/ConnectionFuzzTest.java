@@ -17,7 +17,10 @@ import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** An input decides the steps of both sides. The order of the threads differs from run to run. */
+/**
+ * Fuzzes a whole connection. The input determines what the client and server do, but thread scheduling still varies
+ * between runs.
+ */
 class ConnectionFuzzTest {
     private static final String HOST = "127.0.0.1";
 
@@ -80,7 +83,7 @@ class ConnectionFuzzTest {
         return new ServerSocket(0, 100, InetAddress.getAllByName(HOST)[0]);
     }
 
-    /** Jazzer reports any other connection. */
+    /** Allows connections to this server only. Jazzer reports any other connection as a finding. */
     private static SilentCloseable allowOnly(ServerSocket listening) {
         return BugDetectors.allowNetworkConnections((host, port) -> port == listening.getLocalPort());
     }

@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.transport.jdk.fuzz;
 
 import java.nio.ByteBuffer;
 
-/** The bodies of requests and responses. Each byte follows from its call and position, so nothing has to be stored. */
+/** Generates request and response bodies from the call number and byte offset, so that they never have to be stored. */
 final class Content {
     private static final int PERIOD = 251;
     private static final byte[] BYTES = new byte[512 * 1024];

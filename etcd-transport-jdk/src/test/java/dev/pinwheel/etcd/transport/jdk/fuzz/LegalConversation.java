@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Calls, cancellations, and a server that keeps all rules, in the order that the choices give. */
+/** A scenario with a server that follows HTTP/2. The fuzzer chooses the order of calls, cancellations and frames. */
 final class LegalConversation {
     private static final int MAX_STEPS = 200;
     private static final int MAX_CALLS = 24;
@@ -40,7 +40,7 @@ final class LegalConversation {
         client.start(Responder.headers(choices), length, choices.flag(), choices.flag());
     }
 
-    /** Returns when each call that has reached the server has ended. */
+    /** Runs the scenario until every call that reached the server has finished. */
     void run() throws IOException {
         server.begin(settings(choices.of(100, 1, 2)));
         try {
@@ -118,7 +118,7 @@ final class LegalConversation {
         }
     }
 
-    /** The last id may only shrink, and covers each stream that has a response. */
+    /** Sends a valid GOAWAY. Its last stream ID never increases, and includes every stream that has a response. */
     private void goAway() throws IOException {
         int answered = model.streams.values().stream()
                 .filter(stream -> stream.hasHead)
@@ -157,7 +157,7 @@ final class LegalConversation {
         }
     }
 
-    /** Answers each request when all of it has arrived. */
+    /** Responds to each remaining request once it has fully arrived. */
     private void finishResponses() throws IOException {
         if (isHungUp) {
             return;
@@ -166,7 +166,7 @@ final class LegalConversation {
                 Map.of(Frame.MAX_CONCURRENT_STREAMS, 100L, Frame.INITIAL_WINDOW_SIZE, 4L * LARGE_WINDOW)));
         server.send(Frame.ofNumbers(Frame.WINDOW_UPDATE, Frame.CONNECTION, 4 * LARGE_WINDOW));
         long deadline = System.nanoTime() + SECONDS.toNanos(Client.TIMEOUT_SECONDS);
-        // After a GOAWAY, the client closes the connection.
+        // After a GOAWAY, keep looping until the client closes the connection, which makes catchUp() throw.
         while (model.hasGoneAway() || !client.calls.stream().allMatch(call -> call.ended.isDone())) {
             if (System.nanoTime() - deadline > 0) {
                 throw new AssertionError("no progress: " + client.calls);
@@ -183,7 +183,7 @@ final class LegalConversation {
                 model.streams.values().stream().noneMatch(ServerStream::isOpen), "no stream outlives its call");
     }
 
-    /** Compares what each listener was told with what the server has done. Call this after the client is closed. */
+    /** Checks that each listener received what the server sent. Call this after the client is closed. */
     void verify() {
         for (Call call : client.calls) {
             Optional<ServerStream> found = model.streams.values().stream()

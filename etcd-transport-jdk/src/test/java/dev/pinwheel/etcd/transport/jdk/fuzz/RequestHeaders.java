@@ -9,20 +9,20 @@ import org.eclipse.jetty.http.MetaData;
 import org.eclipse.jetty.http2.hpack.HpackDecoder;
 import org.eclipse.jetty.http2.hpack.HpackException;
 
-/** Decodes the header blocks of requests with Jetty's HPACK, and checks them. */
+/** Decodes request headers with Jetty's HPACK decoder, and checks them. */
 final class RequestHeaders {
     private final HpackDecoder decoder = new HpackDecoder(1 << 20, System::nanoTime);
     private int limit = 4_096;
     private boolean mustShrink;
 
-    /** The client has acknowledged a limit for the table. */
+    /** Applies an HPACK table size limit that the client has acknowledged. */
     void limit(int bytes) {
         mustShrink |= Math.min(bytes, 4_096) < Math.min(limit, 4_096);
         limit = bytes;
         decoder.setMaxTableCapacity(bytes);
     }
 
-    /** Returns the call whose request the block is. */
+    /** Decodes and checks a header block, and returns the call that sent it. */
     Call decode(byte[] block, List<Call> calls) {
         require(!mustShrink || (block[0] & 0xe0) == 0x20, "the block after a smaller limit starts with a new size");
         mustShrink = false;

@@ -13,7 +13,8 @@ import org.eclipse.jetty.http2.hpack.HpackEncoder;
 import org.eclipse.jetty.http2.hpack.HpackException;
 
 /**
- * Sends responses in all the forms that HTTP/2 allows. Jetty encodes their headers, with its table and Huffman codes.
+ * Sends responses in all the forms that HTTP/2 allows. Headers go through Jetty's HPACK encoder, which uses the dynamic
+ * table and Huffman coding.
  */
 final class Responder {
     private static final int NO_PADDING = -1;
@@ -28,7 +29,7 @@ final class Responder {
         encoder.setMaxHeaderListSize(1 << 20);
     }
 
-    /** Returns fields that repeat, overflow the tables, and need several frames. */
+    /** Returns random headers, which may repeat, overflow the HPACK table, or span several frames. */
     static Headers headers(Choices choices) {
         Headers headers = Headers.none();
         for (int i = choices.below(4); i > 0; i--) {
@@ -55,7 +56,7 @@ final class Responder {
         }
     }
 
-    /** Ends a response, after one more byte: the client has to open its window again. */
+    /** Sends one more byte and then ends the response. The extra byte checks that the client reopens a full window. */
     void finish(ServerStream stream) throws IOException {
         if (!stream.hasHead) {
             head(stream, false);
@@ -120,7 +121,7 @@ final class Responder {
         return end == block.length ? Frame.END_HEADERS : 0;
     }
 
-    /** Returns a block after some zeros. Trailers have the status 0. */
+    /** Encodes a header block, prefixed with {@code zeros} zero bytes. Pass status 0 for trailers. */
     private byte[] encode(int zeros, int status, Headers headers) {
         HttpFields.Mutable fields = HttpFields.build();
         headers.fields().forEach(field -> fields.add(field.name(), field.value()));

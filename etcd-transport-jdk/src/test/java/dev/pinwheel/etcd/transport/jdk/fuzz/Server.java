@@ -16,7 +16,9 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** The server's end of one connection. Shows all frames to its model. Reads only when the test says so. */
+/**
+ * The server side of one connection. It reads only on request, and passes frames to {@link StrictServer} for checking.
+ */
 final class Server implements Closeable {
     private static final String PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
 
@@ -31,7 +33,7 @@ final class Server implements Closeable {
         socket = listening.accept();
         socket.setSoTimeout(Client.TIMEOUT_SECONDS * 1_000);
         socket.setTcpNoDelay(true);
-        socket.setSoLinger(true, 0); // Otherwise a long run uses up the ports.
+        socket.setSoLinger(true, 0); // Avoid TIME_WAIT, or a long run would exhaust the local ports.
         in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
         require(new String(in.readNBytes(PREFACE.length()), US_ASCII).equals(PREFACE), "the preface comes first");
         model.received(read());
@@ -48,7 +50,7 @@ final class Server implements Closeable {
         write(frame.encoded());
     }
 
-    /** Sends bytes that the model does not see. */
+    /** Sends raw bytes without recording them in {@link #model}. */
     void write(byte[] bytes) throws IOException {
         socket.getOutputStream().write(bytes);
     }
@@ -58,7 +60,7 @@ final class Server implements Closeable {
         send(new Frame(Frame.PING, 0, Frame.CONNECTION, payload));
     }
 
-    /** Reads until the client has handled all that the server has sent. */
+    /** Sends a PING and reads until its ACK arrives, which proves that the client has processed all earlier frames. */
     void catchUp() throws IOException {
         ping();
         while (model.pingAcks < model.pings) {
@@ -71,7 +73,7 @@ final class Server implements Closeable {
         require(model.isEverythingAcknowledged(), "settings are acknowledged before a later ping");
     }
 
-    /** Sends no more, and reads until the client has closed the connection. */
+    /** Shuts down the output, and reads until the client closes the connection. */
     void hangUp(Consumer<Frame> reader) throws IOException {
         try {
             socket.shutdownOutput();
@@ -79,7 +81,7 @@ final class Server implements Closeable {
                 reader.accept(read());
             }
         } catch (EOFException | SocketException closed) {
-            // That is the end that this method waits for.
+            // The client has closed the connection, as expected.
         }
     }
 

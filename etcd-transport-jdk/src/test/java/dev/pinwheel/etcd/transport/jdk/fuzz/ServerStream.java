@@ -2,18 +2,18 @@ package dev.pinwheel.etcd.transport.jdk.fuzz;
 
 import dev.pinwheel.etcd.spi.Headers;
 
-/** What the server knows of one stream. */
+/** The server-side state of one stream. */
 final class ServerStream {
     final int id;
     final Call call;
 
-    // The request.
+    // Request state.
     long requestWindow;
     long requestBytes;
     boolean isRequestEnded;
     boolean isResetByClient;
 
-    // The response.
+    // Response state.
     long responseWindow;
     long responseBytes;
     boolean hasHead;
@@ -22,7 +22,7 @@ final class ServerStream {
     boolean isResponseEnded;
     boolean isResetByServer;
 
-    /** The client knows that the server has ended the stream when it has answered this many pings. */
+    /** Once the client has acknowledged this many pings, it must know that the server has ended the stream. */
     long endKnownAtPing = Long.MAX_VALUE;
 
     ServerStream(int id, Call call) {
@@ -34,12 +34,12 @@ final class ServerStream {
         return !isResponseEnded && !isResetByServer && !isResetByClient;
     }
 
-    /** Returns whether the stream counts for MAX_CONCURRENT_STREAMS. */
+    /** Returns whether the stream counts toward MAX_CONCURRENT_STREAMS. */
     boolean isOpen() {
         return !isResetByServer && !isResetByClient && !(isRequestEnded && isResponseEnded);
     }
 
-    /** Checks that a failure does not claim "not processed" if the server may have acted. */
+    /** Checks that the call is not reported as unprocessed if the server may have processed it. */
     void verifyProof(int lastStreamOfGoAway) {
         boolean mayHaveActed = id <= lastStreamOfGoAway && (isRequestEnded || call.request.hasOpenBody());
         if (mayHaveActed && call.failure != null && call.failure.provesUnprocessed()) {

@@ -13,9 +13,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A model of a server that checks each frame of the client against RFC 9113, and forgives nothing. A setting counts
- * from its acknowledgement on. Frames for a stream that the server has ended may be under way, but only until the
- * client has answered a later ping.
+ * A server model that strictly checks every client frame against RFC 9113.
+ *
+ * <p>A setting takes effect when the client acknowledges it. After the server ends a stream, frames for that stream may
+ * still be in flight, so they are tolerated until the client acknowledges a later PING.
  */
 final class StrictServer {
     static final int HEADER_TABLE_SIZE = 1;
@@ -56,7 +57,7 @@ final class StrictServer {
         return goAwayKnownAtPing != Long.MAX_VALUE;
     }
 
-    /** Notes a frame of the server. */
+    /** Records a frame that the server sent. */
     void sent(Frame frame) {
         switch (frame.type()) {
             case Frame.SETTINGS -> {
@@ -97,7 +98,7 @@ final class StrictServer {
         stream.endKnownAtPing = Math.min(stream.endKnownAtPing, pings + 1);
     }
 
-    /** Checks a frame of the client. */
+    /** Checks a frame that the client sent. */
     void received(Frame frame) {
         int type = frame.type();
         require(frame.payload().length <= maxFrame, "a frame has at most MAX_FRAME_SIZE");

@@ -1,4 +1,4 @@
-/** Whole connections of the transport to a server on the loopback interface, whose steps a byte array decides. */
+/** Fuzz tests that connect the transport to a loopback server. The fuzzer's input determines what each side does. */
 @NullMarked
 package dev.pinwheel.etcd.transport.jdk.fuzz;
 
