@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class UnprocessedAndRoutingTest {
 
     @Test
-    void unprocessed_provesSomethingOnlyFromAFactory() {
+    void unprocessedKind_isProofOnlyFromFactoryMethods() {
         // T5.2
         assertThat(new TransportException(Kind.UNPROCESSED, true, "x", null).provesUnprocessed())
                 .isFalse();

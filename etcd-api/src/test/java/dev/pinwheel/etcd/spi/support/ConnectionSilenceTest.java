@@ -14,7 +14,8 @@ class ConnectionSilenceTest {
     private final ConnectionSilence silence = new ConnectionSilence(() -> millis * 1_000_000);
 
     /**
-     * In each row, an HTTP method sends a request, "input" receives data, and a number waits that many milliseconds.
+     * Each row lists events in order. An HTTP method stands for a request, "input" for incoming data, and a number for
+     * a wait in milliseconds.
      */
     @ParameterizedTest
     @CsvSource({

@@ -32,7 +32,7 @@ class WatchValuesTest {
 
     @ParameterizedTest // W11
     @ValueSource(strings = {"cdf818194e3a8c32@4711", "@0", "c1@999999999999999999"})
-    void positionWithoutApi_isOneOfV2(String text) {
+    void positionWithoutApiVersion_defaultsToV2(String text) {
         assertThat(WatchPosition.parse(text)).hasToString("v2:" + text);
     }
 

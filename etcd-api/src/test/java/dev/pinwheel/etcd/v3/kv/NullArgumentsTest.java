@@ -18,7 +18,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.Test;
 
-/** Tests that a null argument is rejected by its own name, even if the method only delegates to another (E8). */
+/**
+ * Tests that passing null throws an exception that names the parameter, even if the method delegates to another (E8).
+ */
 @NullUnmarked
 class NullArgumentsTest {
     private static final List<Object> VALUES = List.of(

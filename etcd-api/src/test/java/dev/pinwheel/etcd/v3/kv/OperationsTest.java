@@ -65,7 +65,7 @@ class OperationsTest {
     }
 
     @Test
-    void putThatKeepsTheValue_isNotOneOfAnEmptyValue() {
+    void keepValue_differsFromPutOfEmptyValue() {
         assertThat(Put.keepValue("a").withLease(7)).isNotEqualTo(Put.of("a", "").withLease(7));
         assertThat(Put.keepValue("a").withLease(7).keepsValue()).isTrue();
         assertThat(Put.of("a", "").keepsValue()).isFalse();

@@ -74,9 +74,9 @@ final class Connector {
                 channel.connect(via(origin, new InetSocketAddress(address, origin.port())));
                 channel.socket().setTcpNoDelay(!flaws.has(Flaw.DELAYS_SEGMENTS));
                 return channel;
-            } catch (ExchangeAbortedException ended) {
+            } catch (ExchangeAbortedException aborted) {
                 closeQuietly(channel);
-                throw ended;
+                throw aborted;
             } catch (IOException refused) {
                 closeQuietly(channel);
                 state.check();

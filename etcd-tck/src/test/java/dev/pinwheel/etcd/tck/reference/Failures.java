@@ -23,7 +23,7 @@ final class Failures {
         return new TransportException(kind, notSent, "failed while " + phase.inWords() + ": " + failure, cause);
     }
 
-    /** Builds the failure of an aborted exchange, now that it is known whether the request was sent. */
+    /** Builds the final exception for an aborted exchange, adding whether the request was sent. */
     TransportException explain(TransportException early, Throwable failure, Phase phase) {
         boolean notSent = phase.isNotSent() || early.kind() == Kind.CONNECT_TIMEOUT;
         Throwable cause = early.getCause() == null ? failure : early.getCause();

@@ -230,7 +230,7 @@ enum Flaw {
         return breaks;
     }
 
-    /** Whether the TCK can find the flaw only if the transport declares gRPC support. */
+    /** Whether the transport must declare gRPC support for the TCK to find this flaw. */
     boolean isAboutGrpc() {
         return this == IGNORES_HOST_NAMES_OVER_HTTP2
                 || this == TRUSTS_EVERY_REFUSAL
@@ -256,7 +256,7 @@ enum Flaw {
                 || breaks.stream().anyMatch(rule -> rule.capability().equals(Optional.of(Capability.GRPC)));
     }
 
-    /** Whether the TCK can find the flaw only if the transport declares the ROUTES and SERVER_NAME capabilities. */
+    /** Whether the transport must declare the ROUTES and SERVER_NAME capabilities for the TCK to find this flaw. */
     boolean needsRoutes() {
         return breaks.stream()
                 .anyMatch(rule ->

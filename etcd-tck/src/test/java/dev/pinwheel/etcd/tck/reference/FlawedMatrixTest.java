@@ -21,8 +21,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * The TCK's state matrix tests combinations of protocol, connection state and event, called cells. This test checks
- * that the cells catch a flawed transport for every invariant and every event.
+ * Checks that the TCK's state matrix catches flawed transports, with a flaw for every invariant and event. Each cell of
+ * the matrix tests one combination of protocol, connection state and event.
  */
 @Tag("slow")
 class FlawedMatrixTest {
@@ -118,7 +118,10 @@ class FlawedMatrixTest {
         }
     }
 
-    /** Retries with longer pauses if the cell passes, because a busy machine may not reach the flawed state in time. */
+    /**
+     * Runs the cell and returns its failure. If it passes, retries with longer pauses, because a busy machine may not
+     * have reached the flawed state in time.
+     */
     private static BrokenRuleError failure(Flaw flaw, Cell cell, Timeouts timeouts) {
         return assertThrows(BrokenRuleError.class, () -> {
             run(flaw, cell, timeouts);

@@ -59,8 +59,8 @@ final class FlawedTransport implements Transport {
     }
 
     /**
-     * Simulates an interruptible wait for a pool's lock, and returns whether the wait was interrupted. Only threads
-     * whose interrupt flag is already set wait, so other tests are not slowed down.
+     * Simulates an interruptible wait for a pool's lock, and returns whether the wait was interrupted. To avoid slowing
+     * down other tests, it waits only if the thread's interrupt flag is already set.
      */
     private static boolean isInterruptedMeanwhile() {
         if (!Thread.interrupted()) {

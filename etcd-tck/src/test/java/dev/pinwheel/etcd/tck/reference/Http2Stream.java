@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 final class Http2Stream implements SerialExchange.Stack {
     private static final int CANCEL = 8;
     private static final int PARTS_OF_A_FULL_QUEUE = 100;
-    private static final int CHUNKS_OF_A_PAUSE = 32; // This many full frames fill half the stream's window.
+    // A backlog this large (half the window) means that the listener has paused.
+    private static final int CHUNKS_OF_A_PAUSE = 32;
 
     private record Part(ByteBuffer data, boolean isLast) {}
 

@@ -40,7 +40,7 @@ final class ReferenceExchange implements Exchange {
     private boolean headed;
     private boolean isPooledEarly;
     private boolean allRead; // Known only for responses with a Content-Length.
-    // Simulates a stack that pauses reading when demand runs out. This many buffered bytes remain before it resumes.
+    // The number of bytes left in a simulated read-ahead buffer, which fills whenever the listener has no demand.
     private long readAhead;
 
     ReferenceExchange(
@@ -214,13 +214,13 @@ final class ReferenceExchange implements Exchange {
             return flaws.has(Flaw.IGNORES_INTERRUPTION_WHILE_IT_WAITS)
                     ? state.awaitUninterrupted(asked)
                     : state.await(asked);
-        } catch (ExchangeAbortedException | InterruptedException ended) {
+        } catch (ExchangeAbortedException | InterruptedException aborted) {
             if (!asked.cancel(false)) {
                 parts.pool().giveBack(origin, asked.join());
             } else if (flaws.has(Flaw.RELEASES_A_PERMIT_FOR_A_QUEUED_REQUEST)) {
                 parts.pool().giveUp(origin);
             }
-            throw ended;
+            throw aborted;
         }
     }
 

@@ -30,7 +30,7 @@ class SkippedLimitRuleTest {
     }
 
     @Test
-    void limitOfFiveExchanges_passesTheCrowd() {
+    void limitOfFiveExchanges_passesMassCancellationTest() {
         SuiteTests.select(FiveAtOnce.class, Set.of("manyCancellations_endOnlyTheirOwnExchanges"), "Crowd")
                 .execute()
                 .testEvents()

@@ -39,7 +39,7 @@ class BackPressureTest {
     private static final String SMALL_CHUNK =
             "64\r\n" + "x".repeat(100) + "\r\n"; // With small chunks, HttpClient reads furthest ahead.
 
-    /** This factor and the next constant allow for data in the kernel's socket buffers and in flight. */
+    /** The assertions use these two constants to allow for data that is in the kernel's socket buffers or in flight. */
     private static final int KERNEL_FACTOR = 5;
 
     private static final int IN_FLIGHT = 64 * 1024;

@@ -119,7 +119,7 @@ class CallerTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void closeEndsIt_andLaterOnesAtOnce(boolean limited) throws Exception {
+    void close_failsRunningAndLaterExchanges(boolean limited) throws Exception {
         closeDuringExchange(limited, ApacheFixtures.LONG_TIMEOUT);
     }
 

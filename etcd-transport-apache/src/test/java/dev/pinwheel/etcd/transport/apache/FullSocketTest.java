@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Cancels many streams while an upload fills the socket. The pending stream resets must not trigger HttpCore's limit on
- * queued pings.
+ * Cancels many streams while an upload fills the socket. Resetting them must not trigger HttpCore's PING flood
+ * protection.
  */
 @Tag("slow")
 class FullSocketTest {

@@ -8,7 +8,7 @@ import org.apache.hc.core5.http2.frame.RawFrame;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests that every PING is acknowledged once, with the same payload. Only ACKs for etcd's bandwidth-measuring pings may
+ * Tests that every PING is acknowledged once, with the same payload. Only ACKs for etcd's bandwidth-probing pings may
  * be delayed (T8.8.1).
  */
 class Http2FrameFactoryTest {

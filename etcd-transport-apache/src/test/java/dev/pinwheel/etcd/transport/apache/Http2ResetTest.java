@@ -28,7 +28,9 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that the transport resets cancelled streams without affecting other streams on the connection. */
 class Http2ResetTest {
-    /** After HttpCore 5.4 resets a stream, it tolerates late frames for one second of real time. This waits longer. */
+    /**
+     * Longer than the one second (in real time) for which HttpCore 5.4 tolerates frames on a stream that it has reset.
+     */
     private static final Duration BEYOND_LINGER = Duration.ofMillis(1_200);
 
     /** Gives HttpCore time to discard an expired stream, which it does on the next I/O event. */

@@ -21,7 +21,10 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
-/** An exchange that is cancelled just as it gets its stream can leave that stream in HttpClient's pool. */
+/**
+ * If a request is cancelled just as it is assigned a stream, the unused stream can end up in HttpClient's pool. Two
+ * later requests must not share that stream.
+ */
 class UnusedStreamTest {
 
     /** An exchange that has a stream, and has not sent its request yet. */

@@ -42,8 +42,8 @@ class FlowControlWindowsTest {
     }
 
     /**
-     * Sends one request per flag, and returns each stream's receive window. A true flag gives the listener unlimited
-     * demand, and a false flag gives it none.
+     * Sends one request for each element of {@code takesAll}, and returns each stream's receive window. The request's
+     * listener has unlimited demand if the element is true, and no demand otherwise.
      */
     private List<Long> windows(int bodyLimit, boolean... takesAll) throws Exception {
         try (RawServer server = RawServer.plain(Http2Peer.speaking(peer -> {

@@ -98,8 +98,8 @@ class FrameReaderTest {
                         + "000000 04 01 00000000" // SETTINGS ACK
                         + "000008 06 00 00000000 0000000000000007" // PING
                         + "000008 01 2c 00000003 01 0000000000 88 00" // HEADERS with padding and priority
-                        // HEADERS and two CONTINUATION frames
-                        + "000001 01 01 00000005 88 000001 09 00 00000005 89 000001 09 04 00000005 8a"
+                        + "000001 01 01 00000005 88" // HEADERS
+                        + "000001 09 00 00000005 89 000001 09 04 00000005 8a" // Two CONTINUATION frames
                         + "000005 00 09 00000003 02 6162 0000" // DATA with padding
                         + "000004 03 00 00000005 00000008" // RST_STREAM
                         + "000004 08 00 00000000 0000ffff" // WINDOW_UPDATE

@@ -51,7 +51,7 @@ class HostileTlsTest {
     }
 
     @Test
-    void newKeysWithoutEnd_endTheConnection() throws Exception {
+    void keyUpdateFlood_closesTheConnection() throws Exception {
         RawScript flood = connection -> {
             while (true) {
                 connection.negotiated(); // Every call after the first requests a TLS key update.
@@ -65,7 +65,7 @@ class HostileTlsTest {
     }
 
     @Test
-    void newKeysThatServerReads_areNoAttack() throws Exception {
+    void keyUpdatesWhileServerKeepsReading_areAccepted() throws Exception {
         byte[] settings = {0, 0, 0, 4, 0, 0, 0, 0, 0};
         byte[] ping = {0, 0, 8, 6, 0, 0, 0, 0, 0, 1, 2, 3, 4, 5, 6, 7, 8};
         byte[] response = {0, 0, 1, 1, 5, 0, 0, 0, 1, (byte) 0x88};

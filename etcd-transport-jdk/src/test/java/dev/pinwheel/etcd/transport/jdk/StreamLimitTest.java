@@ -111,7 +111,7 @@ class StreamLimitTest {
      */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void reset_leavesBeforeNextRequest(boolean isCancelled) throws Exception {
+    void reset_isSentBeforeNextRequest(boolean isCancelled) throws Exception {
         List<String> seen = new CopyOnWriteArrayList<>();
         CountDownLatch isWaiting = new CountDownLatch(1);
         try (RawServer server = RawServer.plain(Http2Peer.speaking(1, peer -> {

@@ -32,7 +32,7 @@ class RealEtcdTest {
 
     @Test
     @Tag("slow")
-    void watchesOverHttp2_shareConnections(@TempDir Path directory) throws Exception {
+    void watchesOverHttp2_surviveCancellationOfAnother(@TempDir Path directory) throws Exception {
         // T6.6, T7.2
         CertificateAuthority authority = CertificateAuthority.create();
         TlsConfig tls = new TlsConfig(authority.clientContext(), authority.trustManager(), true);

@@ -60,7 +60,7 @@ class RoutesTest {
     }
 
     @Test
-    void customizersResolver_countsInsteadOfTheAddress() throws Exception {
+    void customResolver_overridesRouteAddress() throws Exception {
         RawServer server = fixture.plain(Scripts.answering(Scripts.ok("x")));
         Transport transport = fixture.closing(new JettyTransportFactory()
                 .customize(client -> client.setSocketAddressResolver((host, port, context, found) ->

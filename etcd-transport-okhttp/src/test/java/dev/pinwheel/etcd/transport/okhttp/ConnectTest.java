@@ -222,8 +222,8 @@ class ConnectTest {
             RecordingListener listener = fixture.execute(fixture.tlsTransport(), get(https(server)));
             exchange.complete(listener);
             listener.awaitFailure(Kind.CANCELLED);
-            // OkHttp 5 may cancel without ever connecting, so open a marker connection to wait for. The server accepts
-            // it after any connection from OkHttp.
+            // OkHttp 5 may never connect, so open a connection here to have one to wait for. By the time the server
+            // accepts it, the server has also accepted any connection from OkHttp.
             new Socket(server.uri("/").getHost(), server.uri("/").getPort()).close();
             fixture.timeouts().await(server.ended(), "a connection has ended");
             fixture.timeouts().await(() -> server.openConnections() == 0, "all connections are closed");

@@ -22,7 +22,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 
 /**
- * Tests that etcd's bandwidth-measuring pings are delayed before OkHttp sees them, while all other frames pass through
+ * Tests that etcd's bandwidth-probing pings are delayed before OkHttp sees them, while all other frames pass through
  * unchanged (T8.8.1). Frames are written in hex.
  */
 class MeasuringPingsTest {

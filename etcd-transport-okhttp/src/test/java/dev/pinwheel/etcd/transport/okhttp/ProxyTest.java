@@ -27,7 +27,8 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class ProxyTest {
     /**
-     * Body data that looks like a SETTINGS frame with a huge stream limit, which the transport would normally rewrite.
+     * Body data that looks like a SETTINGS frame with a huge stream limit. The transport rewrites real frames like this
+     * one, but must leave body data alone.
      */
     private static final String LIKE_SETTINGS = "\0\0\6\4\0\0\0\0\0" + "\0\3\u00ff\u00ff\u00ff\u00ff";
 
@@ -81,8 +82,8 @@ class ProxyTest {
             throws InterruptedException {
         try (Fixture fixture = OkHttpFixtures.fixture(customizer)) {
             Transport transport = fixture.transport(options -> options.http2(Http2.PRIOR_KNOWLEDGE));
-            // Transfer over 4 MiB. If the proxy's "HTTP/1.1" were misread as a frame header, the bogus frame would be
-            // about that long, and corruption could only start after it.
+            // Transfer more than 4 MiB. A parser that mistook the proxy's "HTTP/1.1" for a frame header would skip
+            // about that much data before it corrupted anything.
             for (int i = 0; i < 400; i++) {
                 fixture.execute(transport, put(proxy.uri("/"), "value=1")).awaitBody(VALUE);
             }

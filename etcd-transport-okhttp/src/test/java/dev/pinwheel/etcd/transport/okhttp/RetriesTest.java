@@ -61,7 +61,7 @@ class RetriesTest {
 
     @ParameterizedTest
     @FieldSource("RETRIES")
-    void put_aboveAGoAway_keepsTheProof(Consumer<OkHttpClient.Builder> retries) throws Exception {
+    void put_rejectedByGoAway_isReportedUnprocessed(Consumer<OkHttpClient.Builder> retries) throws Exception {
         try (Fixture fixture = OkHttpFixtures.fixture(retries)) {
             RawServer server = fixture.plain(Http2Peer.speaking(peer -> {
                 int first = peer.awaitRequest();

@@ -24,7 +24,7 @@ class RoutesTest {
     }
 
     @Test
-    void customizersResolver_countsInsteadOfTheAddress() throws Exception {
+    void customResolver_overridesRouteAddress() throws Exception {
         RawServer server = fixture.plain(Scripts.answering(Scripts.ok("x")));
         Transport transport = fixture.closing(new OkHttpTransportFactory()
                 .customize(client -> client.dns(host -> List.of(InetAddress.getLoopbackAddress())))

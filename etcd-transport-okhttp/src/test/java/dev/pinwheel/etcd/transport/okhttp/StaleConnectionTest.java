@@ -61,7 +61,7 @@ class StaleConnectionTest {
         RST,
         UNASKED_ANSWER;
 
-        void leave(ServerConnection connection) throws IOException {
+        void applyTo(ServerConnection connection) throws IOException {
             switch (this) {
                 case FIN -> {}
                 case RST -> connection.reset();
@@ -70,11 +70,11 @@ class StaleConnectionTest {
         }
     }
 
-    static Stream<Arguments> waysToLeave() {
+    static Stream<Arguments> serverCloses() {
         return Stream.of(ServerClose.values())
-                .flatMap(leaving -> Stream.of(false, true)
-                        .filter(tls -> !tls || leaving != ServerClose.FIN)
-                        .flatMap(tls -> Stream.of("GET", "PUT").map(method -> Arguments.of(leaving, tls, method))));
+                .flatMap(close -> Stream.of(false, true)
+                        .filter(tls -> !tls || close != ServerClose.FIN)
+                        .flatMap(tls -> Stream.of("GET", "PUT").map(method -> Arguments.of(close, tls, method))));
     }
 
     private RawServer server(boolean tls, Script script) {
@@ -86,10 +86,10 @@ class StaleConnectionTest {
     }
 
     @ParameterizedTest
-    @MethodSource("waysToLeave")
+    @MethodSource("serverCloses")
     @Tag("slow")
-    void staleConnection_requestIsSentOnceOnAnother(ServerClose leaving, boolean tls, String method) throws Exception {
-        assertSentOnce(leaving, tls, method, TRIES);
+    void staleConnection_requestIsSentOnceOnAnother(ServerClose close, boolean tls, String method) throws Exception {
+        assertSentOnce(close, tls, method, TRIES);
     }
 
     /** Uses fewer rounds, because the server is slow to shut down a TLS session. */
@@ -100,15 +100,15 @@ class StaleConnectionTest {
         assertSentOnce(ServerClose.FIN, true, method, 2);
     }
 
-    private void assertSentOnce(ServerClose leaving, boolean tls, String method, int tries)
+    private void assertSentOnce(ServerClose close, boolean tls, String method, int tries)
             throws Exception { // T5.3, T7.4
         RawServer server = server(tls, connection -> {
             scripts.add(Thread.currentThread());
             connection.readRequest();
             connection.write(ok("x"));
             mayEnd.acquire();
-            leaving.leave(connection);
-            if (leaving == ServerClose.UNASKED_ANSWER) {
+            close.applyTo(connection);
+            if (close == ServerClose.UNASKED_ANSWER) {
                 hasSpoken.release();
                 connection.stall();
             }
@@ -118,7 +118,7 @@ class StaleConnectionTest {
             HttpRequest next = method.equals("GET") ? get(server.uri("/" + i)) : put(server.uri("/" + i), "value=1");
             assertThat(fixture.execute(transport, next).awaitBody()).isEqualTo("x");
             mayEnd.release();
-            if (leaving == ServerClose.UNASKED_ANSWER) {
+            if (close == ServerClose.UNASKED_ANSWER) {
                 fixture.timeouts().await(hasSpoken, "the server has spoken");
             } else {
                 awaitClosed();

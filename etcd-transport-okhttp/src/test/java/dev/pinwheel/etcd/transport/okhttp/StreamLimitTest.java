@@ -30,7 +30,10 @@ class StreamLimitTest {
         fixture.close();
     }
 
-    /** A cancelled stream counts toward the server's limit until OkHttp sends RST_STREAM, so its slot is freed late. */
+    /**
+     * The transport waits before reusing a cancelled stream's slot, because the server still counts the stream until
+     * OkHttp has sent RST_STREAM.
+     */
     @Test
     void cancelledStream_keepsItsPlaceForAWhile() throws Exception {
         Call cancelled = new OkHttpClient()

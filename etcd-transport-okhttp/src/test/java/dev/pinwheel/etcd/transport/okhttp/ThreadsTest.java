@@ -72,7 +72,7 @@ class ThreadsTest {
         assertThat(threads).singleElement().asString().startsWith("etcd-transport");
     }
 
-    /** Uses reflection for the factory of virtual threads, because the build targets Java 17. */
+    /** Creates the virtual thread factory by reflection, because the build targets Java 17. */
     @Test
     @EnabledForJreRange(min = JRE.JAVA_21)
     void virtualThreads_runAThousandWatches_andEndThem() throws Exception {

@@ -29,7 +29,9 @@ import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** HTTP/2 with etcd's stream limit, when TLS does not come from the JDK. */
+/**
+ * Tests HTTP/2 connection reuse with a third-party TLS provider. The server advertises the same stream limit as etcd.
+ */
 @Isolated
 @Tag("slow")
 class TlsProviderTest {
@@ -89,7 +91,7 @@ class TlsProviderTest {
     }
 
     /**
-     * Registers a fake "BC" provider in first place. OkHttp is initialized beforehand, because it detects its TLS
+     * Registers a fake "BC" provider with the highest priority. OkHttp is initialized first, because it detects its TLS
      * platform only once per JVM and the fake would affect other tests.
      */
     private static void putBcFirst() {

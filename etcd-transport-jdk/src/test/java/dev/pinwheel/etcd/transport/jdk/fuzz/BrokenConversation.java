@@ -95,7 +95,8 @@ final class BrokenConversation {
             if (call.failure != null) {
                 assertThat(call.failure.kind()).isIn(Kind.PROTOCOL, Kind.CONNECTION_LOST, Kind.UNPROCESSED);
             }
-            // This listener requested no data until the connection closed, so the transport had buffered all of it.
+            // This call requested no data until the connection closed, so the transport had to buffer its whole
+            // response.
             if (call.request.hasOpenBody()) {
                 assertThat(call.responseBytes).isLessThanOrEqualTo(Client.MAX_HELD);
             }

@@ -56,7 +56,10 @@ final class Responder {
         }
     }
 
-    /** Sends one more byte and then ends the response. The extra byte checks that the client reopens a full window. */
+    /**
+     * Sends one more byte and then ends the response. The extra byte checks that the client replenishes an exhausted
+     * flow-control window.
+     */
     void finish(ServerStream stream) throws IOException {
         if (!stream.hasHead) {
             head(stream, false);
