@@ -171,9 +171,8 @@ class SerialExchangeTest {
         });
         listener.exchange().request(1);
         exchange.headers(head());
-        for (int i = 0; i < 5; i++) {
-            exchange.data(bytes("x"));
-        }
+        // This buffer is split into five chunks, so the next chunk is already available during onData.
+        exchange.data(bytes("x".repeat(5 * 65_536)));
 
         assertThat(depths).hasSize(6).containsOnly(1);
     }

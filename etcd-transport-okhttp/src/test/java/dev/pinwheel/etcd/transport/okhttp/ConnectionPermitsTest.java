@@ -98,7 +98,9 @@ class ConnectionPermitsTest {
         try (Fixture fixture = OkHttpFixtures.fixture()) {
             RawServer server = fixture.plain(connection -> {
                 while (true) {
-                    connection.readRequest();
+                    if (connection.readRequest().target().startsWith("/held")) {
+                        connection.stall();
+                    }
                     if (random.nextInt(4) == 0) {
                         return;
                     }
@@ -117,13 +119,11 @@ class ConnectionPermitsTest {
             for (RecordingListener each : all) {
                 each.awaitEnd();
             }
-            fixture.timeouts()
-                    .await(
-                            () -> server.ended().availablePermits()
-                                    <= server.accepted().availablePermits(),
-                            "no more ends than beginnings");
-            RecordingListener last = fixture.execute(narrow, get(server.uri("/last")));
-            last.awaitEnd();
+            // The server never responds to these requests, so each one needs its own permit.
+            for (String path : List.of("/held/1", "/held/2", "/held/3")) {
+                fixture.execute(narrow, get(server.uri(path)));
+                fixture.timeouts().await(() -> server.hasSeen(path), "the server receives " + path);
+            }
             assertThat(fixture.violations()).isEmpty();
         }
     }
