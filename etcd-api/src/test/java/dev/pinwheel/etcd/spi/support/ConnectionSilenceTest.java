@@ -13,7 +13,10 @@ class ConnectionSilenceTest {
     private long millis;
     private final ConnectionSilence silence = new ConnectionSilence(() -> millis * 1_000_000);
 
-    /** An event is a request's method, some input, or a wait in milliseconds. */
+    /**
+     * Each row lists events in order. An HTTP method stands for a request, "input" for incoming data, and a number for
+     * a wait in milliseconds.
+     */
     @ParameterizedTest
     @CsvSource({
         "9000,                     false",

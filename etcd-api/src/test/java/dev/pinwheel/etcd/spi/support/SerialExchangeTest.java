@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The order of the signals, and the demand for chunks. */
+/** Tests that listener callbacks arrive in order, and that body chunks are delivered only on demand. */
 class SerialExchangeTest {
     private final OpenExchanges open = new OpenExchanges();
     private final Recorder listener = new Recorder();
@@ -171,9 +171,8 @@ class SerialExchangeTest {
         });
         listener.exchange().request(1);
         exchange.headers(head());
-        for (int i = 0; i < 5; i++) {
-            exchange.data(bytes("x"));
-        }
+        // This buffer is split into five chunks, so the next chunk is already available during onData.
+        exchange.data(bytes("x".repeat(5 * 65_536)));
 
         assertThat(depths).hasSize(6).containsOnly(1);
     }

@@ -20,7 +20,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** For each invariant and event of the state matrix, a transport that gets it wrong fails a cell. */
+/**
+ * Checks that the TCK's state matrix catches flawed transports, with a flaw for every invariant and event. Each cell of
+ * the matrix tests one combination of protocol, connection state and event.
+ */
 @Tag("slow")
 class FlawedMatrixTest {
     private static final Timeouts SHORT = new Timeouts(1, Duration.ofSeconds(2), Duration.ofSeconds(2));
@@ -76,7 +79,7 @@ class FlawedMatrixTest {
     void flawedTransport_failsCell(Flaw flaw, Protocol protocol, State state, Event event, Rule rule) {
         Cell cell = new Cell(protocol, state, event);
         BrokenRuleError failure = failure(flaw, cell, SHORT);
-        // On a busy machine, an earlier step may have timed out.
+        // On a busy machine, an earlier step may have timed out, so retry with the default timeouts.
         if (!failure.rules().contains(rule) || failure.seen().contains("before the event")) {
             failure = failure(flaw, cell, Timeouts.DEFAULT);
         }
@@ -115,7 +118,10 @@ class FlawedMatrixTest {
         }
     }
 
-    /** Retries with longer pauses if the cell passes, because a busy machine may not reach the flawed state in time. */
+    /**
+     * Runs the cell and returns its failure. If it passes, retries with longer pauses, because a busy machine may not
+     * have reached the flawed state in time.
+     */
     private static BrokenRuleError failure(Flaw flaw, Cell cell, Timeouts timeouts) {
         return assertThrows(BrokenRuleError.class, () -> {
             run(flaw, cell, timeouts);

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Pooled connections that must not carry another request (T4.5, T5.3, T6.1, T7.4). */
+/** Tests that stale pooled connections are not reused (T4.5, T5.3, T6.1, T7.4). */
 class StaleConnectionTest {
     private static final int TRIES = 5;
 
@@ -43,7 +43,9 @@ class StaleConnectionTest {
         fixture.close();
     }
 
-    /** OkHttp reads both responses into its buffer, so the socket shows nothing. */
+    /**
+     * OkHttp reads both responses into its buffer, so checking the socket for unread bytes would miss the second one.
+     */
     @Test
     void surplusResponse_isNotTakenForTheNext() throws Exception {
         RawServer server = fixture.plain(answering(ok("asked") + ok("surplus")));
@@ -53,13 +55,13 @@ class StaleConnectionTest {
         }
     }
 
-    /** How a server leaves a connection. */
+    /** The ways in which a server can end an idle connection. */
     private enum ServerClose {
         FIN,
         RST,
         UNASKED_ANSWER;
 
-        void leave(ServerConnection connection) throws IOException {
+        void applyTo(ServerConnection connection) throws IOException {
             switch (this) {
                 case FIN -> {}
                 case RST -> connection.reset();
@@ -68,11 +70,11 @@ class StaleConnectionTest {
         }
     }
 
-    static Stream<Arguments> waysToLeave() {
+    static Stream<Arguments> serverCloses() {
         return Stream.of(ServerClose.values())
-                .flatMap(leaving -> Stream.of(false, true)
-                        .filter(tls -> !tls || leaving != ServerClose.FIN)
-                        .flatMap(tls -> Stream.of("GET", "PUT").map(method -> Arguments.of(leaving, tls, method))));
+                .flatMap(close -> Stream.of(false, true)
+                        .filter(tls -> !tls || close != ServerClose.FIN)
+                        .flatMap(tls -> Stream.of("GET", "PUT").map(method -> Arguments.of(close, tls, method))));
     }
 
     private RawServer server(boolean tls, Script script) {
@@ -84,13 +86,13 @@ class StaleConnectionTest {
     }
 
     @ParameterizedTest
-    @MethodSource("waysToLeave")
+    @MethodSource("serverCloses")
     @Tag("slow")
-    void staleConnection_requestIsSentOnceOnAnother(ServerClose leaving, boolean tls, String method) throws Exception {
-        assertSentOnce(leaving, tls, method, TRIES);
+    void staleConnection_requestIsSentOnceOnAnother(ServerClose close, boolean tls, String method) throws Exception {
+        assertSentOnce(close, tls, method, TRIES);
     }
 
-    /** The server waits long for the end of a TLS session. */
+    /** Uses fewer rounds, because the server is slow to shut down a TLS session. */
     @ParameterizedTest
     @ValueSource(strings = {"GET", "PUT"})
     @Tag("slow")
@@ -98,15 +100,15 @@ class StaleConnectionTest {
         assertSentOnce(ServerClose.FIN, true, method, 2);
     }
 
-    private void assertSentOnce(ServerClose leaving, boolean tls, String method, int tries)
+    private void assertSentOnce(ServerClose close, boolean tls, String method, int tries)
             throws Exception { // T5.3, T7.4
         RawServer server = server(tls, connection -> {
             scripts.add(Thread.currentThread());
             connection.readRequest();
             connection.write(ok("x"));
             mayEnd.acquire();
-            leaving.leave(connection);
-            if (leaving == ServerClose.UNASKED_ANSWER) {
+            close.applyTo(connection);
+            if (close == ServerClose.UNASKED_ANSWER) {
                 hasSpoken.release();
                 connection.stall();
             }
@@ -116,7 +118,7 @@ class StaleConnectionTest {
             HttpRequest next = method.equals("GET") ? get(server.uri("/" + i)) : put(server.uri("/" + i), "value=1");
             assertThat(fixture.execute(transport, next).awaitBody()).isEqualTo("x");
             mayEnd.release();
-            if (leaving == ServerClose.UNASKED_ANSWER) {
+            if (close == ServerClose.UNASKED_ANSWER) {
                 fixture.timeouts().await(hasSpoken, "the server has spoken");
             } else {
                 awaitClosed();
@@ -126,7 +128,10 @@ class StaleConnectionTest {
         assertThat(server.accepted().availablePermits()).isEqualTo(tries);
     }
 
-    /** OkHttp reads 8,192 bytes at a time, and TLS up to 16,384: the rest stays between the two. */
+    /**
+     * OkHttp reads 8,192 bytes at a time, but TLS decrypts up to 16,384. An extra byte can therefore sit in the TLS
+     * layer's buffer, where neither OkHttp nor the TCP socket sees it.
+     */
     @Test
     void bytesThatTlsHasDecrypted_countAsUnread() throws Exception {
         // T4.5
@@ -141,12 +146,13 @@ class StaleConnectionTest {
         assertThat(server.accepted().availablePermits()).isEqualTo(3);
     }
 
-    /** A script's thread ends after its connection. */
+    /** Waits for the server's connection threads to exit, which they do after closing their connections. */
     private void awaitClosed() throws InterruptedException {
         while (!scripts.isEmpty()) {
             scripts.remove().join(fixture.timeouts().longTimeout().toMillis());
         }
-        fixture.timeouts().pause(Duration.ofMillis(2)); // The transport need not notice it within a millisecond.
+        // The transport may skip its EOF check on a connection that was used within the last millisecond.
+        fixture.timeouts().pause(Duration.ofMillis(2));
     }
 
     @Test

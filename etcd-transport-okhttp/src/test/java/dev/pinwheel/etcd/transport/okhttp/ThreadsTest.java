@@ -56,7 +56,7 @@ class ThreadsTest {
         assertThat(server.requests()).isEmpty();
     }
 
-    /** OkHttp 5 would connect on threads of its own, which outlive the transport. */
+    /** By default, OkHttp 5 connects on its own threads, which would outlive the transport. */
     @Test
     void connect_runsOnAThreadOfTheTransport() throws Exception {
         // T7.5
@@ -72,7 +72,7 @@ class ThreadsTest {
         assertThat(threads).singleElement().asString().startsWith("etcd-transport");
     }
 
-    /** Uses reflection for the factory of virtual threads, because the build targets Java 17. */
+    /** Creates the virtual thread factory by reflection, because the build targets Java 17. */
     @Test
     @EnabledForJreRange(min = JRE.JAVA_21)
     void virtualThreads_runAThousandWatches_andEndThem() throws Exception {

@@ -29,7 +29,9 @@ import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** HTTP/2 with etcd's stream limit, when TLS does not come from the JDK. */
+/**
+ * Tests HTTP/2 connection reuse with a third-party TLS provider. The server advertises the same stream limit as etcd.
+ */
 @Isolated
 @Tag("slow")
 class TlsProviderTest {
@@ -88,7 +90,10 @@ class TlsProviderTest {
         assertThat(log.lines()).isEmpty();
     }
 
-    /** OkHttp picks its platform once per JVM, so let it do that first, or other tests would be affected. */
+    /**
+     * Registers a fake "BC" provider with the highest priority. OkHttp is initialized first, because it detects its TLS
+     * platform only once per JVM and the fake would affect other tests.
+     */
     private static void putBcFirst() {
         new OkHttpClient();
         Security.insertProviderAt(
