@@ -12,7 +12,7 @@ import dev.pinwheel.etcd.tck.fixture.Fixture;
 import dev.pinwheel.etcd.tck.fixture.Timeouts;
 import dev.pinwheel.etcd.tck.server.Http2Peer;
 import dev.pinwheel.etcd.tck.server.RawServer;
-import java.util.ServiceLoader;
+import dev.pinwheel.etcd.tests.support.Transports;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,11 +45,7 @@ class FlowControlWindowTest {
 
     private static long windowSeenByServer(String name, UnaryOperator<TransportConfig.Builder> options)
             throws Exception {
-        TransportFactory factory = ServiceLoader.load(TransportFactory.class).stream()
-                .map(ServiceLoader.Provider::get)
-                .filter(each -> each.name().equals(name))
-                .findFirst()
-                .orElseThrow();
+        TransportFactory factory = Transports.named(name);
         CompletableFuture<Long> window = new CompletableFuture<>();
         try (Fixture fixture = new Fixture(factory, new Timeouts(3), false, Http2.OFF)) {
             RawServer server = fixture.plain(Http2Peer.speaking(peer -> {

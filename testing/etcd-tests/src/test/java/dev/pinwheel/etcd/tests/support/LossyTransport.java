@@ -1,7 +1,6 @@
 package dev.pinwheel.etcd.tests.support;
 
 import dev.pinwheel.etcd.spi.Capability;
-import dev.pinwheel.etcd.spi.Exchange;
 import dev.pinwheel.etcd.spi.Headers;
 import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.ResponseHead;
@@ -10,8 +9,6 @@ import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportConfig;
 import dev.pinwheel.etcd.spi.TransportException;
 import dev.pinwheel.etcd.spi.TransportFactory;
-import java.nio.ByteBuffer;
-import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -27,11 +24,7 @@ public final class LossyTransport implements TransportFactory {
     private volatile boolean hasBrokenProxy;
 
     public LossyTransport(String name) {
-        this.real = ServiceLoader.load(TransportFactory.class).stream()
-                .map(ServiceLoader.Provider::get)
-                .filter(factory -> factory.name().equals(name))
-                .findFirst()
-                .orElseThrow();
+        this.real = Transports.named(name);
     }
 
     /** Loses the next response to a transaction, and does something else before the client notices. */
@@ -84,10 +77,10 @@ public final class LossyTransport implements TransportFactory {
         }
         Runnable meanwhile = next.getAndSet(null);
         if (meanwhile != null) {
-            return new Losing(listener, () -> reportLoss(listener, meanwhile));
+            return replacingResponse(listener, () -> reportLoss(listener, meanwhile));
         }
         boolean isReplaced = hasBrokenProxy && transactions.incrementAndGet() % ONE_IN == 0;
-        return isReplaced ? new Losing(listener, () -> answerAsProxy(listener)) : listener;
+        return isReplaced ? replacingResponse(listener, () -> answerAsProxy(listener)) : listener;
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // The listener gets the failure.
@@ -103,32 +96,7 @@ public final class LossyTransport implements TransportFactory {
         listener.onComplete();
     }
 
-    /** Reads the whole response, and then does something else. */
-    private record Losing(ResponseListener listener, Runnable ending) implements ResponseListener {
-        @Override
-        public void onStart(Exchange exchange) {
-            listener.onStart(exchange);
-            exchange.request(Long.MAX_VALUE);
-        }
-
-        @Override
-        public void onHeaders(ResponseHead head) {
-            // Is lost.
-        }
-
-        @Override
-        public void onData(ByteBuffer chunk) {
-            // Is lost.
-        }
-
-        @Override
-        public void onComplete() {
-            ending.run();
-        }
-
-        @Override
-        public void onFailure(TransportException failure) {
-            listener.onFailure(failure);
-        }
+    private static ResponseListener replacingResponse(ResponseListener listener, Runnable replacement) {
+        return new DiscardingListener(listener::onStart, replacement, listener::onFailure);
     }
 }

@@ -1,7 +1,9 @@
 package dev.pinwheel.etcd.tests.support;
 
+import dev.pinwheel.etcd.spi.TransportFactory;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import java.util.List;
+import java.util.ServiceLoader;
 
 /** The transports on the class path of these tests. An application has one. */
 public final class Transports {
@@ -15,6 +17,14 @@ public final class Transports {
     public static final List<String> SELECTED = EVERY_COMBINATION ? ALL : List.of("jetty");
 
     private Transports() {}
+
+    public static TransportFactory named(String name) {
+        return ServiceLoader.load(TransportFactory.class).stream()
+                .map(ServiceLoader.Provider::get)
+                .filter(factory -> factory.name().equals(name))
+                .findFirst()
+                .orElseThrow();
+    }
 
     /** Returns a builder for tests that are not about time: see {@link Timeouts#steady}. */
     public static EtcdV2Client.Builder client() {

@@ -3,19 +3,18 @@ package dev.pinwheel.etcd.tests.v3.writes;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pinwheel.etcd.spi.Capability;
-import dev.pinwheel.etcd.spi.Exchange;
 import dev.pinwheel.etcd.spi.HttpRequest;
-import dev.pinwheel.etcd.spi.ResponseHead;
 import dev.pinwheel.etcd.spi.ResponseListener;
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportConfig;
 import dev.pinwheel.etcd.spi.TransportException;
 import dev.pinwheel.etcd.spi.TransportFactory;
 import dev.pinwheel.etcd.testing.RealEtcdCommand;
-import dev.pinwheel.etcd.tests.support.LossyTransport;
+import dev.pinwheel.etcd.tests.support.DiscardingListener;
+import dev.pinwheel.etcd.tests.support.IdleExchange;
+import dev.pinwheel.etcd.tests.support.Transports;
 import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -75,7 +74,7 @@ final class StepFaults implements TransportFactory {
 
     private static final Set<String> STEPS = Set.of("Range", "Put", "DeleteRange", "Txn", "LeaseGrant");
 
-    private final TransportFactory real = new LossyTransport(V3Clients.TRANSPORT);
+    private final TransportFactory real = Transports.named(V3Clients.TRANSPORT);
     private final AtomicReference<Plan> plan = new AtomicReference<>();
     private final AtomicReference<Runnable> beforeNext = new AtomicReference<>();
 
@@ -157,11 +156,11 @@ final class StepFaults implements TransportFactory {
         if (before == 0) {
             now.method = method;
             if (now.fault.isLate()) {
-                now.late = () -> sendUnheard(transport, request);
+                now.late = () -> DiscardingListener.send(transport, request);
+                fail(listener, CompletableFuture.completedFuture(null));
+            } else {
+                fail(listener, DiscardingListener.send(transport, request));
             }
-            fail(
-                    listener,
-                    now.fault.isLate() ? CompletableFuture.completedFuture(null) : sendUnheard(transport, request));
         } else if (before < 0 && now.fault.hasOutage()) {
             fail(listener, CompletableFuture.completedFuture(null));
             now.retried.complete(null);
@@ -172,49 +171,8 @@ final class StepFaults implements TransportFactory {
     }
 
     private static void fail(ResponseListener listener, CompletableFuture<Void> after) {
-        listener.onStart(new Exchange() {
-            @Override
-            public void request(long chunks) {
-                // There is no response.
-            }
-
-            @Override
-            public void cancel() {
-                // The failure comes in any case.
-            }
-        });
+        listener.onStart(new IdleExchange());
         var unused = after.whenCompleteAsync((done, failure) -> listener.onFailure(
                 new TransportException(TransportException.Kind.CONNECTION_LOST, false, "lost by the test", failure)));
-    }
-
-    private static CompletableFuture<Void> sendUnheard(Transport transport, HttpRequest request) {
-        CompletableFuture<Void> answered = new CompletableFuture<>();
-        transport.execute(request, new ResponseListener() {
-            @Override
-            public void onStart(Exchange exchange) {
-                exchange.request(Long.MAX_VALUE);
-            }
-
-            @Override
-            public void onHeaders(ResponseHead head) {
-                // Is lost.
-            }
-
-            @Override
-            public void onData(ByteBuffer chunk) {
-                // Is lost.
-            }
-
-            @Override
-            public void onComplete() {
-                answered.complete(null);
-            }
-
-            @Override
-            public void onFailure(TransportException failure) {
-                answered.completeExceptionally(failure);
-            }
-        });
-        return answered;
     }
 }
