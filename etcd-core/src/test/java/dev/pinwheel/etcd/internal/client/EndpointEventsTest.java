@@ -17,17 +17,14 @@ import dev.pinwheel.etcd.ClientListener;
 import dev.pinwheel.etcd.ClusterException;
 import dev.pinwheel.etcd.Credentials;
 import dev.pinwheel.etcd.EndpointEvent;
+import dev.pinwheel.etcd.testing.ClientLog;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.logging.Handler;
 import java.util.logging.Level;
-import java.util.logging.LogRecord;
-import java.util.logging.Logger;
-import java.util.logging.SimpleFormatter;
 import org.junit.jupiter.api.Test;
 
 /** What a client reports about its endpoints, to a listener and to the log (F17, E9, E13). */
@@ -140,26 +137,20 @@ final class EndpointEventsTest {
 
     @Test // E9
     void log_hasStatesAndAttempts_withoutSecrets() {
-        Logger logger = Logger.getLogger("dev.pinwheel.etcd");
-        Log log = new Log();
-        logger.addHandler(log);
-        logger.setLevel(Level.FINE);
         transport.on("a", refuse()).on("b", bar("set"));
-        try (EtcdV2Client client = clientOf(transport, "a", "b")
-                .credentials(new Credentials("root", "the-password"))
-                .build()) {
+        try (ClientLog log = new ClientLog(Level.FINE);
+                EtcdV2Client client = clientOf(transport, "a", "b")
+                        .credentials(new Credentials("root", "the-password"))
+                        .build()) {
             client.keys().set("/foo", "the-value");
 
-            assertThat(log.lines)
+            assertThat(log.lines())
                     .anyMatch(line -> line.startsWith("FINE PUT /v2/keys/foo failed at http://a:2379 after"))
                     .contains(
                             "INFO routing calls to http://b:2379 instead of http://a:2379: cannot connect: scripted",
                             "FINE calls now try http://b:2379 first, because PUT /v2/keys/foo failed at"
                                     + " http://a:2379: cannot connect: scripted")
                     .noneMatch(line -> line.contains("the-password") || line.contains("the-value"));
-        } finally {
-            logger.removeHandler(log);
-            logger.setLevel(null);
         }
     }
 
@@ -191,20 +182,5 @@ final class EndpointEventsTest {
             durations.add(event.duration());
             seen.add(what + " " + event.endpoint().getHost() + " " + event.call() + ": " + event.reason());
         }
-    }
-
-    private static final class Log extends Handler {
-        private final List<String> lines = new CopyOnWriteArrayList<>();
-
-        @Override
-        public void publish(LogRecord entry) {
-            lines.add(entry.getLevel() + " " + new SimpleFormatter().formatMessage(entry));
-        }
-
-        @Override
-        public void flush() {}
-
-        @Override
-        public void close() {}
     }
 }

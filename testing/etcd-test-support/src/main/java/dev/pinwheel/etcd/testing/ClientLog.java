@@ -6,15 +6,21 @@ import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
+import java.util.logging.SimpleFormatter;
 
 /** Collects what clients log at the level INFO and above. */
 public final class ClientLog extends Handler implements AutoCloseable {
     private final Logger logger = Logger.getLogger("dev.pinwheel.etcd");
     private final Level before = logger.getLevel();
+    private final SimpleFormatter formatter = new SimpleFormatter();
     private final List<String> lines = new CopyOnWriteArrayList<>();
 
     public ClientLog() {
-        logger.setLevel(Level.INFO);
+        this(Level.INFO);
+    }
+
+    public ClientLog(Level level) {
+        logger.setLevel(level);
         logger.addHandler(this);
     }
 
@@ -22,9 +28,15 @@ public final class ClientLog extends Handler implements AutoCloseable {
         return List.copyOf(lines);
     }
 
+    public List<String> warningsContaining(String text) {
+        return lines.stream()
+                .filter(line -> line.startsWith("WARNING") && line.contains(text))
+                .toList();
+    }
+
     @Override
     public void publish(LogRecord line) {
-        lines.add(line.getLevel() + " " + line.getMessage());
+        lines.add(line.getLevel() + " " + formatter.formatMessage(line));
     }
 
     @Override

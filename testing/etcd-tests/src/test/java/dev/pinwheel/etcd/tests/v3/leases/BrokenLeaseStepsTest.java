@@ -11,6 +11,7 @@ import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.embedded.fault.Fault;
 import dev.pinwheel.etcd.embedded.request.Requests;
+import dev.pinwheel.etcd.testing.ClientLog;
 import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Delete;
@@ -151,15 +152,14 @@ class BrokenLeaseStepsTest {
 
     @Test
     void revocations_goOnAfterABrokenOne() {
-        try (LeaseEdgeCasesTest.Warnings warnings =
-                LeaseEdgeCasesTest.Warnings.collect("an internal client task threw an exception")) {
+        try (ClientLog log = new ClientLog()) {
             Lease first = client.leases().grant(TTL);
             etcd.faults()
                     .always()
                     .matching(Requests.path("/etcdserverpb.Lease/LeaseRevoke"))
                     .inject(Fault.resetAfterApplying());
             first.close();
-            await().until(() -> !warnings.texts().isEmpty());
+            await().until(() -> !log.warningsContaining("an internal client task threw an exception").isEmpty());
         }
         etcd.faults().clear();
         try (Lock lock = client.locks().acquire("a")) {

@@ -9,6 +9,7 @@ import dev.pinwheel.etcd.LockLostException;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.RefusedException.Reason;
 import dev.pinwheel.etcd.auth.PermissionType;
+import dev.pinwheel.etcd.testing.ClientLog;
 import dev.pinwheel.etcd.testing.RealEtcdCommand;
 import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
@@ -30,11 +31,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.logging.Handler;
-import java.util.logging.Level;
-import java.util.logging.LogRecord;
-import java.util.logging.Logger;
-import java.util.logging.StreamHandler;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -189,7 +185,7 @@ class LeaseEdgeCasesTest {
         try (RealEtcdCommand etcd = RealEtcdCommand.start(V3Clients.VERSION, "--auth");
                 EtcdClient root = client(etcd, "root", "root");
                 EtcdClient app = client(etcd, "app", "first");
-                Warnings warnings = Warnings.collect("registration of \"app/me\"")) {
+                ClientLog log = new ClientLog()) {
             root.auth().roles().add("app");
             root.auth().roles().grant("app", PermissionType.READ_WRITE, own);
             root.auth().users().add("app", "first");
@@ -197,8 +193,8 @@ class LeaseEdgeCasesTest {
             try (Registration me = app.leases().register(Put.of("app/me", "here"), Duration.ofSeconds(2))) {
                 root.auth().roles().revoke("app", own);
                 endLeasesOnOldEtcd(root);
-                await().until(() -> warnings.texts().size() == 1);
-                assertThat(warnings.texts().get(0)).contains("permission denied");
+                await().until(() -> registrationWarnings(log).size() == 1);
+                assertThat(registrationWarnings(log).get(0)).contains("permission denied");
                 await("the end of the old lease")
                         .until(() -> root.kv().get("app/me").isEmpty());
                 root.auth().roles().grant("app", PermissionType.READ_WRITE, own);
@@ -206,8 +202,8 @@ class LeaseEdgeCasesTest {
 
                 root.auth().users().changePassword("app", "second");
                 endLeasesOnOldEtcd(root);
-                await().until(() -> warnings.texts().size() == 2);
-                assertThat(warnings.texts().get(1)).contains("authentication failed");
+                await().until(() -> registrationWarnings(log).size() == 2);
+                assertThat(registrationWarnings(log).get(1)).contains("authentication failed");
                 await("the end of the old lease")
                         .until(() -> root.kv().get("app/me").isEmpty());
                 root.auth().users().changePassword("app", "first");
@@ -216,7 +212,7 @@ class LeaseEdgeCasesTest {
                 me.update("there");
             }
             assertThat(root.kv().get("app/me")).isEmpty();
-            assertThat(warnings.texts()).hasSize(2);
+            assertThat(registrationWarnings(log)).hasSize(2);
         }
     }
 
@@ -234,28 +230,7 @@ class LeaseEdgeCasesTest {
                 .build();
     }
 
-    /** The warnings of all clients that contain a text. */
-    record Warnings(Logger logger, Handler handler, List<String> texts) implements AutoCloseable {
-
-        static Warnings collect(String part) {
-            List<String> texts = new CopyOnWriteArrayList<>();
-            Handler handler = new StreamHandler() {
-                @Override
-                public synchronized void publish(LogRecord entry) {
-                    if (entry.getLevel().equals(Level.WARNING)
-                            && entry.getMessage().contains(part)) {
-                        texts.add(entry.getMessage());
-                    }
-                }
-            };
-            Logger logger = Logger.getLogger("dev.pinwheel.etcd");
-            logger.addHandler(handler);
-            return new Warnings(logger, handler, texts);
-        }
-
-        @Override
-        public void close() {
-            logger.removeHandler(handler);
-        }
+    private static List<String> registrationWarnings(ClientLog log) {
+        return log.warningsContaining("registration of \"app/me\"");
     }
 }

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.ClientListener;
 import dev.pinwheel.etcd.auth.PermissionType;
+import dev.pinwheel.etcd.testing.ClientLog;
 import dev.pinwheel.etcd.testing.RealEtcdCommand;
 import dev.pinwheel.etcd.tests.support.SharedEtcd;
 import dev.pinwheel.etcd.tests.support.V3Clients;
@@ -149,7 +150,7 @@ class RegistrationsOnRealEtcdTest {
         try (RealEtcdCommand etcd = RealEtcdCommand.start(V3Clients.VERSION, "--auth");
                 EtcdClient root = LeaseEdgeCasesTest.client(etcd, "root", "root");
                 EtcdClient app = LeaseEdgeCasesTest.client(etcd, "app", "app");
-                LeaseEdgeCasesTest.Warnings warnings = LeaseEdgeCasesTest.Warnings.collect("lacks read permission")) {
+                ClientLog log = new ClientLog()) {
             root.auth().roles().add("app");
             root.auth().roles().grant("app", PermissionType.WRITE, KeyRange.prefix("app/"));
             root.auth().users().add("app", "app");
@@ -159,7 +160,10 @@ class RegistrationsOnRealEtcdTest {
                 root.leases().revoke(root.kv().get("app/me").orElseThrow().leaseId());
                 await().until(() -> root.kv().get("app/me").map(KeyValue::value), Optional.of("2")::equals);
             }
-            assertThat(warnings.texts()).singleElement().asString().contains("\"app/me\"");
+            assertThat(log.warningsContaining("lacks read permission"))
+                    .singleElement()
+                    .asString()
+                    .contains("\"app/me\"");
         }
     }
 
