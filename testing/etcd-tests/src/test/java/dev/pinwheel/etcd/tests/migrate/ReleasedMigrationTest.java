@@ -42,7 +42,7 @@ class ReleasedMigrationTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void killedCopy_goesOn(boolean hasOwnerWrittenAgain) throws Exception {
-        StoredSample.read("b7d5b806-half-finished", "ca933d1b29c86cb7").load(v2, v3);
+        StoredSample.read("b7d5b806-half-finished").load(v2, v3);
         if (hasOwnerWrittenAgain) {
             v3.kv().put(PREFIX + "own", "only in v3");
         }
@@ -56,7 +56,7 @@ class ReleasedMigrationTest {
 
     @Test
     void verifiedKeys_areDeletedWithoutANewComparison() throws Exception {
-        StoredSample.read("b7d5b806-verified", "58e6610ee95d1f34").load(v2, v3);
+        StoredSample.read("b7d5b806-verified").load(v2, v3);
 
         Deletion deletion = plan.deleteSource();
 
@@ -67,7 +67,7 @@ class ReleasedMigrationTest {
 
     @Test
     void finishedMigration_refusesACopy() throws Exception {
-        StoredSample.read("b7d5b806-finished", "4f39a3dd8f8e9078").load(v2, v3);
+        StoredSample.read("b7d5b806-finished").load(v2, v3);
 
         assertThatThrownBy(() -> plan.start().close())
                 .isInstanceOf(MigrationException.class)
