@@ -2,7 +2,7 @@ import dev.pinwheel.etcd.v3.EtcdClient
 import java.time.Duration
 import kotlinx.coroutines.*
 
-/** Cancels coroutines that use the helpers of the guide for Kotlin. */
+/** Tests cancelling coroutines that use the helper functions from the Kotlin guide. */
 fun main(endpoints: Array<String>) = runBlocking {
     EtcdClient.connect(*endpoints).use { etcd ->
         val held = etcd.locks().acquire("printer")
@@ -16,7 +16,7 @@ fun main(endpoints: Array<String>) = runBlocking {
 
         println("after a timeout: " + withTimeoutOrNull(100) { blocking(waitForLock) })
 
-        // The lock arrives while this coroutine occupies the only thread, so the other one is cancelled before it resumes.
+        // Block the only thread until the lock is acquired, so that "late" is cancelled before it can resume.
         val arrived = etcd.async().locks().acquire("printer")
         val late = launch(start = CoroutineStart.UNDISPATCHED) { arrived.awaitOrClose(etcd).use { error("was cancelled") } }
         held.close()

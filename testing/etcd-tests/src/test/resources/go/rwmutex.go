@@ -1,4 +1,4 @@
-// Runs the commands of its input on Go's RWMutex, and prints each when it is done.
+// Reads lock commands from stdin, runs them on etcd's RWMutex recipe, and echoes each command when it completes.
 // The arguments are an endpoint and the name of the lock.
 package main
 

@@ -27,7 +27,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.logging.Level;
 import org.junit.jupiter.api.Test;
 
-/** What a client reports about its endpoints, to a listener and to the log (F17, E9, E13). */
+/** Tests the endpoint events that a client reports to its listeners and its log (F17, E9, E13). */
 final class EndpointEventsTest {
     private final ScriptedTransport transport = new ScriptedTransport();
     private final Events events = new Events();

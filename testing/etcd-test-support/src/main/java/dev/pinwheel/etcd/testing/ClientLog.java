@@ -8,7 +8,7 @@ import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
 
-/** Collects what clients log at the level INFO and above. */
+/** Captures the log output of all clients in this JVM. The default level is INFO. */
 public final class ClientLog extends Handler implements AutoCloseable {
     private final Logger logger = Logger.getLogger("dev.pinwheel.etcd");
     private final Level before = logger.getLevel();

@@ -7,10 +7,10 @@ import net.jqwik.api.lifecycle.PropertyExecutor;
 import net.jqwik.api.lifecycle.PropertyLifecycleContext;
 
 /**
- * Gives a fixed seed to each property that has none, so that all runs play the same samples. jqwik has no setting for
- * that, and finds this class as a service in each module that depends on this one.
+ * Gives jqwik properties a fixed default seed, so that every run generates the same samples. jqwik has no setting for
+ * this. The hook is registered as a service, so it applies to every module that depends on this one.
  *
- * <p>The system property {@code test.seed} sets another seed. With the value {@code new}, jqwik draws the seeds.
+ * <p>Use {@code -Dtest.seed} to choose a different seed, or {@code -Dtest.seed=new} for random seeds.
  */
 public final class FixedSeeds implements AroundPropertyHook {
     @Override

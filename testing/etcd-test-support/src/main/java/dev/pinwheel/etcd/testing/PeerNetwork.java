@@ -16,7 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Passes on what the members of a real cluster say to each other, except for those that are cut off. */
+/** Relays peer traffic between real etcd members, so that a test can partition one member from the others. */
 final class PeerNetwork implements AutoCloseable {
     private static final Pattern FROM = Pattern.compile("(?i)\r\nX-Server-From: *(\\w+)");
     private static final Pattern TO = Pattern.compile("(?i)\r\nX-Raft-To: *(\\w+)");
@@ -25,7 +25,7 @@ final class PeerNetwork implements AutoCloseable {
     private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
     private volatile Optional<Link> isolated = Optional.empty();
 
-    /** Where the others reach one member. */
+    /** A proxy port in front of one member's peer URL. */
     private static final class Link {
         private final ServerSocket server;
         private final URI target;
@@ -48,7 +48,7 @@ final class PeerNetwork implements AutoCloseable {
         }
     }
 
-    /** Returns the URL at which the other members reach the one that listens at the target. */
+    /** Opens a proxy port for the peer URL {@code target}, and returns the URL that other members should use. */
     URI link(URI target) {
         try {
             Link link = new Link(new ServerSocket(0, 50, InetAddress.getLoopbackAddress()), target);
@@ -60,7 +60,7 @@ final class PeerNetwork implements AutoCloseable {
         }
     }
 
-    /** Cuts off the member with this URL. */
+    /** Partitions a member from its peers. {@code member} is the URL that {@link #link} returned. */
     void isolate(URI member) {
         isolated = links.stream().filter(link -> link.uri().equals(member)).findFirst();
         connections.stream().filter(this::isCut).forEach(Connection::close);
@@ -86,7 +86,7 @@ final class PeerNetwork implements AutoCloseable {
         }
     }
 
-    /** The head of its first request says which member has opened a connection. */
+    /** Relays one peer connection. The headers of the first request identify the member that opened it. */
     private void connect(Link link, Socket near) {
         try {
             byte[] head = readHead(near.getInputStream());
@@ -111,7 +111,7 @@ final class PeerNetwork implements AutoCloseable {
         try {
             from.getInputStream().transferTo(to.getOutputStream());
         } catch (IOException ended) {
-            // The other direction ends, too.
+            // Treat an error like EOF, and close both sockets below.
         }
         connection.close();
         connections.remove(connection);
@@ -146,7 +146,7 @@ final class PeerNetwork implements AutoCloseable {
         try {
             socket.close();
         } catch (Exception broken) {
-            // It is closed.
+            // Ignore errors, because the socket is no longer needed.
         }
     }
 

@@ -15,8 +15,8 @@ public final class Ports {
     private Ports() {}
 
     /**
-     * Returns free ports of the loopback address. They lie below the ports that the system gives to other sockets, and
-     * below those of {@code bin/real-etcd}. So they stay free while their program starts or restarts.
+     * Returns free loopback ports. They are below both the ephemeral range and the range that {@code bin/real-etcd}
+     * uses, so they stay free while a server starts or restarts.
      */
     public static List<Integer> free(int count) {
         List<Integer> ports = ThreadLocalRandom.current()

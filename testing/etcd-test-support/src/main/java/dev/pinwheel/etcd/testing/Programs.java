@@ -10,11 +10,11 @@ import java.util.stream.Stream;
 import org.opentest4j.TestAbortedException;
 
 /**
- * Finds the programs that a test needs. It neither installs nor builds one. If a program is missing, the test is
- * skipped; with the system property {@code programs.required=true}, as in CI, the test fails.
+ * Locates the external programs that tests need, without installing or building them. If a program is missing, the test
+ * is skipped. CI sets {@code -Dprograms.required=true}, which fails the test instead.
  */
 public final class Programs {
-    /** The start of the reason for a skipped test. {@code bin/test} looks for it in the reports. */
+    /** The prefix of the skip message. {@code bin/test} searches the test reports for it. */
     private static final String MISSING = "Missing program: ";
 
     private Programs() {}
@@ -24,7 +24,7 @@ public final class Programs {
         return find(name).orElseThrow(() -> missing(name + " (on Debian: apt-get install " + packageOf(name) + ")"));
     }
 
-    /** Returns the path of {@code etcd}, {@code etcdctl} or {@code etcdutl} of a version such as 3.6. */
+    /** Returns the path to {@code etcd}, {@code etcdctl} or {@code etcdutl} for the given version, such as 3.6. */
     public static String require(String name, String version) {
         String command = Project.file("bin/real-etcd").toString();
         return outputOf(require("bash"), command, "--no-install", "--no-build", "--tool", name, version)
@@ -39,17 +39,18 @@ public final class Programs {
         }
     }
 
-    /** Looks for a program on the PATH, and in {@code /usr/sbin}, which only root has on its PATH on Debian. */
+    /** Searches the PATH and {@code /usr/sbin}, which Debian omits from the PATH of non-root users. */
     static Optional<String> find(String name) {
         String folders = System.getenv().getOrDefault("PATH", "") + File.pathSeparator + "/usr/sbin";
         return Stream.of(folders.split(File.pathSeparator))
-                .map(folder -> new File(folder, name)) // Path refuses the quotes that the PATH may have on Windows.
+                // Use File, because Path rejects the quotes that PATH entries can contain on Windows.
+                .map(folder -> new File(folder, name))
                 .filter(file -> file.isFile() && file.canExecute())
                 .map(File::getPath)
                 .findFirst();
     }
 
-    /** Returns what a command prints, or nothing if the command fails. */
+    /** Returns the command's standard output, or an empty Optional if the command fails. */
     static Optional<String> outputOf(String... command) {
         try {
             Process process = new ProcessBuilder(command)

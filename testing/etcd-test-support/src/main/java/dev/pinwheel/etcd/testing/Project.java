@@ -9,17 +9,16 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The files of the project, for tests that run in the folder of any module. */
+/** Locates files in the repository, regardless of which module's directory a test runs in. */
 public final class Project {
-    /** The project's top folder. */
     public static final Path ROOT = findRoot();
 
-    /** The descriptors of etcd's v3 API. The README beside the file names its sources. */
+    /** The protobuf descriptors for etcd's v3 API. The README next to the file lists their sources. */
     public static final Path PROTOSET = file("testing/etcd-test-support/protoset/etcd-v3.protoset");
 
     private Project() {}
 
-    /** Returns a file or folder by its path from the top, such as {@code docs/start/embedded.md}. */
+    /** Resolves a path such as {@code docs/start/embedded.md} against the repository root. */
     public static Path file(String path) {
         return ROOT.resolve(path);
     }
@@ -33,12 +32,15 @@ public final class Project {
                 .orElseThrow(() -> new IllegalArgumentException("there is no module " + artifact + " in " + ROOT));
     }
 
-    /** Returns the version that the poms have. */
+    /** Returns the project version from the root POM. */
     public static String version() throws IOException {
         return Files.readString(file("pom.xml")).split("</?version>", 3)[1];
     }
 
-    /** Returns the commands in {@code bin}. Their first line tells, because Windows has no permission to execute. */
+    /**
+     * Returns the scripts in {@code bin}. They are recognized by their shebang line, because Windows has no executable
+     * bit.
+     */
     public static List<Path> commands() {
         try (Stream<Path> files = Files.list(file("bin"))) {
             return files.filter(Files::isRegularFile).filter(Project::isScript).toList();
@@ -49,7 +51,8 @@ public final class Project {
 
     private static boolean isScript(Path file) {
         try {
-            return Files.readString(file, ISO_8859_1).startsWith("#!"); // Also reads files such as .DS_Store.
+            // ISO 8859-1 can decode any file, including binary ones such as .DS_Store.
+            return Files.readString(file, ISO_8859_1).startsWith("#!");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -23,7 +23,7 @@ import org.awaitility.core.TerminalFailureException;
 
 /** A real etcd cluster on loopback. */
 public final class RealEtcd implements AutoCloseable {
-    /** In an option, stands for the client URL of the member. */
+    /** A placeholder for use in etcd flags. It is replaced with each member's client URL. */
     public static final String CLIENT_URL = "{client-url}";
 
     private static final int ATTEMPTS = 3;
@@ -41,7 +41,7 @@ public final class RealEtcd implements AutoCloseable {
         this.network = network;
     }
 
-    /** One process of the cluster. */
+    /** A single etcd process. */
     public static final class Member {
         private final ProcessBuilder command;
         private final URI endpoint;
@@ -61,7 +61,7 @@ public final class RealEtcd implements AutoCloseable {
             return endpoint;
         }
 
-        /** The URL for the other members. */
+        /** Returns the member's advertised peer URL. */
         public URI peer() {
             return peer;
         }
@@ -75,13 +75,13 @@ public final class RealEtcd implements AutoCloseable {
             process.onExit().join();
         }
 
-        /** Lets the member end by itself, as a restart of its machine does. */
+        /** Shuts the member down gracefully with SIGTERM, and waits for it to exit. */
         public void terminate() {
             process.destroy();
             process.onExit().join();
         }
 
-        /** Returns the program and its options. Changes of the list apply to the next {@link #restart()}. */
+        /** Returns the member's mutable command line. Changes take effect at the next {@link #restart()}. */
         public List<String> command() {
             return command.command();
         }
@@ -95,7 +95,7 @@ public final class RealEtcd implements AutoCloseable {
             }
         }
 
-        /** Returns when the process does nothing any more: the signal reaches its threads one after the other. */
+        /** Sends SIGSTOP and waits until every thread has stopped, because they do not all stop at the same time. */
         public void pause() {
             Programs.signal(process, "STOP");
             Awaitility.await().ignoreExceptions().until(this::isStopped);
@@ -104,7 +104,7 @@ public final class RealEtcd implements AutoCloseable {
         private boolean isStopped() throws IOException {
             Path threads = Path.of("/proc", Long.toString(process.pid()), "task");
             if (!Files.exists(threads)) {
-                return true; // Only Linux says so.
+                return true; // Thread states are available only on Linux.
             }
             try (Stream<Path> all = Files.list(threads)) {
                 for (Path thread : all.toList()) {
@@ -120,7 +120,7 @@ public final class RealEtcd implements AutoCloseable {
             Programs.signal(process, "CONT");
         }
 
-        /** Cuts the member off from the others. Only for a cluster that {@link #startWithNetwork} has started. */
+        /** Partitions the member from its peers. The cluster must have been started with {@link #startWithNetwork}. */
         public void isolate() {
             network.isolate(peer);
         }
@@ -130,24 +130,24 @@ public final class RealEtcd implements AutoCloseable {
         }
     }
 
-    /** Starts an etcd that serves the v2 API, too. */
+    /** Starts a cluster with the v2 API enabled. */
     public static RealEtcd startWithV2(int members, String... options) {
         String[] all =
                 Stream.concat(Stream.of("--enable-v2"), Stream.of(options)).toArray(String[]::new);
         return startVersion(EtcdVersions.V2, members, all);
     }
 
-    /** Starts an etcd of a version, such as 3.6. */
+    /** Starts a cluster that runs the given etcd version, such as 3.6. */
     public static RealEtcd startVersion(String version, int members, String... options) {
         return startProgram(Programs.require("etcd", version), members, false, options);
     }
 
-    /** Starts a cluster whose members can be cut off from each other. */
+    /** Starts a cluster whose members can be partitioned with {@link Member#isolate}. */
     public static RealEtcd startWithNetwork(String version, int members, String... options) {
         return startProgram(Programs.require("etcd", version), members, true, options);
     }
 
-    /** Starts a cluster of one member with the data of a snapshot. */
+    /** Starts a single-member cluster from a snapshot. */
     public static RealEtcd restore(String version, Path snapshot) throws IOException, InterruptedException {
         String program = Programs.require("etcd", version);
         Path dir = Files.createTempDirectory("etcd");
@@ -161,7 +161,7 @@ public final class RealEtcd implements AutoCloseable {
         return etcd;
     }
 
-    /** Restarts the only member with the data of a snapshot. Its URLs stay, and so does the id of the cluster. */
+    /** Restores this single-member cluster from a snapshot. Its URLs and cluster ID stay the same. */
     public void restartFrom(String version, Path snapshot, String... restoreOptions)
             throws IOException, InterruptedException {
         Member only = members.get(0);
@@ -194,7 +194,7 @@ public final class RealEtcd implements AutoCloseable {
         }
     }
 
-    /** Starts the process of a member that was added to this cluster. */
+    /** Starts a new member, which must already have been added through the membership API. */
     public Member join(URI peer, String... options) throws IOException {
         StringBuilder cluster = new StringBuilder("joined=" + peer);
         for (int i = 0; i < members.size(); i++) {
@@ -209,7 +209,7 @@ public final class RealEtcd implements AutoCloseable {
         return joined;
     }
 
-    /** Starts a member that other members reach directly. */
+    /** Starts a member without a proxy in front of its peer URL. */
     private static Member launch(
             String program,
             Path dir,
@@ -327,9 +327,9 @@ public final class RealEtcd implements AutoCloseable {
                 "--heartbeat-interval=50",
                 "--election-timeout=500",
                 "--bcrypt-cost=4",
-                // Writes do not wait for the disk. Those of a killed process still reach it.
+                // Skip fsync for speed. The OS still flushes the data if etcd is killed.
                 "--unsafe-no-fsync",
-                // Else members refuse changes of the cluster until they have been connected for 5 s.
+                // By default, etcd rejects membership changes until its members have been connected for 5 s.
                 "--strict-reconfig-check=false"));
         // etcd uses the last value if an option is repeated.
         Stream.of(options).map(option -> option.replace(CLIENT_URL, client)).forEach(command::add);

@@ -10,7 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A cluster that {@code bin/real-etcd} runs: with its options for TLS and authentication. */
+/** A real etcd cluster started by the {@code bin/real-etcd} script, which can set up TLS and authentication. */
 public final class RealEtcdCommand implements AutoCloseable {
     private static final String READY = "ready ";
 
@@ -22,7 +22,7 @@ public final class RealEtcdCommand implements AutoCloseable {
         this.endpoints = endpoints;
     }
 
-    /** Starts an etcd of this version, such as 3.6, with options of {@code bin/real-etcd}. */
+    /** Starts the given etcd version, such as 3.6. The options are passed to {@code bin/real-etcd}. */
     public static RealEtcdCommand start(String version, String... options) {
         Programs.require("etcd", version);
         Programs.require("curl");
@@ -39,7 +39,7 @@ public final class RealEtcdCommand implements AutoCloseable {
         return new RealEtcdCommand(process, Arrays.stream(urls).map(URI::create).toList());
     }
 
-    /** Returns where its members serve clients. */
+    /** Returns the members' client URLs. */
     public List<URI> endpoints() {
         return endpoints;
     }
@@ -56,7 +56,8 @@ public final class RealEtcdCommand implements AutoCloseable {
         command.addAll(arguments.toList());
         try {
             ProcessBuilder process = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
-            process.environment().put("ETCD_BCRYPT_COST", "4"); // Checking a password then costs a 64th.
+            // The lowest bcrypt cost makes password checks 64 times cheaper than the default.
+            process.environment().put("ETCD_BCRYPT_COST", "4");
             process.environment().put("ETCD_UNSAFE_NO_FSYNC", "true");
             return process.start();
         } catch (IOException e) {

@@ -14,7 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** A TCP balancer without health checks. It gives each new connection to the next of its targets. */
+/** A round-robin TCP load balancer without health checks. */
 public final class Relay implements AutoCloseable {
     private final ServerSocket server;
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
@@ -25,7 +25,7 @@ public final class Relay implements AutoCloseable {
     private final AtomicLong bytesUntilHold = new AtomicLong(Long.MAX_VALUE);
     private volatile List<URI> targets = List.of();
 
-    /** Listens at an address of loopback. It closes all connections until it has targets. */
+    /** Listens on the given address. Incoming connections are closed immediately until targets are set. */
     public Relay(String address, int port) throws IOException {
         server = new ServerSocket(port, 50, InetAddress.getByName(address));
         start(this::accept);
@@ -54,7 +54,7 @@ public final class Relay implements AutoCloseable {
         return accepted.get();
     }
 
-    /** Sets the targets of new connections. */
+    /** Routes new connections to these targets. Existing connections are not affected. */
     public void sendTo(URI... next) {
         targets = List.of(next);
     }
@@ -65,12 +65,12 @@ public final class Relay implements AutoCloseable {
         open.forEach(Relay::close);
     }
 
-    /** Drops all data of the open connections from now on, and tells neither side, like a NAT that has lost them. */
+    /** Silently drops all further data on the open connections, like a NAT that has lost its mappings. */
     public void forgetConnections() {
         forgotten.addAll(open);
     }
 
-    /** Returns how many forgotten connections their clients have ended with a TCP reset. */
+    /** Returns how many connections clients have reset (TCP RST) after {@link #forgetConnections}. */
     public int resets() {
         return resets.get();
     }

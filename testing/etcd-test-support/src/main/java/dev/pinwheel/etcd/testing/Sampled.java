@@ -4,14 +4,14 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Lets the default run play a fifth of a large table, always the same rows. Any run that does not exclude the tag
- * {@code slow} plays the whole table. A test that uses this class needs {@link #TAG}, so that CI repeats it in full.
+ * Speeds up the default build by running only every fifth case of a large parameterized test. Builds that include the
+ * {@code slow} tag run every case. Tag tests that use this class with {@link #TAG}, so that CI reruns them in full.
  */
 public final class Sampled {
-    /** The tag of these tests. As a tag of jqwik, it is all that a property needs: see {@link SampledTries}. */
+    /** The tag for sampled tests. {@link SampledTries} automatically samples jqwik classes that have this tag. */
     public static final String TAG = "sampled";
 
-    /** Whether this run plays only samples. */
+    /** Whether this build runs only a sample of the cases. */
     public static final boolean IS_SAMPLE =
             List.of(System.getProperty("excludedGroups", "").split(",", -1)).contains("slow");
 
@@ -19,14 +19,14 @@ public final class Sampled {
 
     private Sampled() {}
 
-    /** Returns the rows that this run plays. The first row is always among them. */
+    /** Returns the rows to test in this build, which always include the first row. */
     public static <T> List<T> rows(List<T> all) {
         return IntStream.range(0, count(all.size()))
                 .mapToObj(index -> all.get(index * STEP))
                 .toList();
     }
 
-    /** Returns how many of these rounds this run plays. */
+    /** Returns how many iterations to run in this build, given the number for a full run. */
     public static int count(int all) {
         return (all + STEP - 1) / STEP;
     }

@@ -7,16 +7,19 @@ import net.jqwik.api.lifecycle.PropertyExecutionResult;
 import net.jqwik.api.lifecycle.PropertyExecutor;
 import net.jqwik.api.lifecycle.PropertyLifecycleContext;
 
-/** Lowers the tries of each property whose class has the tag {@link Sampled#TAG}. jqwik finds it as a service. */
+/**
+ * Reduces the number of tries for jqwik properties in classes tagged {@link Sampled#TAG}. jqwik loads this hook as a
+ * service.
+ */
 public final class SampledTries implements AroundPropertyHook {
-    private static final int DEFAULT_TRIES = 1000; // As in jqwik.
+    private static final int DEFAULT_TRIES = 1000; // Matches jqwik's own default.
 
     @Override
     public PropagationMode propagateTo() {
         return PropagationMode.ALL_DESCENDANTS;
     }
 
-    /** Runs before the hook of the certification suite, so that {@code etcd.tck.tries} is obeyed. */
+    /** Runs this hook before the TCK's hook, so that {@code -Detcd.tck.tries} takes precedence. */
     @Override
     public int aroundPropertyProximity() {
         return -1;

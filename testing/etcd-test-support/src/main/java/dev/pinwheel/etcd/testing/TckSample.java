@@ -13,14 +13,14 @@ import org.junit.platform.engine.support.descriptor.MethodSource;
 import org.junit.platform.launcher.PostDiscoveryFilter;
 
 /**
- * Reduces a TCK subclass that has {@link #TAG} to a fixed sample of every chapter in the default run. JUnit finds this
- * filter as a service.
+ * Speeds up the default build by running only a fixed sample of the TCK's tests. It applies to TCK subclasses tagged
+ * with {@link #TAG}. JUnit loads this filter as a service.
  */
 public final class TckSample implements PostDiscoveryFilter {
-    /** The JUnit tag that opts in. The class also needs {@link Sampled#TAG}, so that CI runs all of it. */
+    /** The JUnit tag that enables this filter. Also add {@link Sampled#TAG}, so that CI runs the whole class. */
     public static final String TAG = "tck-sample";
 
-    private static final int STEP = 8; // One or two methods per chapter.
+    private static final int STEP = 8; // Selects one or two test methods from each TCK chapter.
     private static final List<String> ONLY_OVER_HTTP1 = List.of(":ListenerError]", ":Head]", ":Body]", ":Wire]");
 
     @Override
@@ -34,7 +34,10 @@ public final class TckSample implements PostDiscoveryFilter {
         return FilterResult.included("not sampled");
     }
 
-    /** Omits most of the matrix, which has its own sample, and chapters that repeat others in a different mode. */
+    /**
+     * Returns true for tests that are never sampled: most of the matrix, which selects its own sample, and chapters
+     * that repeat the same tests in a different mode.
+     */
     private static boolean isOmitted(TestDescriptor test) {
         String id = test.getUniqueId().toString();
         return id.contains(":MatrixRest]")

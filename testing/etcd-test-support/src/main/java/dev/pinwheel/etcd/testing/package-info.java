@@ -1,4 +1,4 @@
-/** Support for the tests of all modules: the project's files, other programs, and real etcd servers. */
+/** Test helpers shared by all modules. They locate project files and external programs, and start real etcd servers. */
 @NullMarked
 package dev.pinwheel.etcd.testing;
 

@@ -1,4 +1,4 @@
-/** The tests of the project as a whole. */
+/** Integration tests that span several modules. */
 @NullMarked
 package dev.pinwheel.etcd.tests;
 

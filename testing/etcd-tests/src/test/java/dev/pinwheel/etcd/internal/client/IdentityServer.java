@@ -13,7 +13,10 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 
-/** Answers each v2 read with the name in the client's certificate, or with "nobody". */
+/**
+ * An HTTPS server that responds to every v2 read with the client certificate's common name, or "nobody" if there is no
+ * certificate.
+ */
 final class IdentityServer implements AutoCloseable {
     private final HttpsServer server;
 

@@ -38,9 +38,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Combines each form of {@link Tls} with each subset of the TLS variables, on real sockets. The code, the environment
- * and the JVM each name another CA, and each CA has a server. The code's certificate is Ann's, and the environment's is
- * Bob's. This test is in the builder's package, because a JVM cannot change its own environment.
+ * Tests how {@link Tls} settings in code combine with the {@code ETCDCTL_*} environment variables, over real sockets.
+ *
+ * <p>The code, the environment and the JVM each trust a different CA, and there is one server per CA. The code
+ * configures Ann's client certificate, and the environment configures Bob's.
+ *
+ * <p>A JVM cannot change its own environment, so this test lives in the builder's package and passes the variables in
+ * directly.
  */
 @Isolated("changes the JVM's trust store")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -55,7 +59,7 @@ class TlsAndEnvironmentTest {
     private PemFiles code;
     private PemFiles environment;
 
-    /** Has a certificate of the code's CA that is valid only for etcd.test. */
+    /** A server whose certificate is issued by {@code codeCa} and is valid only for etcd.test. */
     @AutoClose
     private IdentityServer named;
 
@@ -70,7 +74,8 @@ class TlsAndEnvironmentTest {
         servers.put("jvm", server(jvmCa, "127.0.0.1"));
         named = server(codeCa);
 
-        // The default context reads its CAs once, and later tests need the real ones. So it trusts none of our servers.
+        // Initialize the default SSLContext before replacing the trust store, because it loads its CAs only once and
+        // later tests need the real ones. As a result, it trusts none of this test's servers.
         defaultContext = SSLContext.getDefault();
         KeyStore store = KeyStore.getInstance("JKS");
         store.load(null, null);
@@ -92,7 +97,10 @@ class TlsAndEnvironmentTest {
         servers.values().forEach(IdentityServer::close);
     }
 
-    /** A cell names each server that the client accepts, with the user that it sees, and then each warning. */
+    /**
+     * Each table cell lists the successful connections as {@code user@server}, followed by a keyword for each logged
+     * warning.
+     */
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', textBlock = """
             # in the code        | no variable | CACERT             | CERT, KEY      | all three

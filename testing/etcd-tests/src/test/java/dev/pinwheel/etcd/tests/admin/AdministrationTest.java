@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Users, members and maintenance with the v3 API, on a real etcd. */
+/** Tests the v3 user, membership and maintenance operations against real etcd. */
 @Tag("real-etcd")
 @Tag("more-etcd")
 class AdministrationTest {
@@ -125,7 +125,7 @@ class AdministrationTest {
 
             members.moveLeader(added.id());
             assertThat(members.leader().id()).isEqualTo(added.id());
-            members.moveLeader(first.id()); // The client's only endpoint is not the leader.
+            members.moveLeader(first.id()); // This must work even though the client's only endpoint is now a follower.
             assertThat(members.leader()).isEqualTo(first);
 
             members.update(added.id(), peer.toString());
@@ -254,7 +254,7 @@ class AdministrationTest {
         }
     }
 
-    /** Waits until every member has applied a write, which returns when one of them has. */
+    /** Waits until every member has applied the revision. A write returns as soon as one member has applied it. */
     static void awaitRevision(EtcdClient etcd, RealEtcd cluster, long revision) {
         await().until(() -> cluster.members().stream()
                 .allMatch(member -> etcd.maintenance().status(member.endpoint()).revision() == revision));

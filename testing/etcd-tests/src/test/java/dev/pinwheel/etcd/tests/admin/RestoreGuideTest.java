@@ -22,11 +22,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the guide's command for a restore, for each of three real members. */
+/** Runs the restore command from the administration guide on a real three-member cluster. */
 @Tag("real-etcd")
 @Tag("slow")
 class RestoreGuideTest {
-    private static final String VERSION = "3.6"; // Debian's 3.4 cannot bump the revision.
+    private static final String VERSION = "3.6"; // Debian's etcd 3.4 cannot bump the revision during a restore.
     private static final Pattern COMMAND = Pattern.compile("```sh\netcdutl (snapshot restore .*?)```", Pattern.DOTALL);
 
     @TempDir
@@ -38,7 +38,8 @@ class RestoreGuideTest {
             long lastRevision;
             try (EtcdClient etcd = connect(cluster.endpoints())) {
                 etcd.kv().put("keys/saved", "1");
-                cluster.members().forEach(RestoreGuideTest::readKeys); // Each member then has the key.
+                // Read from every member, so that all of them have applied the write before the snapshot.
+                cluster.members().forEach(RestoreGuideTest::readKeys);
                 etcd.maintenance().snapshot(dir.resolve("etcd.db"));
                 lastRevision = etcd.kv().put("keys/lost", "1").header().revision();
             }
@@ -91,7 +92,7 @@ class RestoreGuideTest {
         }
     }
 
-    /** Changes only what the guide tells its reader to change, and the addresses and the folder of its example. */
+    /** Returns the guide's restore command with this member's name, addresses and data directory filled in. */
     private static String commandFor(int number, RealEtcd cluster) throws IOException {
         Matcher block = COMMAND.matcher(Files.readString(Project.file("docs/production/administration.md")));
         assertThat(block.find()).isTrue();

@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The log of a restored cluster begins again, and etcd lets a token wait until the log has reached its number. */
+/**
+ * Tests auth tokens that were issued before a restore. A restore resets the Raft index, and etcd blocks a request until
+ * its index reaches the one in the request's token.
+ */
 @Tag("real-etcd")
 @Tag("slow")
 class RestoreWithLoginTest {
@@ -51,7 +54,7 @@ class RestoreWithLoginTest {
         }
     }
 
-    /** Makes the log longer than that of the restored cluster becomes, and then asks for logins. */
+    /** Advances the Raft index beyond any that the restored cluster will reach, and then enables authentication. */
     private static void prepare(RealEtcd cluster) {
         try (EtcdClient etcd =
                 V3Clients.builder().endpoints(cluster.endpoints()).build()) {

@@ -30,13 +30,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Snapshots of a real cluster whose members end and stop meanwhile. */
+/** Tests snapshots of a real cluster, including when a member is killed or paused during the download. */
 @Tag("real-etcd")
 @Tag("slow")
 class SnapshotTest {
     private static final String VERSION = AdministrationTest.VERSION;
 
-    /** More than the buffers between a member and the client hold. */
+    /** The number of 1 MiB values to store. The snapshot must be too large to fit in the network buffers. */
     private static final int ENTRIES = 40;
 
     @AutoClose
@@ -53,7 +53,8 @@ class SnapshotTest {
                 etcd.kv().put("large/" + i, Bytes.of(new byte[1 << 20]));
             }
             long last = etcd.kv().put("color", "blue").header().revision();
-            AdministrationTest.awaitRevision(etcd, cluster, last); // A snapshot has only what its member has applied.
+            // Wait for all members, because a snapshot contains only the writes that its member has applied.
+            AdministrationTest.awaitRevision(etcd, cluster, last);
         }
     }
 

@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The servers decide how many operations a transaction can have. */
+/** Checks that the server's {@code --max-txn-ops} setting, not the client, limits the size of a transaction. */
 @Tag("real-etcd")
 @Tag("more-etcd")
 class TransactionLimitsTest {

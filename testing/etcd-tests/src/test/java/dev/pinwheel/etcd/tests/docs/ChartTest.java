@@ -31,7 +31,9 @@ class ChartTest {
         assertThat(drawn).as("the figures that bin/bench-v3 chart has drawn").isEqualTo(expected);
     }
 
-    /** Returns the values or ranges in the first row with this name. In faults.md, read downtime comes first. */
+    /**
+     * Returns the figures in the first table row with this name. In faults.md, that row is in the read downtime table.
+     */
     private static List<String> figures(String page, String name) throws IOException {
         String row = read(page)
                 .lines()

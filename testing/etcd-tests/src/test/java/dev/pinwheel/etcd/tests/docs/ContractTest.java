@@ -16,7 +16,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Checks that the contract agrees with the TCK, and has the rules that other files cite. */
+/** Checks that the contract matches the TCK, and that every rule cited in code or documentation exists. */
 class ContractTest {
     private static final Pattern DEFINITION = Pattern.compile("\\*\\*([A-Z]+[0-9.]+)\\*\\*");
     /** Matches only IDs with a dot, because shorter ones such as V3 also have other meanings. */

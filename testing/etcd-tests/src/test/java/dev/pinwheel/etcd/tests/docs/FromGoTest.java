@@ -13,13 +13,13 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** "from-go.txt" lists every exported name of Go's v2 client, and the names in Pinwheel that replace it. */
+/** Checks from-go.txt, which maps every exported name in Go's v2 client to its Pinwheel equivalents. */
 class FromGoTest {
     private static final List<String> PACKAGES =
             List.of("", ".v2", ".v2.keys", ".v2.members", ".v2.auth", ".v2.stats", ".auth", ".spi");
     private static final Path RESOURCES = Path.of("src/test/resources");
 
-    /** One name of Go's, and what it is here. The third cell of its line is a note for readers. */
+    /** A Go name and its Pinwheel equivalents. The file's third column is a free-form note, which is ignored. */
     private record Row(String go, List<String> ours) {
         static Row parse(String line) {
             String[] cells = line.split("\\|", -1);

@@ -21,10 +21,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Compiles and runs the programs of the README, for Reactor and for Kotlin, as they stand in their pages. */
+/** Compiles and runs the example programs from the README and from the Reactor and Kotlin guide. */
 @Tag("programs")
 class GuideProgramsTest {
-    /** Has only the transport of the README, because the programs name none. */
+    /** Excludes all transports except the JDK one, because the programs do not select a transport. */
     private static final String CLASS_PATH = Stream.of(
                     System.getProperty("java.class.path").split(File.pathSeparator))
             .filter(entry -> !entry.matches(".*etcd-(transport-(?!jdk)|tests).*"))

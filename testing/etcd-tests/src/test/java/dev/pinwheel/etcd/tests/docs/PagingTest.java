@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The loop in the Javadoc of {@link Get} that pages backwards. */
+/** Tests the backward paging example in the Javadoc of {@link Get}. */
 class PagingTest {
 
     @ParameterizedTest

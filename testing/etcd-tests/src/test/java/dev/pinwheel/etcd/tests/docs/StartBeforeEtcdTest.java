@@ -22,7 +22,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/** What the guide to locks says about a client that has never reached etcd. */
+/**
+ * Checks that elections and recipes wait for etcd to start only if {@code waitForReady} is set, as the locks guide
+ * says.
+ */
 @Tag("slow")
 class StartBeforeEtcdTest {
     static final List<Named<Consumer<EtcdClient>>> WAITS = List.of(

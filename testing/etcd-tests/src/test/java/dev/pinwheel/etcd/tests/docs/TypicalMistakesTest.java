@@ -28,9 +28,11 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** The three tests of docs/start/embedded.md fail for the mistakes, and pass for the corrected code. */
-@SuppressWarnings("FutureReturnValueIgnored") // That is a part of the second mistake.
-@Execution(ExecutionMode.CONCURRENT) // One test waits in vain.
+/**
+ * Checks that the three example tests in docs/start/embedded.md fail with the buggy code and pass with the fixed code.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // Ignoring the future is part of the second mistake.
+@Execution(ExecutionMode.CONCURRENT) // One test spends most of its time waiting for a timeout.
 @Tag("slow")
 class TypicalMistakesTest {
     @RegisterExtension

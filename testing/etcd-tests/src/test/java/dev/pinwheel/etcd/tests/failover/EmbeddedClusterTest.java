@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Failover on three embedded members that stop, pause and restart. */
+/** Tests failover in a three-member embedded cluster whose members are killed, paused and restarted. */
 @Isolated("one test lists the threads of all clients")
 class EmbeddedClusterTest {
     private final Set<Thread> earlierThreads = Thread.getAllStackTraces().keySet();
@@ -242,7 +242,10 @@ class EmbeddedClusterTest {
                 .collect(Collectors.toSet());
     }
 
-    /** Returns the member that receives the calls, after another one has become leader: its loss needs no election. */
+    /**
+     * Returns the client's preferred member. Moves leadership away from it first, so that stopping it does not trigger
+     * an election.
+     */
     private EmbeddedMember pinned(EtcdV2Client client) {
         EmbeddedMember pinned = cluster.member(client.endpoints().get(0));
         if (pinned.isLeader()) {

@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/** Calls on interrupted threads, with each transport (F12, T2.2). */
-@Tag("each-transport") // CI runs these again, with more interrupts.
+/** Tests calls from interrupted threads on each transport (F12, T2.2). */
+@Tag("each-transport") // CI reruns these tests with more interrupts.
 class InterruptTest {
     private static final int INTERRUPTS =
             System.getProperty("excludedGroups", "").contains("slow") ? 50 : 300;
@@ -94,7 +94,7 @@ class InterruptTest {
         return Transports.client().transport(transport).endpoints(cluster.endpoints());
     }
 
-    /** How a call ended on its thread, and whether the interrupt flag was set then. */
+    /** The exception that a call threw, if any, and whether the thread's interrupt flag was set afterwards. */
     private record Ended(Optional<Throwable> thrown, boolean flag) {}
 
     private static Ended interruptAfter(Duration delay, Runnable call) {

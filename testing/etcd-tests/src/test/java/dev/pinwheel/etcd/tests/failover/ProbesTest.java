@@ -23,8 +23,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Probes of paused members (F13). The response timeout is longer than the test may take, so only a probe can detect the
- * pause. The client knows two of the members: while one is paused, the other cannot become suspect.
+ * Checks that health probes detect a paused member (F13). The response timeout exceeds the test timeout, so only a
+ * probe can detect the pause. The client is given just two endpoints, so that the healthy one cannot be marked suspect
+ * while the other is paused.
  */
 @Timeout(120)
 class ProbesTest {
@@ -51,7 +52,10 @@ class ProbesTest {
         }
     }
 
-    /** Returns the member that receives the calls, after another one has become leader: a pause needs no election. */
+    /**
+     * Returns the client's preferred member. Moves leadership away from it first, so that pausing it does not trigger
+     * an election.
+     */
     private EmbeddedMember pinnedAfterAWrite() {
         etcd.keys().set("/foo", "bar");
         events.clear();

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Failover on real etcd processes after SIGKILL, SIGSTOP and the loss of the quorum. */
+/** Tests failover against real etcd after SIGKILL, SIGSTOP and quorum loss. */
 @Tag("real-etcd")
 @Timeout(180)
 @Tag("slow")
@@ -79,7 +79,8 @@ class RealClusterTest {
     }
 
     @Test
-    @Execution(ExecutionMode.CONCURRENT) // etcd needs six seconds to report the loss.
+    // This test mostly waits, because etcd takes six seconds to time out the write.
+    @Execution(ExecutionMode.CONCURRENT)
     void lostQuorum_isReportedWithMessageOfEtcd() { // F4, F8
         try (RealEtcd cluster = RealEtcd.startWithV2(3);
                 EtcdV2Client etcd = client(cluster, Duration.ofSeconds(20))) {
@@ -149,7 +150,7 @@ class RealClusterTest {
         }
     }
 
-    /** A write returns when one member has applied it. Until the others have, their plain reads miss it. */
+    /** Writes a key and waits until every member has applied it, so that non-quorum reads see it on any member. */
     private static void setOnAllMembers(RealEtcd cluster, EtcdV2Client etcd, String key, String value) {
         set(etcd, key, value);
         for (String endpoint : cluster.endpoints()) {
@@ -161,7 +162,7 @@ class RealClusterTest {
         }
     }
 
-    /** Repeats a write until the cluster has a leader. */
+    /** Retries the write until it succeeds, in case an election is in progress. */
     private static void set(EtcdV2Client etcd, String key, String value) {
         await().atMost(Duration.ofSeconds(60))
                 .ignoreExceptionsInstanceOf(ClusterException.class)

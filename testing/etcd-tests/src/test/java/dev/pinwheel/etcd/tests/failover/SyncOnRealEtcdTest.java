@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Sync and leader selection on a real cluster of three. */
+/** Tests endpoint sync and leader-first endpoint selection against a real three-member cluster. */
 @Tag("real-etcd")
 @Timeout(180)
 @Tag("slow")
@@ -65,7 +65,7 @@ class SyncOnRealEtcdTest {
         assertThat(etcd.endpoints()).containsExactlyInAnyOrderElementsOf(all);
     }
 
-    /** Syncs until the cluster has another leader. */
+    /** Calls {@code sync()} until the client's first endpoint is the leader and differs from {@code old}. */
     private List<URI> syncUntilOtherLeaderThan(URI old) {
         return await().atMost(Duration.ofSeconds(60))
                 .ignoreExceptionsInstanceOf(EtcdException.class)

@@ -15,13 +15,13 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Synchronizes the endpoints with the members of an embedded cluster, some of which are down. */
+/** Tests syncing a client's endpoints with an embedded cluster's member list, including while members are down. */
 class SyncTest {
     private final EmbeddedEtcd cluster =
             EmbeddedEtcd.builder().members(3).followerLag(Duration.ZERO).start();
     private final List<URI> all =
             cluster.members().stream().map(EmbeddedMember::uri).toList();
-    /** The member that the client knows first, and that the tests kill. Without it, the leader stays the same. */
+    /** The client's initial endpoint. It is a follower, so that tests can kill it without triggering an election. */
     private final EmbeddedMember follower = cluster.members().stream()
             .filter(member -> !member.isLeader())
             .findFirst()
@@ -38,7 +38,7 @@ class SyncTest {
             assertThat(etcd.sync()).containsExactlyInAnyOrderElementsOf(all);
 
             follower.kill();
-            // A read comes first: the client does not repeat a write whose connection ends.
+            // Trigger the failover with a read, because the client does not retry a write after losing the connection.
             assertThat(etcd.keys().get("/").endpoint()).isNotEqualTo(follower.uri());
             etcd.keys().set("/foo", "bar");
             assertThat(etcd.sync())

@@ -6,10 +6,10 @@ import dev.pinwheel.etcd.spi.TransportConfig;
 import dev.pinwheel.etcd.spi.TransportFactory;
 import java.util.Set;
 
-/** A transport that an application might add. */
+/** A stub for a custom transport that an application registers. */
 public final class AnotherTransport implements TransportFactory {
 
-    /** For {@link java.util.ServiceLoader}. */
+    /** {@link java.util.ServiceLoader} requires a public constructor. */
     public AnotherTransport() {}
 
     @Override

@@ -28,7 +28,7 @@ class ApiVersionTest {
                 .hasMessageContainingAll("etcd-core needs etcd-api 0.12 or later", "etcd-bom");
     }
 
-    /** An older core accepts the older API, so the transport has to reject it when the client is built. */
+    /** Transports must check the etcd-api version themselves, because an equally old etcd-core would accept it. */
     @ParameterizedTest
     @ValueSource(
             classes = {
@@ -51,7 +51,7 @@ class ApiVersionTest {
                 .hasMessageContainingAll("etcd-transport-", "etcd-api 0.12 or later", "etcd-bom");
     }
 
-    /** Loads a copy of Pinwheel that lacks a class that was added in 0.12. */
+    /** Simulates an older etcd-api by hiding a class that was added in 0.12. */
     private static final class OlderApiLoader extends ClassLoader {
         OlderApiLoader() {
             super(ApiVersionTest.class.getClassLoader());

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-/** The table of {@code bin/bench-compare}, for drivers that are shell commands. */
+/** Tests the table that {@code bin/bench-compare} prints, using shell commands as fake benchmark drivers. */
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "the commands are scripts for Unix")
 class BenchCompareTest {
 

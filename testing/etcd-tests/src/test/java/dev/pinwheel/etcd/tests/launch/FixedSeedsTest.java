@@ -10,13 +10,13 @@ import net.jqwik.api.lifecycle.PropertyExecutionResult;
 import net.jqwik.api.lifecycle.PropertyExecutor;
 import net.jqwik.api.lifecycle.PropertyLifecycleContext;
 
-/** The seeds of the project's own properties. */
+/** Checks that jqwik properties use the seed configured for the build. */
 class FixedSeedsTest {
     @Property(tries = 2)
     @AddLifecycleHook(SeedCheck.class)
     void propertyWithoutSeed_getsTheSeedOfTheRun(@ForAll long unused) {}
 
-    /** Checks the seed that jqwik has used, which the property itself cannot see. */
+    /** Checks the seed from a hook, because a property cannot read its own seed. */
     static final class SeedCheck implements AroundPropertyHook {
         @Override
         public PropertyExecutionResult aroundProperty(PropertyLifecycleContext context, PropertyExecutor property)

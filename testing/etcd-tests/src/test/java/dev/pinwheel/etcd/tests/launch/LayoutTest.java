@@ -15,10 +15,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a move of a module could break without failing the build. */
+/** Checks paths and resources that could break unnoticed when a module is moved. */
 class LayoutTest {
     private static final String META_INF = "src/main/resources/META-INF/";
-    /** Matches a path below {@code $root}, up to the folder of build results or to the first variable or wildcard. */
+    /**
+     * Matches a directory under {@code $root} in a script. The match stops before {@code target}, a variable or a
+     * wildcard.
+     */
     private static final Pattern PATH_IN_COMMAND = Pattern.compile("\\$root\"?/((?:(?!target\\b)[\\w.-]+/)+)");
 
     @Test
@@ -36,7 +39,7 @@ class LayoutTest {
                 .allSatisfy(folder -> assertThat(folder).isDirectory());
     }
 
-    /** Quarkus does not let GraalVM register services by itself. */
+    /** Services need explicit metadata, because Quarkus disables GraalVM's automatic service registration. */
     @ParameterizedTest
     @MethodSource("serviceFiles")
     void service_hasMetadataForNativeImages(Path service) throws IOException {

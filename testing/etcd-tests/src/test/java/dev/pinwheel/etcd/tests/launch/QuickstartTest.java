@@ -45,7 +45,7 @@ class QuickstartTest {
     }
 
     @Test
-    @Tag("real-time") // The quickstart has the default response timeout, which fails a write of v2.
+    @Tag("real-time") // On a slow machine, a v2 write could exceed the quickstart's default response timeout.
     void v2_showsFailoverOnEmbeddedMembers() {
         int code = run("--api", "v2", "--transport", "jetty");
 
@@ -70,7 +70,7 @@ class QuickstartTest {
     void verbose_showsClientEvents() {
         assertThat(run("--verbose", "--transport", "jetty")).isZero();
 
-        // The listener has its own thread, so an event can be printed after the next title.
+        // Events are printed on another thread, so they can appear after the next section's heading.
         assertThat(out.toString(UTF_8))
                 .containsSubsequence("# Killing", "attemptFailed", "failedOver", "endpointRecovered")
                 .containsSubsequence("# Pausing", "endpointSuspected", "endpointRecovered");
@@ -91,7 +91,7 @@ class QuickstartTest {
 
     @Test
     @Tag("real-etcd")
-    @Tag("real-time") // The quickstart has the default response timeout, which fails a write of v2.
+    @Tag("real-time") // On a slow machine, a v2 write could exceed the quickstart's default response timeout.
     void onRealCluster_stopsNoMember() {
         try (RealEtcd etcd = RealEtcd.startWithV2(1)) {
             int code = run("--endpoints", String.join(",", etcd.endpoints()), "--api", "v2", "--transport", "jetty");

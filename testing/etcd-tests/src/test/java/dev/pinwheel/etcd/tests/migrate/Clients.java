@@ -6,7 +6,7 @@ import dev.pinwheel.etcd.tests.support.Timeouts;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v3.EtcdClient;
 
-/** Clients that wait long enough for a large tree on a busy machine. */
+/** Creates clients with timeouts that are long enough to migrate a large tree on a busy machine. */
 final class Clients {
     private Clients() {}
 

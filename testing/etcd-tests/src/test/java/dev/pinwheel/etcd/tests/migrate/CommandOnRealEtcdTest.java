@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What the command says about conditions that only a real member has. */
+/** Tests the migration command's output in situations that the embedded cluster cannot reproduce. */
 @Tag("real-etcd")
 @Tag("more-etcd")
 @Timeout(300)

@@ -20,7 +20,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The search in docs/migration/v2-to-v3.md prints the value of --hidden for each hidden key. */
+/**
+ * Checks that the grep command in docs/migration/v2-to-v3.md finds every hidden key, in the form that {@code --hidden}
+ * expects.
+ */
 @Tag("real-etcd")
 @Tag("more-etcd")
 @Timeout(300)
@@ -40,8 +43,8 @@ class HiddenNamesTest {
             "/app/dns/_dmarc", "/app/dns/_tcp", "/app/dns/_tcp/_http", "/app/1/_Grüße 2", "/app/_김", "/app/_이", "/_x");
 
     /**
-     * In en_US.UTF-8, "sort -u" takes the two Korean names for one. Few build machines have that locale, so this shell
-     * imitates the loss, and drops all that is not ASCII.
+     * Simulates the en_US.UTF-8 locale, in which "sort -u" treats the two Korean names as duplicates. Few build
+     * machines have that locale, so this replacement for sort drops non-ASCII bytes unless LC_ALL is C.
      */
     private static final String USERS_SHELL = """
             unset LC_ALL
@@ -62,7 +65,7 @@ class HiddenNamesTest {
         }
     }
 
-    /** A member deletes the old files of its log, so the names of old keys are only in its snapshot. */
+    /** etcd purges old WAL files, so an old key's name may appear only in a snapshot. */
     @Test
     void search_findsTheNamesInASnapshot() throws Exception {
         try (RealEtcd etcd =
@@ -79,7 +82,8 @@ class HiddenNamesTest {
     private static void fill(RealEtcd etcd) {
         try (EtcdV2Client v2 = Clients.v2(etcd)) {
             KEYS.forEach(key -> v2.keys().set(key, "a value that is longer than 32 bytes, with /_ in it"));
-            v2.keys().set("/later/1", ""); // A member writes a snapshot after every second request.
+            // Write two more keys, because the member takes a snapshot only after every second request.
+            v2.keys().set("/later/1", "");
             v2.keys().set("/later/2", "");
         }
     }

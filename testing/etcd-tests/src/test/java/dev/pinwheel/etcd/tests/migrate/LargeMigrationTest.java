@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The steps of docs/migration/v2-to-v3.md on real clusters, and its figures. */
+/** Runs the migration in docs/migration/v2-to-v3.md on real clusters, and measures its time and memory use. */
 @Tag("real-etcd")
 @Tag("full")
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
@@ -85,13 +85,16 @@ class LargeMigrationTest {
         }
     }
 
-    /** Returns the keys of v2 after the writers have stopped. */
+    /**
+     * Migrates under write load while killing members and the migration itself. Returns the final v2 keys that have no
+     * TTL.
+     */
     private Map<String, String> copyWithFaults(RealEtcd source, RealEtcd target) throws Exception {
         Deque<Program> copies = new ArrayDeque<>();
         try (EtcdV2Client v2 = Clients.v2(source)) {
             Writers.fill(v2, KEYS);
             try (Writers writers = new Writers(v2.keys(), KEYS)) {
-                // The first run dies in its snapshot, and the second while it follows.
+                // Kill the first run during its initial copy, and the second while it is following changes.
                 copies.push(migrate(source, target));
                 copies.element().awaitOutput(": [1-9]\\d* keys copied");
                 copies.element().close();
@@ -148,7 +151,7 @@ class LargeMigrationTest {
         }
     }
 
-    /** Compares without the code of the migration. */
+    /** Checks the v3 keys directly, without relying on the migration's own verification. */
     private static void assertHas(RealEtcd etcd, Map<String, String> expected) {
         try (EtcdClient v3 = Clients.v3(etcd)) {
             List<KeyValue> found = v3.kv().scan(Get.prefix("/app/")).stream().toList();
@@ -158,7 +161,7 @@ class LargeMigrationTest {
         }
     }
 
-    /** Prints the time until the output has a text, and on Linux the peak of the resident memory. */
+    /** Prints how long the program takes to output {@code text}. On Linux, also prints its peak resident memory. */
     private static void measure(String step, Program program, String text) throws IOException {
         long start = System.nanoTime();
         Path status = Path.of("/proc/" + program.process().pid() + "/status");

@@ -68,7 +68,8 @@ class MigrationOnRealEtcdTest {
                 EtcdClient v3 = Clients.v3(etcd)) {
             IntStream.range(0, 40).forEach(i -> v2.keys().set("/app/" + i, "v".repeat(i < 8 ? 90_000 : 1)));
             MigrationPlan plan = V2Migration.from(v2, "/app").to(v3);
-            for (int length : List.of(200_000, 3_000_000)) { // etcd refuses the first, and gRPC the second.
+            // The first size exceeds etcd's request limit, and the second exceeds gRPC's message limit.
+            for (int length : List.of(200_000, 3_000_000)) {
                 v2.keys().set("/app/large", "v".repeat(length));
                 try (V2Migration copy = plan.start()) {
                     assertThatThrownBy(() -> copy.awaitCaughtUp(Program.LIMIT))

@@ -28,12 +28,12 @@ record Program(Process process, Path log) implements AutoCloseable {
                 log);
     }
 
-    /** Starts the jar of {@code bin/migrate-v2}, which Maven builds in the phase package. */
+    /** Starts the jar behind {@code bin/migrate-v2}, which Maven builds in the package phase. */
     static Program migrate(Path dir, List<String> options, String... more) throws IOException {
         return migrate(dir, List.of("-Xmx128m"), options, more);
     }
 
-    /** Starts it without the optimizing compiler, which costs a short run more than it saves. */
+    /** Starts the migration with the optimizing JIT compiler disabled, which is faster for short runs. */
     static Program migrateFewKeys(Path dir, List<String> options, String... more) throws IOException {
         return migrate(dir, List.of("-Xmx128m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"), options, more);
     }
@@ -62,7 +62,7 @@ record Program(Process process, Path log) implements AutoCloseable {
         assertThat(isFound.test(seen) ? seen : output()).containsPattern(pattern);
     }
 
-    /** Waits for the end, checks the exit status, and returns the output. */
+    /** Waits for the process to exit, checks its exit status, and returns its output. */
     String expect(int status) throws IOException, InterruptedException {
         try {
             assertThat(process.waitFor()).as(output()).isEqualTo(status);
@@ -75,7 +75,7 @@ record Program(Process process, Path log) implements AutoCloseable {
         }
     }
 
-    /** Stops a copy as an operator does, once it has caught up. */
+    /** Waits until the migration has caught up, and then stops it with SIGTERM, as an operator would. */
     String stopWhenCaughtUp() throws IOException, InterruptedException {
         try {
             awaitCaughtUp();

@@ -19,8 +19,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Every later version goes on with a migration that a released one has stored. The samples were made with
- * {@code --hidden}, {@code --ttl} and {@code --overwrite}, which must come from the state here.
+ * Checks that this version can resume a migration that an earlier release started. The samples were created with
+ * {@code --hidden}, {@code --ttl} and {@code --overwrite}. The tests omit these options, so the migration has to read
+ * them from its stored state.
  */
 @Tag("real-etcd")
 @Tag("more-etcd")

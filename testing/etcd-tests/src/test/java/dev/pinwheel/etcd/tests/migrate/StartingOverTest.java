@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The commands of "Starting over" in docs/migration/v2-to-v3.md delete only the keys of a migration. */
+/** Checks that the commands under "Starting over" in docs/migration/v2-to-v3.md delete only the migration's keys. */
 @Tag("real-etcd")
 @Tag("more-etcd")
 @Timeout(300)
@@ -56,7 +56,7 @@ class StartingOverTest {
         assertThat(keys()).containsExactly("/other");
     }
 
-    /** For etcdctl, an empty prefix means all keys. */
+    /** In a new shell, the prefix variable is unset, and etcdctl would treat an empty prefix as "all keys". */
     @Test
     void lastCommandInANewShell_deletesNothing() throws Exception {
         List<String> commands = commands();

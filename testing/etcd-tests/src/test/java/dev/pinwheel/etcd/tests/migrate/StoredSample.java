@@ -21,7 +21,10 @@ import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.json.JsonFactory;
 
-/** Both sides of a migration as a released version left them: the writes that rebuild v2, and all keys of v3. */
+/**
+ * The data that a released version left behind during a migration. It consists of the writes needed to rebuild the v2
+ * tree, and all v3 keys.
+ */
 record StoredSample(Map<?, ?> json) {
 
     static StoredSample read(String name) throws IOException {
@@ -34,7 +37,7 @@ record StoredSample(Map<?, ?> json) {
         }
     }
 
-    /** Fills an empty cluster. */
+    /** Loads the sample into an empty cluster. */
     void load(EtcdV2Client v2, EtcdClient v3) {
         for (Object row : (List<?>) json.get("v2Writes")) {
             List<?> write = (List<?>) row;
@@ -49,7 +52,8 @@ record StoredSample(Map<?, ?> json) {
         List<Map<?, ?>> keys = new ArrayList<>();
         ((List<?>) json.get("v3")).forEach(key -> keys.add((Map<?, ?>) key));
         keys.sort(Comparator.comparingLong(StoredSample::order));
-        // The checksums include the ids of the leases. Only the gateway lets a test choose one.
+        // Recreate the leases with their original IDs, because the stored checksums include them. Use the JSON gateway,
+        // because the client API cannot choose a lease ID.
         keys.stream()
                 .map(key -> key.get("lease"))
                 .filter(id -> !id.equals("0"))
@@ -64,7 +68,10 @@ record StoredSample(Map<?, ?> json) {
         }
     }
 
-    /** Keys from before the state's creation belong to other programs, and later ones to the copy. */
+    /**
+     * Returns a sort key that preserves the original write order. The order matters because the migration treats keys
+     * older than its state key as belonging to other applications.
+     */
     private static long order(Map<?, ?> key) {
         boolean isState = ((String) key.get("key")).contains("/state:");
         return Long.parseLong((String) key.get(isState ? "createRevision" : "modRevision"));
@@ -74,7 +81,7 @@ record StoredSample(Map<?, ?> json) {
         return URLEncoder.encode((String) text, UTF_8).replace("+", "%20").replace("%2F", "/");
     }
 
-    /** Returns a map, a list, or the text of any other value. */
+    /** Parses a JSON value into a map, a list or a string. */
     private static Object value(JsonParser parser) {
         if (parser.hasToken(JsonToken.START_OBJECT)) {
             Map<String, Object> fields = new LinkedHashMap<>();

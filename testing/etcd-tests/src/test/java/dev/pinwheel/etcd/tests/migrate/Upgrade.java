@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.awaitility.Awaitility;
 
-/** The upgrade from 3.5 to 3.6, as docs/migration/v2-to-v3.md describes it. */
+/** Upgrades a cluster from etcd 3.5 to 3.6, following docs/migration/v2-to-v3.md. */
 record Upgrade(RealEtcd etcd, Path dir) {
     private static final String V2 = "--enable-v2";
     private static final int SNAPSHOT_COUNT = 100;

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What etcd 3.6 does with the remains of v2: the table in docs/migration/v2-to-v3.md. */
+/** Checks which kinds of leftover v2 data prevent etcd 3.6 from starting, as listed in docs/migration/v2-to-v3.md. */
 @Tag("real-etcd")
 @Tag("full")
 class UpgradeTest {
@@ -45,7 +45,7 @@ class UpgradeTest {
                 started.awaitOutput(
                         error.isEmpty() ? "ready to serve client requests" : "detected disallowed " + error);
             }
-            if (!error.isEmpty()) { // The way back is open.
+            if (!error.isEmpty()) { // Rolling back to 3.5 must still work after the failed start.
                 member.command().clear();
                 member.command().addAll(before);
                 upgrade.restart(member);

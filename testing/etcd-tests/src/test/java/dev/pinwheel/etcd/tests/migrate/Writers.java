@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 
-/** Applications that change a v2 tree until they are closed, about 200 times a second. */
+/** Background threads that make about 200 random changes per second to a v2 tree, until closed. */
 final class Writers implements AutoCloseable {
     private static final int THREADS = 4;
 
@@ -36,7 +36,7 @@ final class Writers implements AutoCloseable {
         }
     }
 
-    /** Writes keys with values of 100 bytes, 100 in each directory. */
+    /** Writes {@code count} keys with 100-byte values, 100 keys per directory. */
     static void fill(EtcdV2Client v2, int count) {
         for (int i = 0; i < count; i += 50) {
             int first = i;

@@ -32,7 +32,10 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Transports reset a silent connection that holds an abandoned write, and close healthy ones gracefully (F19.6). */
+/**
+ * Checks that transports reset an unresponsive connection after the client gives up on a write, but close healthy
+ * connections gracefully (F19.6).
+ */
 @Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
 class AbandonedWriteTest {
@@ -95,8 +98,9 @@ class AbandonedWriteTest {
     void close_longAfterAnAnsweredWrite_isGraceful(String kind, boolean isTls) throws InterruptedException {
         try (KeyClient client = connect(kind, isTls)) {
             client.put("answered");
-            Thread.sleep(600); // Long enough to count as silence if the transport has overlooked the response.
-            relay.forgetConnections(); // Otherwise the server's reply to a GOAWAY would cause a reset.
+            // Wait long enough that a transport that missed the response would consider the connection unresponsive.
+            Thread.sleep(600);
+            relay.forgetConnections(); // Drop the server's reply to GOAWAY, which would otherwise cause a reset.
         }
 
         await().until(() -> !relay.hasClients());
@@ -166,7 +170,10 @@ class AbandonedWriteTest {
         return client;
     }
 
-    /** Repeats the calls until they open no connection, because a slow start can make the client replace its first. */
+    /**
+     * Repeats the calls until they stop opening connections. On a slow machine, the client may replace its first
+     * connection.
+     */
     private void warmUp(Runnable calls) {
         int connections;
         do {

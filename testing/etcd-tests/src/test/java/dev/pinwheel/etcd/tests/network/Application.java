@@ -17,14 +17,14 @@ import java.util.List;
 import java.util.UUID;
 import org.awaitility.core.ConditionFactory;
 
-/** What a typical application holds while its way to etcd fails: a watch, a lease and a lock. */
+/** Simulates an application that holds a watch, a lease and a lock during a network fault. */
 record Application(EtcdClient client, Watcher watcher, Lease lease, Lock lock) {
     static final Duration TTL = Duration.ofSeconds(15);
 
-    /** For a busy machine. {@code bin/bench-v3 faults} measures how long a client really needs. */
+    /** A generous recovery timeout for busy machines. {@code bin/bench-v3 faults} measures actual recovery times. */
     static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    /** Opens all three. They end with the client. */
+    /** Opens the watch, the lease and the lock. Closing the client closes all three. */
     static Application start(EtcdClient client) {
         eventually().until(() -> client.kv().get("first").isEmpty());
         Application started = new Application(
@@ -36,7 +36,7 @@ record Application(EtcdClient client, Watcher watcher, Lease lease, Lock lock) {
         return started;
     }
 
-    /** Waits for a condition whose calls may fail meanwhile. */
+    /** Polls a condition, ignoring calls that fail because the cluster is unreachable or slow. */
     static ConditionFactory eventually() {
         return await().atMost(TIMEOUT)
                 .pollDelay(Duration.ZERO)
@@ -45,10 +45,10 @@ record Application(EtcdClient client, Watcher watcher, Lease lease, Lock lock) {
     }
 
     /**
-     * Checks, right after a fault, that the streams recover without the help of calls, and then that calls work. The
-     * client must recover before its leases expire, so the test needs the tag {@code real-time}.
+     * Checks that the watch and the lease renewals recover on their own, and then that calls work. Call this right
+     * after injecting a fault. Recovery must finish before the leases expire, so tag the test {@code real-time}.
      *
-     * @param direct a client of the same cluster that the fault does not affect
+     * @param direct a second client for the same cluster, unaffected by the fault
      */
     void assertCarriesOn(EtcdClient direct) {
         long fault = System.nanoTime();
@@ -69,7 +69,7 @@ record Application(EtcdClient client, Watcher watcher, Lease lease, Lock lock) {
         return direct.leases().times(id).remaining().plus(since).compareTo(TTL.plusSeconds(1)) > 0;
     }
 
-    /** Writes a new key, which has to be the next event of the watch, and returns it. */
+    /** Writes a new key, checks that the watch delivers it next, and returns the key. */
     String assertWatchDelivers(EtcdClient writer) {
         String key = "watched/" + UUID.randomUUID();
         writer.withDeadline(TIMEOUT).kv().exactlyOnce().put(key, "");

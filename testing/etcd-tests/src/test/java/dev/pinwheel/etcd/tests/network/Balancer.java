@@ -14,7 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** A real HAProxy or nginx in front of a cluster, with the settings of docs/production/proxies.md. */
+/** A real HAProxy or nginx in front of a cluster, configured as in docs/production/proxies.md. */
 record Balancer(Kind kind, Process process, URI endpoint) implements AutoCloseable {
     enum Kind {
         HAPROXY_TCP,
@@ -97,7 +97,7 @@ record Balancer(Kind kind, Process process, URI endpoint) implements AutoCloseab
         };
     }
 
-    /** Reloads the configuration, and returns when the old workers have ended, and with them all old connections. */
+    /** Reloads the configuration and waits for the old workers to exit, which closes all existing connections. */
     void reload() throws IOException, InterruptedException {
         List<ProcessHandle> workers = process.children().toList();
         assertThat(workers).isNotEmpty();
@@ -107,7 +107,7 @@ record Balancer(Kind kind, Process process, URI endpoint) implements AutoCloseab
 
     @Override
     public void close() {
-        process.destroy(); // It ends its workers.
+        process.destroy(); // On SIGTERM, the master process also stops its workers.
         process.onExit().join();
     }
 }

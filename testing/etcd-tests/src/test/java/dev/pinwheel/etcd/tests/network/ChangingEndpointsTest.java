@@ -25,7 +25,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 
-/** Streams and logins have the same view of the endpoints as calls (C3, C7, K4). */
+/** Checks that streams and logins follow endpoint changes, just as ordinary calls do (C3, C7, K4). */
 class ChangingEndpointsTest {
 
     @ParameterizedTest // C3
@@ -74,7 +74,7 @@ class ChangingEndpointsTest {
             assertThat(watcher.next(Application.TIMEOUT))
                     .map(event -> ((WatchEvent.Put) event).entry().value())
                     .contains("after");
-            // The client has made no call since the pause.
+            // The client has made no calls since the pause, so the watch must have marked the member as suspect.
             eventually().until(() -> client.clientStats().suspects() == 1);
         }
     }
@@ -96,7 +96,10 @@ class ChangingEndpointsTest {
                 Application::assertWatchDelivers);
     }
 
-    /** Moves the only endpoint. The check gets the application, and a client that has not been affected. */
+    /**
+     * Points the SRV record at a new port and disables the old one. Then calls {@code check} with the application and a
+     * directly connected client.
+     */
     private static void changeSrvRecord(EtcdClient.Builder builder, BiConsumer<Application, EtcdClient> check) {
         try (EmbeddedEtcd etcd = EmbeddedEtcd.start(1);
                 Relay before = Relay.to(etcd.endpoints().get(0));
@@ -143,7 +146,8 @@ class ChangingEndpointsTest {
                     .ignoreExceptions()
                     .until(() -> client.maintenance().status(learner).isLearner());
 
-            // Any request to the learner would extend the token there.
+            // Let the token expire on the learner. Use only the voter, because a request to the learner would refresh
+            // the token.
             eventually()
                     .during(Duration.ofSeconds(4))
                     .until(() -> client.kv().get("k").isEmpty());

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Endpoints from SRV records, asked of a real name server. */
+/** Tests endpoint discovery from SRV records, using a real DNS server. */
 @Tag("real-dns")
 @Timeout(120)
 class DiscoveryTest {
@@ -106,7 +106,7 @@ class DiscoveryTest {
 
     @Test
     void silentNameServer_isNamed() throws SocketException { // C7
-        // The first of two lookups fails, and it has half of the time.
+        // Discovery fails on the first of its two lookups, which gets half of the 600 ms timeout.
         assertThat(timeUntilSilenceFails()).isGreaterThan(Duration.ofMillis(250));
     }
 

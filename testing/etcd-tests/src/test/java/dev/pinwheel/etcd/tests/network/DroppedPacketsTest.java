@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("programs")
 class DroppedPacketsTest {
-    // The server has two addresses, and loses only the packets for the first.
+    // The server has two addresses. Only packets sent to this one are dropped.
     private static final String LOSSY = "192.0.2.2";
     private static final String RELIABLE = "192.0.2.3";
 
@@ -32,14 +32,17 @@ class DroppedPacketsTest {
         try {
             shell("unshare --map-root-user --net ip link add type veth");
         } catch (IOException unavailable) {
-            // bin/test prints reasons that have this form.
+            // bin/test reports skip messages that start with "Missing program".
             abort("Missing program: unshare and ip, with permission to create network namespaces ("
                     + unavailable.getMessage() + ")");
         }
         run(inNewNamespace(Clients.class));
     }
 
-    /** Prints its port, configures the link once it reads a line, and exits when its input is closed. */
+    /**
+     * The server process. It prints its port, waits for a line on stdin, configures the network link, and runs until
+     * stdin is closed.
+     */
     static final class Server {
         private Server() {}
 
@@ -77,7 +80,7 @@ class DroppedPacketsTest {
             writeAcrossOutage(connect(LOSSY + ":" + port), connect(RELIABLE + ":" + port));
         }
 
-        /** Until the link exists, there is no route, and every transport must say so. */
+        /** Checks that every transport reports "Network is unreachable" before the link is created. */
         private static void assertUnreachable(String... endpoints) {
             for (String kind : KeyClient.KINDS) {
                 try (KeyClient client = KeyClient.of(kind, builder -> builder.endpoints(endpoints))) {
@@ -87,14 +90,14 @@ class DroppedPacketsTest {
         }
 
         private static void writeAcrossOutage(List<KeyClient> cutOff, List<KeyClient> others) throws Exception {
-            // The server's kernel drops frames that are addressed to another MAC address.
+            // Drop packets by sending them to the wrong MAC address, which the server's kernel ignores.
             shell("ip neighbour replace " + LOSSY + " lladdr 02:00:00:00:00:01 dev client");
             inParallel(
                     cutOff,
                     client -> assertThatThrownBy(() -> client.put("old", Duration.ofSeconds(2)))
                             .hasMessageContaining("UNKNOWN"));
             others.forEach(client -> client.put("new"));
-            Thread.sleep(2000); // The outage lasts for the time that a client may take to reset its connection.
+            Thread.sleep(2000); // Continue the outage until the clients have had time to reset their connections.
 
             shell("ip neighbour delete " + LOSSY + " dev client");
             await("the kernel has nothing left to retransmit")
@@ -113,7 +116,8 @@ class DroppedPacketsTest {
                     .map(kind -> KeyClient.of(kind, builder -> builder.endpoints(endpoint)))
                     .toList();
             clients.forEach(client -> client.put("first"));
-            clients.forEach(KeyClient::get); // Reconnects if a slow start has made a client replace its connection.
+            // Make sure that every client is connected, in case a slow first write made it drop its connection.
+            clients.forEach(KeyClient::get);
             return clients;
         }
 

@@ -18,7 +18,7 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Reads a streaming response's flow-control window from the frames that each transport sends. */
+/** Checks the HTTP/2 flow-control window that each transport advertises for a streaming response. */
 class FlowControlWindowTest {
     private static final int MIB = 1024 * 1024;
 

@@ -29,7 +29,10 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One name has the addresses of all members, and their certificate has only that name (F18). */
+/**
+ * Tests a single DNS name that resolves to all members, like a Kubernetes headless service. The server certificate is
+ * valid only for that name (F18).
+ */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "other systems have only one address on loopback")
 @Tag("programs")
 class HeadlessNameTest {
@@ -60,7 +63,7 @@ class HeadlessNameTest {
         }
     }
 
-    /** Runs with a file of hosts of its own, and tests all transports side by side. */
+    /** Runs in a child JVM with its own hosts file, and tests all transports in parallel. */
     public static void main(String... none) throws Exception {
         ExecutorService threads = Executors.newCachedThreadPool();
         List<Callable<String>> checks = V3Clients.TRANSPORTS.stream()

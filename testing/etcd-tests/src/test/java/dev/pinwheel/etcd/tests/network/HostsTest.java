@@ -23,7 +23,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Hosts that {@link java.net.URI} does not know, or that need special treatment, with each HTTP stack (F1). */
+/**
+ * Tests unusual hosts on each transport: names that {@link java.net.URI} cannot parse, and IPv6 addresses with a zone
+ * ID (F1).
+ */
 class HostsTest {
 
     @Test
@@ -55,7 +58,7 @@ class HostsTest {
                         "https jetty: the server's certificate is not valid for the host my_etcd");
     }
 
-    /** Runs with a file of hosts that has the name my_etcd. */
+    /** Runs in a child JVM whose hosts file defines my_etcd. */
     public static void main(String... none) {
         CertificateAuthority authority = CertificateAuthority.create();
         Tls tls = Tls.of(authority.clientContext(), authority.trustManager());

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** All transports treat the JVM's options for TLS and proxies in the same way (T1.4). */
+/** Checks that all transports handle the JVM's TLS and proxy system properties consistently (T1.4). */
 @Tag("slow")
 class JvmOptionsTest {
     private static final String PASSWORD = "secret";
@@ -58,7 +58,7 @@ class JvmOptionsTest {
                             "-Djavax.net.ssl.trustStorePassword=" + PASSWORD,
                             "-DsocksProxyHost=127.0.0.1",
                             "-DsocksProxyPort=" + proxy.uri("/").getPort(),
-                            "-DsocksNonProxyHosts=", // By default, loopback addresses have no proxy.
+                            "-DsocksNonProxyHosts=", // By default, loopback addresses bypass the proxy.
                             "-cp",
                             System.getProperty("java.class.path"),
                             JvmOptionsTest.class.getName(),
@@ -72,7 +72,7 @@ class JvmOptionsTest {
         }
     }
 
-    /** Writes with each transport, without settings for TLS. */
+    /** Runs in a child JVM, and writes a key over each transport without configuring TLS in code. */
     public static void main(String... endpoint) {
         for (String transport : List.of("jdk", "apache", "okhttp", "jetty")) {
             try (EtcdClient client =

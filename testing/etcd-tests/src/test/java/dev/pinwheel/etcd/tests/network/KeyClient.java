@@ -9,7 +9,10 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** A blocking client for either API. It reads and writes one key, which is named after its kind. */
+/**
+ * Wraps a blocking v2 or v3 client that reads and writes a single key. Each entry in {@link #KINDS} uses a different
+ * key.
+ */
 record KeyClient(BiConsumer<String, Duration> writer, Supplier<String> reader, Runnable closer)
         implements AutoCloseable {
     static final List<String> KINDS = List.of("jdk", "apache", "okhttp", "jetty", "v2-apache", "v2-okhttp", "v2-jetty");

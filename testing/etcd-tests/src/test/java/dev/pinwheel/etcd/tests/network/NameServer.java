@@ -34,7 +34,7 @@ public record NameServer(Process process, InetSocketAddress address) implements 
         }
     }
 
-    /** Ends this server, and starts one with other records at the same address. */
+    /** Restarts the server on the same address with different records. */
     public NameServer replace(String... records) {
         close();
         NameServer next = launch(address, records);

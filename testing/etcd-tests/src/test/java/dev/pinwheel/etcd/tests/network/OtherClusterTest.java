@@ -27,7 +27,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 
-/** Endpoints lead to another cluster (C10). That one is real, because all embedded clusters have the same id. */
+/**
+ * Tests endpoints that suddenly point to a different cluster (C10). The second cluster is a real etcd, because all
+ * embedded clusters share one cluster ID.
+ */
 @Tag("real-etcd")
 @Tag("more-etcd")
 class OtherClusterTest {
@@ -42,7 +45,9 @@ class OtherClusterTest {
     private final EtcdClient ofOther =
             V3Clients.builder().endpoints(other.endpoints()).build();
 
-    /** The other cluster has a longer history, so its revisions alone look right to a watch. */
+    /**
+     * Advances the other cluster's revision past ours, so that a watch cannot detect the switch from revisions alone.
+     */
     @BeforeEach
     void fillOtherCluster() {
         for (int i = 0; i < 20; i++) {
@@ -84,7 +89,7 @@ class OtherClusterTest {
         try (EtcdClient client = Timeouts.lengthen(client(transport)).build()) {
             Application application = startOnFirstMember(client);
             Mirror mirror = client.kv().mirror(KeyRange.prefix("watched/"));
-            // It outlasts the test, so only the change of the cluster can end it.
+            // The TTL is longer than the test, so only the cluster switch can cause the lock to be lost.
             Lock lock = client.locks().withTtl(Duration.ofMinutes(10)).acquire("long");
             AtomicInteger losses = new AtomicInteger();
             lock.onLost(losses::incrementAndGet);

@@ -17,12 +17,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A plug-in brings Pinwheel with the JDK transport. Its host, this test, has a copy too, with all transports. */
+/**
+ * Tests class loading when a plug-in and its host application both bundle Pinwheel. The plug-in has only the JDK
+ * transport, while the host (this test) has all transports.
+ */
 @Tag("slow")
 class PluginTest {
-    /** Where the class loader of the plug-in looks for a class. */
+    /** The delegation order of the plug-in's class loader. */
     enum Order {
-        /** It does not see the host. */
+        /** The plug-in cannot see the host's classes. */
         ISOLATED,
         PARENT_FIRST,
         CHILD_FIRST
@@ -56,7 +59,7 @@ class PluginTest {
         }
     }
 
-    /** The code of the plug-in. */
+    /** The code that runs inside the plug-in. */
     public static final class Plugin {
         private Plugin() {}
 
@@ -89,7 +92,9 @@ class PluginTest {
         };
     }
 
-    /** Prefers its own classes, like the class loader of a web application. It also lists the host's resources. */
+    /**
+     * A child-first class loader, as used for web applications. Resource lookups still include the host's resources.
+     */
     private static final class ChildFirst extends URLClassLoader {
         ChildFirst(URL[] path, ClassLoader host) {
             super(path, host);

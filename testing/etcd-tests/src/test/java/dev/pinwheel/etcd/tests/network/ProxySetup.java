@@ -12,7 +12,7 @@ import org.eclipse.jetty.client.HttpProxy;
 import org.eclipse.jetty.client.ProxyConfiguration;
 import org.eclipse.jetty.client.Socks5Proxy;
 
-/** The ways in which a transport can use a proxy on loopback. */
+/** The combinations of transport and local proxy to test. */
 enum ProxySetup {
     APACHE,
     APACHE_ON_CALLER,

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A mixed workload through a real balancer, which reloads its configuration meanwhile. */
+/** Runs a mixed workload through a real load balancer while it reloads its configuration. */
 @Tag("real-etcd")
 @Tag("slow")
 class RealBalancersTest {
@@ -50,7 +50,7 @@ class RealBalancersTest {
     @Tag("real-time")
     @Execution(ExecutionMode.CONCURRENT)
     void reload_losesNothing(Balancer.Kind kind, @TempDir Path dir) throws Exception {
-        // No election on a busy machine: this test is about the balancer.
+        // Use a long election timeout, so that a busy machine does not trigger an unrelated election.
         try (RealEtcd etcd = RealEtcd.startVersion(V3Clients.VERSION, 3, "--election-timeout=3000");
                 Balancer balancer = Balancer.start(kind, etcd, dir);
                 EtcdClient direct =
@@ -74,7 +74,7 @@ class RealBalancersTest {
             end.countDown();
 
             assertThat(once.get()).as("failed exactly-once writes").isEmpty();
-            // A TCP balancer cannot announce the end of a connection, so it breaks the calls that are under way.
+            // A TCP load balancer cannot send GOAWAY before closing a connection, so in-flight calls may fail.
             int allowed = kind == Balancer.Kind.HAPROXY_TCP ? 2 : 0;
             assertThat(puts.get()).as("failed puts").hasSizeLessThanOrEqualTo(allowed);
             assertThat(gets.get()).as("failed gets").hasSizeLessThanOrEqualTo(allowed);
@@ -91,7 +91,7 @@ class RealBalancersTest {
         eventually().atMost(Duration.ofMinutes(1)).until(() -> writes.acknowledged() >= wanted);
     }
 
-    /** Repeats a call until the end of the workload, and returns its failures. */
+    /** Repeats a call in the background until the workload stops, and collects its failures. */
     private Future<List<EtcdException>> repeat(Callable<Optional<EtcdException>> call) {
         return threads.submit(() -> {
             List<EtcdException> failures = new ArrayList<>();

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 
-/** The client has one endpoint, and its connections fall silent while new ones would work (F19). */
+/** Tests a single-endpoint client whose existing connections stop responding, although new connections work (F19). */
 class SilentConnectionTest {
     private final EmbeddedEtcd etcd = EmbeddedEtcd.start(3);
     private final List<URI> members = etcd.endpoints();
@@ -24,7 +24,8 @@ class SilentConnectionTest {
 
     @BeforeEach
     void chooseLeader() {
-        etcd.members().get(0).becomeLeader(); // A new one would extend the leases.
+        // Choose a leader that stays healthy, because an election would extend the leases.
+        etcd.members().get(0).becomeLeader();
     }
 
     @AfterEach
@@ -57,7 +58,8 @@ class SilentConnectionTest {
             Application application = Application.start(client);
 
             etcd.members().get(1).pause();
-            balancer.sendTo(members.toArray(URI[]::new)); // It does not know that one of them hangs.
+            // The load balancer has no health checks, so it keeps routing to the paused member as well.
+            balancer.sendTo(members.toArray(URI[]::new));
 
             application.assertCarriesOn(direct);
         }

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** On Apache and Jetty, https works through each proxy that http works through. */
+/** Checks that the Apache and Jetty transports support HTTPS through every kind of proxy that they support for HTTP. */
 @Tag("slow")
 class TlsThroughProxyTest {
     private static final String LOOPBACK = "127.0.0.1";

@@ -9,7 +9,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.util.Arrays;
 
-/** Scripts of proxies that lead to one server, whatever address the client asks for. */
+/** Fake HTTP and SOCKS proxies that tunnel to a fixed server, ignoring the address that the client requests. */
 final class Tunnels {
     private static final byte SOCKS_5 = 5;
     private static final byte IPV4 = 1;
@@ -33,7 +33,8 @@ final class Tunnels {
             int addressType = client.read(4)[3];
             int addressLength = addressType == IPV4 ? IPV4_LENGTH : client.readByte();
             client.read(addressLength + Short.BYTES);
-            client.write(new byte[] {SOCKS_5, 0, 0, IPV4, 0, 0, 0, 0, 0, 0}); // Success, without a local address.
+            // Reply with success and an empty bound address.
+            client.write(new byte[] {SOCKS_5, 0, 0, IPV4, 0, 0, 0, 0, 0, 0});
             relay(client, server);
         };
     }
@@ -58,7 +59,7 @@ final class Tunnels {
                 client.write(Arrays.copyOf(bytes, count));
             }
         } catch (IOException closed) {
-            // One side has ended the tunnel.
+            // One side closed the tunnel.
         }
     }
 }

@@ -22,7 +22,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/** What the vote on the cluster needs of members whose authentication is on (C10.9, K4.14). */
+/**
+ * A client decides which cluster is the right one by comparing the cluster IDs that its endpoints report. These tests
+ * check that this vote also works with authentication (C10.9, K4.14).
+ */
 class VoteWithLoginTest {
 
     @ParameterizedTest
@@ -60,7 +63,7 @@ class VoteWithLoginTest {
         }
     }
 
-    @ParameterizedTest // With authentication off, etcd 3.4.23 refuses each token.
+    @ParameterizedTest // etcd 3.4.23 rejects all tokens once authentication is disabled.
     @FieldSource(EtcdVersions.EACH_VERSION)
     @Tag("real-etcd")
     @Tag("slow")
@@ -79,7 +82,7 @@ class VoteWithLoginTest {
             admin.auth().disable();
 
             assertThat(first.kv().get("key")).isEmpty();
-            cluster.members().get(0).terminate(); // It hands its leadership over first.
+            cluster.members().get(0).terminate(); // A graceful shutdown transfers leadership first.
             assertThat(second.kv().get("key")).isEmpty();
         }
     }

@@ -18,7 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 
-/** Makes writes, each to a key of its own, and compares what the client has said of them with the history. */
+/** Writes unique keys, and checks the outcomes that the client reported against the data in etcd. */
 final class Writes {
     static final KeyRange RANGE = KeyRange.prefix("written/");
 
@@ -56,7 +56,10 @@ final class Writes {
         return acknowledged.size();
     }
 
-    /** Checks each outcome, and that a watch from before the first write has delivered each write once, in order. */
+    /**
+     * Checks the reported outcomes against the stored keys, and that the watcher delivered every write once and in
+     * order. The watcher must have been opened before the first write.
+     */
     void assertAgreeWith(List<KeyValue> stored, Watcher watcher) {
         assertThat(stored).as("applied twice").noneMatch(entry -> entry.version() != 1);
         Map<String, Long> applied = stored.stream().collect(Collectors.toMap(KeyValue::key, KeyValue::modRevision));

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Rules O1 and O2. */
+/** Checks that a {@link CallObserver} sees each API call exactly once, however the call ends (O1, O2). */
 @Isolated("one test reads the log of all clients")
 class CallObserverTest {
     private static final Duration TTL = Duration.ofMinutes(5);

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Events, log lines and statistics: rules O3 and O4. */
+/** Tests how a client reports its state through listener events, log messages and statistics (O3, O4). */
 @Isolated("the tests read the log of all clients")
 class ClientStateTest {
     private final RecordingClientListener events = new RecordingClientListener();

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Threads that serve all callers do not belong to the request that has started them. */
+/** Checks that the client's shared threads do not inherit thread-locals from the caller that happens to start them. */
 class InheritedThreadLocalsTest {
     private static final InheritableThreadLocal<String> USER = new InheritableThreadLocal<>();
 

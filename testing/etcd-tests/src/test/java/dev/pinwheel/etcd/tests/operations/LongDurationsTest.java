@@ -36,7 +36,10 @@ import org.junit.jupiter.api.TestFactory;
 /** Each public {@link Duration} parameter either works with a huge value, or rejects it immediately. */
 @Tag("slow")
 class LongDurationsTest {
-    /** These overflow a long in milliseconds, in nanoseconds, and when added to a clock. */
+    /**
+     * Durations that overflow a long when converted to milliseconds, converted to nanoseconds, or added to the current
+     * time.
+     */
     private static final List<Duration> HUGE = List.of(
             ChronoUnit.FOREVER.getDuration(), Duration.ofMillis(Long.MAX_VALUE), Duration.ofNanos(Long.MAX_VALUE));
 

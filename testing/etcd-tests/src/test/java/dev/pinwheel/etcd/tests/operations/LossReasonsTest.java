@@ -22,7 +22,10 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A thread that sees a loss also gets its reason, however slow the thread is that reports the loss. */
+/**
+ * Checks that the reason for a lost lease or lock is available as soon as the loss is visible, even if the thread that
+ * logs the loss is blocked.
+ */
 class LossReasonsTest {
     private static final Duration TTL = Duration.ofSeconds(4);
 

@@ -9,11 +9,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Collects the changes of a client's state. */
+/** Records a client's state change events. */
 final class RecordingClientListener implements ClientListener {
     private final List<String> events = new CopyOnWriteArrayList<>();
 
-    /** Waits for exactly these events since the last call. */
+    /** Waits until exactly these events have been recorded, in any order, and then clears them. */
     void expect(String... expected) {
         await().untilAsserted(() -> assertThat(events).containsExactlyInAnyOrder(expected));
         List.of(expected).forEach(events::remove);

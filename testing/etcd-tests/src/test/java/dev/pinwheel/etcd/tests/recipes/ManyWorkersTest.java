@@ -23,10 +23,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** 100 workers share 1,024 shards on three real members. */
+/** Tests rebalancing of 1,024 shards across 100 workers on a real three-member cluster. */
 @Tag("real-etcd")
 @Tag("full")
-@Timeout(value = 20, unit = TimeUnit.MINUTES) // Each step has its own limit.
+@Timeout(value = 20, unit = TimeUnit.MINUTES) // Each step also has its own timeout.
 class ManyWorkersTest {
     private static final int SHARDS = 1024;
 

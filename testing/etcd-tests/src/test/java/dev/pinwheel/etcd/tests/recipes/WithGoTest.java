@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The read-write lock together with Go's {@code RWMutex}. */
+/** Checks that the read-write lock interoperates with the {@code RWMutex} recipe in etcd's Go client. */
 @Tag("real-etcd")
 @Tag("slow")
 class WithGoTest {
@@ -47,7 +47,7 @@ class WithGoTest {
         go.destroyForcibly();
     }
 
-    /** The module of the benchmarks has the versions and checksums of Go's client. */
+    /** Builds the Go program inside the benchmarks' Go module, which pins the version of etcd's Go client. */
     @BeforeAll
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     static void build() throws Exception {

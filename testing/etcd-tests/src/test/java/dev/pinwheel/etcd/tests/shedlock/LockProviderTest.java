@@ -32,7 +32,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The provider for ShedLock under faults, with a clock that the test sets. */
+/** Tests the ShedLock provider under faults, using a fake clock. */
 class LockProviderTest {
     private static final Instant START = Instant.parse("2026-01-01T12:00:00Z");
     private static final Requests WRITES = Requests.path("/etcdserverpb.KV/Txn");
@@ -98,7 +98,8 @@ class LockProviderTest {
         assertThat(lock(second, ZERO)).isPresent();
         KeyValue next = stored();
 
-        setMinute(9); // The first process has a slow clock, so it would keep the lock for another minute.
+        // Simulate a slow clock in the first process, which thinks that it holds the lock for another minute.
+        setMinute(9);
         late.unlock();
 
         assertThat(stored()).isEqualTo(next);

@@ -23,9 +23,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** ShedLock's own tests of a provider. They sleep. */
+/** Runs ShedLock's own provider test suite, which is slow because it sleeps. */
 @Tag("slow")
-@Timeout(value = 10, unit = MINUTES) // In one test, eight threads ask for two locks without a pause.
+// One test can take a long time, because eight threads contend for two locks in a tight loop.
+@Timeout(value = 10, unit = MINUTES)
 abstract class ShedLockSuite extends AbstractExtensibleLockProviderIntegrationTest {
     private EtcdClient etcd;
     private boolean stopsClock;
@@ -35,7 +36,8 @@ abstract class ShedLockSuite extends AbstractExtensibleLockProviderIntegrationTe
     @BeforeEach
     void connect() {
         etcd = V3Clients.builder().endpoints(endpoints()).build();
-        etcd.kv().exactlyOnce().put("ready", ""); // Some locks last only 2 s, and the first write takes longest.
+        // Warm up the client, because the first write is slow and some locks last only 2 s.
+        etcd.kv().exactlyOnce().put("ready", "");
     }
 
     @AfterEach
@@ -43,7 +45,7 @@ abstract class ShedLockSuite extends AbstractExtensibleLockProviderIntegrationTe
         etcd.close();
     }
 
-    // The next three tests need several calls to end before a lock of 2 s does.
+    // The next three tests are timing-sensitive: several calls must finish before a 2 s lock expires.
 
     @Test
     @Tag("real-time")
@@ -66,7 +68,8 @@ abstract class ShedLockSuite extends AbstractExtensibleLockProviderIntegrationTe
         super.shouldBeAbleToExtendMultipleTimes();
     }
 
-    // The next two tests expect to acquire locks of 50 ms and 2 ms, which can expire before etcd responds.
+    // The next two tests freeze the clock while locking, because their 50 ms and 2 ms locks could otherwise expire
+    // before etcd responds.
 
     @Test
     @Override

@@ -1,4 +1,4 @@
-/** The provider for ShedLock, which needs no Spring. */
+/** Tests the ShedLock provider without Spring. */
 @NullMarked
 package dev.pinwheel.etcd.tests.shedlock;
 

@@ -11,7 +11,9 @@ import java.lang.reflect.Proxy;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
-/** The blocking and the asynchronous API behind the same interfaces, so that one test covers both. */
+/**
+ * Exposes either the blocking or the asynchronous API through the blocking interfaces, so that one test covers both.
+ */
 public enum ApiStyle {
     BLOCKING,
     ASYNCHRONOUS;
@@ -40,7 +42,7 @@ public enum ApiStyle {
                 : awaiting(StatsApi.class, etcd.async().stats());
     }
 
-    /** Implements a blocking API by calls of the asynchronous method with the same name and parameters. */
+    /** Returns a blocking proxy that calls the matching asynchronous method and waits for its result. */
     private static <T> T awaiting(Class<T> api, Object asynchronous) {
         return api.cast(Proxy.newProxyInstance(
                 api.getClassLoader(), new Class<?>[] {api}, (proxy, method, arguments) -> {
@@ -59,7 +61,7 @@ public enum ApiStyle {
     }
 
     private static Method method(Object asynchronous, Method method) throws NoSuchMethodException {
-        // The class itself is not accessible.
+        // Look the method up on the interface, because the implementation class is not accessible.
         return asynchronous.getClass().getInterfaces()[0].getMethod(method.getName(), method.getParameterTypes());
     }
 }

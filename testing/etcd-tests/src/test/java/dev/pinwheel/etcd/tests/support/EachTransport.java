@@ -8,8 +8,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /**
- * Gives a parameterized test each of {@link V3Clients#TRANSPORTS}. The default run has only one, so the tag lets CI run
- * the test again with all.
+ * Runs a parameterized test once for each transport in {@link V3Clients#TRANSPORTS}. The default build uses only one
+ * transport. CI selects these tests by their tag and reruns them with all transports.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)

@@ -7,11 +7,11 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 
-/** Deletes the history of a real etcd through its JSON gateway. */
+/** Compacts a real etcd through its JSON gateway. */
 public final class GatewayCompaction {
     private GatewayCompaction() {}
 
-    /** Deletes everything before a revision. */
+    /** Discards the history before {@code revision}. */
     public static void compact(URI endpoint, long revision) {
         HttpRequest request = HttpRequest.newBuilder(endpoint.resolve("/v3/kv/compaction"))
                 .POST(HttpRequest.BodyPublishers.ofString("{\"revision\": " + revision + ", \"physical\": true}"))

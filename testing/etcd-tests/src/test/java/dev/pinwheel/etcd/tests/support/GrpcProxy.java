@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** A real {@code etcd grpc-proxy}. It merges the watches and the renewals of its clients. */
+/** A real {@code etcd grpc-proxy} process, which coalesces its clients' watches and lease renewals. */
 public record GrpcProxy(Process process, URI endpoint, Path dir) implements AutoCloseable {
 
     public static GrpcProxy start(List<URI> members) {
@@ -28,7 +28,8 @@ public record GrpcProxy(Process process, URI endpoint, Path dir) implements Auto
                             "--endpoints="
                                     + members.stream().map(URI::getAuthority).collect(Collectors.joining(",")),
                             "--listen-addr=" + address,
-                            "--advertise-client-url=" + address, // The proxy ends if it cannot reach itself.
+                            // The proxy exits if it cannot reach its own advertised URL.
+                            "--advertise-client-url=" + address,
                             "--data-dir=" + dir)
                     .redirectErrorStream(true)
                     .redirectOutput(dir.resolve("log").toFile())

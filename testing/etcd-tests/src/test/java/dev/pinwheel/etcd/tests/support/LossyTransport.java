@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** Loses responses to transactions when a test wants it, as if a connection had broken. */
+/** A transport that drops transaction responses on demand, as if the connection had broken. */
 public final class LossyTransport implements TransportFactory {
     private static final int ONE_IN = 3;
 
@@ -27,14 +27,14 @@ public final class LossyTransport implements TransportFactory {
         this.real = Transports.named(name);
     }
 
-    /** Loses the next response to a transaction, and does something else before the client notices. */
+    /** Drops the next transaction response, and runs {@code meanwhile} before reporting the failure to the client. */
     public void loseResponse(Runnable meanwhile) {
         next.set(meanwhile);
     }
 
     /**
-     * Until this is switched off, replaces one response in three by that of a proxy whose connection has broken after
-     * etcd had received the transaction.
+     * While enabled, replaces every third transaction response with a gRPC error. This simulates a proxy that loses its
+     * upstream connection after etcd has received the transaction.
      */
     public void breakProxy(boolean isBroken) {
         hasBrokenProxy = isBroken;
@@ -83,7 +83,7 @@ public final class LossyTransport implements TransportFactory {
         return isReplaced ? replacingResponse(listener, () -> answerAsProxy(listener)) : listener;
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // The listener gets the failure.
+    @SuppressWarnings("FutureReturnValueIgnored") // Any failure is passed to the listener.
     private static void reportLoss(ResponseListener listener, Runnable meanwhile) {
         CompletableFuture.runAsync(meanwhile)
                 .whenComplete((done, failure) -> listener.onFailure(new TransportException(

@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.tests.support;
 
 import dev.pinwheel.etcd.testing.RealEtcd;
 
-/** A failure of one member of a real cluster. */
+/** The ways in which a test can make a real etcd member fail. */
 public enum MemberFailure {
     KILLED,
     STOPPED,

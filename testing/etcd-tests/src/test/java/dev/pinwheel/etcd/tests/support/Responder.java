@@ -9,7 +9,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.function.Function;
 
-/** An HTTP server that replaces a proxy, or a version of etcd that is not installed. */
+/** A stub HTTP server that stands in for a proxy, or for an etcd version that is not installed. */
 public record Responder(HttpServer server) implements AutoCloseable {
 
     /** A response, without a Server header if {@code server} is empty. */

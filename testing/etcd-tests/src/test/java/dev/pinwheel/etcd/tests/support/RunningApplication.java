@@ -15,14 +15,17 @@ import dev.pinwheel.etcd.v3.watch.Watcher;
 import java.time.Duration;
 import java.util.UUID;
 
-/** A watch, a mirror and a lock that stay open while a test follows an operator's guide. They end with the client. */
+/**
+ * Simulates an application that keeps a watch, a mirror and a lock open during a maintenance procedure. Closing the
+ * client closes all three.
+ */
 public record RunningApplication(EtcdClient client, Watcher watcher, Mirror mirror, Lock lock) {
     public static final String PREFIX = "watched/";
 
     private static final KeyRange WATCHED = KeyRange.prefix(PREFIX);
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    /** Starts with a lock that survives the stalls of a busy machine. */
+    /** Starts the application with a lock TTL that is long enough for a heavily loaded machine. */
     public static RunningApplication start(EtcdClient client) {
         return start(client, Duration.ofMinutes(1));
     }
@@ -37,7 +40,7 @@ public record RunningApplication(EtcdClient client, Watcher watcher, Mirror mirr
         return started;
     }
 
-    /** Writes a new key under the lock. It must be the watch's next event, and must appear in the mirror. */
+    /** Writes a new key under the lock, and checks that both the watch and the mirror see it. */
     public void assertUndisturbed() {
         String key = PREFIX + UUID.randomUUID();
         client.kv().guardedBy(lock).exactlyOnce().put(key, "");

@@ -11,17 +11,20 @@ import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** A real etcd for the tests of a class, with a client for each test. No test may leave a lease behind. */
+/**
+ * Shares one real etcd among the tests in a class, and creates a new client for each test. A test fails if it leaks a
+ * lease.
+ */
 public final class SharedEtcd implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback {
     private RealEtcdCommand etcd;
     private EtcdClient client;
 
-    /** The client of the current test. */
+    /** Returns the current test's client. */
     public EtcdClient client() {
         return client;
     }
 
-    /** Makes another client, which the test closes. */
+    /** Creates an additional client, which the caller must close. */
     public EtcdClient newClient() {
         return V3Clients.of(etcd);
     }
@@ -50,7 +53,7 @@ public final class SharedEtcd implements BeforeAllCallback, BeforeEachCallback, 
 
     @Override
     public void afterAll(ExtensionContext context) {
-        if (etcd != null) { // Without an etcd, the tests were skipped.
+        if (etcd != null) { // The field is null if etcd is not installed.
             etcd.close();
         }
     }

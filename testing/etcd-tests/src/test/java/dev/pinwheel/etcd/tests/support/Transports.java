@@ -5,15 +5,15 @@ import dev.pinwheel.etcd.v2.EtcdV2Client;
 import java.util.List;
 import java.util.ServiceLoader;
 
-/** The transports on the class path of these tests. An application has one. */
+/** Selects among the transports on the test class path. A real application normally has only one. */
 public final class Transports {
     public static final List<String> ALL = List.of("apache", "okhttp", "jetty");
 
-    /** Whether to test every combination of a matrix: only if the tag {@code full} is not excluded. */
+    /** Whether matrix tests run every combination. This is true in builds that include the {@code full} tag. */
     public static final boolean EVERY_COMBINATION =
             !System.getProperty("excludedGroups", "full").contains("full");
 
-    /** One transport, or all if the tag {@code full} is not excluded. */
+    /** The transports to test: all of them in builds that include the {@code full} tag, otherwise only Jetty. */
     public static final List<String> SELECTED = EVERY_COMBINATION ? ALL : List.of("jetty");
 
     private Transports() {}
@@ -26,12 +26,12 @@ public final class Transports {
                 .orElseThrow();
     }
 
-    /** Returns a builder for tests that are not about time: see {@link Timeouts#steady}. */
+    /** Returns a builder with long timeouts and no health probes, for tests that do not test timing. */
     public static EtcdV2Client.Builder client() {
         return Timeouts.steady(clientWithDefaultTimes());
     }
 
-    /** Returns a builder with the transport in the system property {@code transport}; Jetty by default. */
+    /** Returns a builder that uses Jetty, or the transport named by {@code -Dtransport}. */
     public static EtcdV2Client.Builder clientWithDefaultTimes() {
         return EtcdV2Client.builder().transport(System.getProperty("transport", "jetty"));
     }

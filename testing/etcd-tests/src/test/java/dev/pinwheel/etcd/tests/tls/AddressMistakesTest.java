@@ -45,8 +45,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * The messages for common mistakes with addresses and certificates (C8, E11). They are the same with each transport and
- * with a real and an embedded etcd, and address-mistakes.md contains them.
+ * Checks the error messages for common address and certificate mistakes against address-mistakes.md (C8, E11). The
+ * messages must be the same on every transport, and for both real and embedded etcd.
  */
 @Tag("real-etcd")
 @Tag("more-etcd")
@@ -133,7 +133,7 @@ class AddressMistakesTest {
         }
     }
 
-    /** The client does not know the certificates of a context. */
+    /** The message is less specific here, because the client cannot inspect the certificates in a custom SSLContext. */
     @ParameterizedTest
     @EnumSource
     void missingClientCertificateInContext_isExplained(TlsEtcd.Kind kind) throws Exception {
@@ -141,7 +141,8 @@ class AddressMistakesTest {
         older.init(null, new TrustManager[] {AUTHORITY.trustManager()}, null);
         try (TlsEtcd etcd = kind.start(AUTHORITY, AUTHORITY.issue(CertificateSpec.server()), ClientAuth.REQUIRED)) {
             for (Tls tls : List.of(CONTEXT, tls(older))) {
-                // With TLS 1.2, JDK 25 sends no specific alert, and it runs the embedded member.
+                // Accept several messages. For example, on JDK 25 the embedded server sends no specific alert over TLS
+                // 1.2.
                 assertExplained(
                         client -> client.endpoints(etcd.endpoint().toString()).tls(tls),
                         "reason sent",
@@ -270,7 +271,10 @@ class AddressMistakesTest {
         }
     }
 
-    /** Checks the message of each transport with both APIs. It must be below one of these titles. */
+    /**
+     * Checks that the v2 and v3 clients fail on every transport with one of the messages that address-mistakes.md lists
+     * under these titles.
+     */
     private static void assertExplained(Mistake mistake, String... titles) throws Exception {
         assertExplainedByV2(mistake, titles);
         assertExplainedByV3(mistake, titles);
@@ -292,12 +296,14 @@ class AddressMistakesTest {
         assertThat(expected(titles)).as(transport + ", v3").contains(anonymous(message(failure)));
     }
 
-    /** The same with the v2 API only, blocking and asynchronous. */
+    /** Checks the error message from the blocking and asynchronous v2 APIs. */
     private static void assertExplainedByV2(Mistake mistake, String... titles) throws Exception {
         for (String transport : Transports.ALL) {
             for (ApiStyle face : ApiStyle.values()) {
                 if (!Transports.EVERY_COMBINATION && (face == ApiStyle.BLOCKING) != transport.equals("jetty")) {
-                    continue; // By default, one transport makes a blocking call and the others asynchronous ones.
+                    // To save time, the default build makes blocking calls on Jetty and asynchronous calls on the other
+                    // transports.
+                    continue;
                 }
                 EtcdV2Client.Builder builder = Transports.client().transport(transport);
                 mistake.make(builder);
@@ -311,7 +317,7 @@ class AddressMistakesTest {
         }
     }
 
-    /** Returns the messages below these titles. */
+    /** Returns the messages that address-mistakes.md lists under these titles. */
     private static List<String> expected(String... titles) throws Exception {
         String page = Files.readString(Path.of("src/test/resources/address-mistakes.md"));
         return List.of(titles).stream()
@@ -328,7 +334,9 @@ class AddressMistakesTest {
         return String.valueOf(failure.getMessage());
     }
 
-    /** Removes ports, dates and the installed version, which differ, and what the API calls a get. */
+    /**
+     * Normalizes the parts of a message that vary: the operation name, ports, dates, the CA name and the etcd version.
+     */
     private static String anonymous(String message) {
         return message.replace("GET /v2/keys/foo", "get \"foo\"")
                 .replaceAll("127\\.0\\.0\\.1:\\d+", "127.0.0.1")
@@ -361,7 +369,7 @@ class AddressMistakesTest {
         }
     }
 
-    /** Configures a client with a user's mistake. */
+    /** Misconfigures a client in a way that a user might. */
     private interface Mistake {
         void make(ClientBuilder<?, ?> client);
     }

@@ -36,7 +36,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 
-/** Client certificates that are replaced while clients use them. etcd takes their common names as the users. */
+/**
+ * Tests rotating certificates while clients are running. etcd uses a client certificate's common name as the user name.
+ */
 @Tag("real-etcd")
 @Tag("more-etcd")
 class ChangedCertificatesTest {
@@ -105,7 +107,8 @@ class ChangedCertificatesTest {
 
             replace(files.authority(), CertificateAuthority.create().certificatePem() + AUTHORITY.certificatePem());
             replace(files.certificate(), renewed.certificatePem());
-            relay.switchTo(cluster.endpoint()); // The client reconnects while its key does not match its certificate.
+            // Force a reconnect halfway through the rotation, while the old key does not match the new certificate.
+            relay.switchTo(cluster.endpoint());
             application.assertUndisturbed();
 
             replace(files.privateKey(), renewed.privateKeyPem());
@@ -129,7 +132,8 @@ class ChangedCertificatesTest {
     }
 
     /**
-     * Many lost connections have other reasons. So a client that has had responses names only an outdated certificate.
+     * Connections drop for many reasons, so a client that has connected before blames its certificate only if the
+     * certificate has expired.
      */
     @ParameterizedTest
     @EachTransport
@@ -165,7 +169,7 @@ class ChangedCertificatesTest {
         }
     }
 
-    /** Returns whose keys the client can write. */
+    /** Returns the user that etcd authenticates the client as, by testing which user's keys it can write. */
     private static String userSeenBy(EtcdClient etcd) {
         return String.join(
                 " and ", USERS.stream().filter(user -> canWrite(etcd, user)).toList());

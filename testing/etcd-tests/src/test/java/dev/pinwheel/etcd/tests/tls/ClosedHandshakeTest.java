@@ -60,7 +60,10 @@ class ClosedHandshakeTest {
         }
     }
 
-    /** Sends FIN. The core recognizes a reset by its exception type, so that would not test the message. */
+    /**
+     * Closes with FIN rather than RST. The core recognizes a reset by its exception type, which would bypass the
+     * message matching under test.
+     */
     private static void closeWithoutReset(ServerConnection connection) throws IOException {
         connection.readByte();
         connection.shutdownOutput();

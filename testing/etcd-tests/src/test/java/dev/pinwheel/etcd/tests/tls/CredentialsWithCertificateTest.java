@@ -22,11 +22,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/** A client has root's certificate and the password of a user. Each action is the first of a new client. */
+/**
+ * Checks that password credentials take precedence over a client certificate for root. Each action runs on a new
+ * client, so that it is that client's first request.
+ */
 @Tag("real-etcd")
 class CredentialsWithCertificateTest {
 
-    /** Shared, so that {@code bin/real-etcd} creates the certificates only once. */
+    /** The tests share this directory, so that {@code bin/real-etcd} generates the certificates only once. */
     @TempDir
     private static Path dir;
 

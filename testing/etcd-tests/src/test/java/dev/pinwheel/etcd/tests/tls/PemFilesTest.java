@@ -19,7 +19,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Clients whose certificates come from PEM files. */
+/** Tests clients that load their certificates from PEM files. */
 class PemFilesTest {
     private final CertificateAuthority authority = CertificateAuthority.create();
 

@@ -30,8 +30,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Trust settings and key usages, with a root CA, an intermediate CA and server certificates from OpenSSL. */
-@Tag("real-etcd") // Because it needs the program openssl.
+/**
+ * Tests certificate trust settings and key usages. OpenSSL generates the root CA, the intermediate CA and the server
+ * certificates.
+ */
+@Tag("real-etcd") // This test needs openssl rather than etcd.
 @Tag("more-etcd")
 class ServerTrustTest {
     private static final String CA = "-addext basicConstraints=critical,CA:true";

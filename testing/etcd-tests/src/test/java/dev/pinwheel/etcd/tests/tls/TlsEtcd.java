@@ -17,7 +17,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** One member that serves TLS at the endpoint. */
+/** A single-member cluster that serves TLS. */
 record TlsEtcd(URI endpoint, Runnable stop) implements AutoCloseable {
 
     enum Kind {
@@ -35,7 +35,7 @@ record TlsEtcd(URI endpoint, Runnable stop) implements AutoCloseable {
         }
     }
 
-    /** Starts a real member that advertises another client URL than its own. */
+    /** Starts a real member that advertises {@code url} instead of its actual client URL. */
     static TlsEtcd advertising(String url, CertificateAuthority authority) throws IOException {
         Identity server = authority.issue(CertificateSpec.server());
         return startReal(authority, server, ClientAuth.NONE, "--advertise-client-urls=" + url);
@@ -48,13 +48,14 @@ record TlsEtcd(URI endpoint, Runnable stop) implements AutoCloseable {
 
     private static TlsEtcd startReal(
             CertificateAuthority authority, Identity server, ClientAuth clients, String... more) throws IOException {
-        Programs.require("etcd", EtcdVersions.V2); // A skipped test must leave no files.
+        // Check for etcd first, so that a skipped test leaves no temporary files behind.
+        Programs.require("etcd", EtcdVersions.V2);
         Path dir = Files.createTempDirectory("tls");
         URI endpoint = URI.create("https://127.0.0.1:" + Ports.free(1).get(0));
         List<String> options = new ArrayList<>(List.of(
                 "--cert-file=" + Files.writeString(dir.resolve("server.pem"), server.certificatePem()),
                 "--key-file=" + Files.writeString(dir.resolve("server-key.pem"), server.privateKeyPem()),
-                // Without TLS, the other URL tells when the member is ready.
+                // Also listen on a plaintext URL, which RealEtcd uses for its readiness check.
                 "--listen-client-urls=" + RealEtcd.CLIENT_URL + "," + endpoint,
                 "--advertise-client-urls=" + endpoint));
         if (clients == ClientAuth.REQUIRED) {

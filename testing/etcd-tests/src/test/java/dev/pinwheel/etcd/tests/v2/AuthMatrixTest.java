@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Every operation on users, roles and authentication, and the effect of permissions, on a real and an embedded etcd.
+ * Tests the v2 user, role and authentication operations, and permission enforcement, on both real and embedded etcd.
  */
 @ParameterizedClass
 @MethodSource("dev.pinwheel.etcd.tests.v2.Setup#ofOne")

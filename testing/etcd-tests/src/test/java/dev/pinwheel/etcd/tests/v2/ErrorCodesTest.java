@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Every error code of the v2 keys API: which request causes it, and how the client reports it. */
+/** Tests which requests trigger each v2 error code, and how the client reports each code. */
 class ErrorCodesTest {
     private static final Set<ErrorCode> SERVER_FAILURES =
             EnumSet.of(ErrorCode.RAFT_INTERNAL, ErrorCode.DURING_LEADER_ELECTION, ErrorCode.CLIENT_INTERNAL);

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Every operation and option of the keys API, blocking and asynchronous, on a real and an embedded etcd. */
+/** Tests every operation and option of the blocking and asynchronous v2 keys APIs, on both real and embedded etcd. */
 @ParameterizedClass
 @MethodSource("dev.pinwheel.etcd.tests.v2.Setup#ofOne")
 @Timeout(120)
@@ -210,7 +210,7 @@ class KeysMatrixTest {
     }
 
     @Test
-    @Tag("real-time") // A response has the seconds that are left.
+    @Tag("real-time") // Responses report the remaining TTL, so a delay changes the result.
     void timeToLive_isRoundedUpToSeconds() {
         keys.set("/t", "x");
 
@@ -250,7 +250,7 @@ class KeysMatrixTest {
     void slashes_areNormalized(String key, String stored) { // E6
         assertThat(keys.set(key, "x").node().key()).isEqualTo(stored);
         assertThat(keys.get(key).node().value()).isEqualTo("x");
-        keys.delete(stored); // The root does not list hidden keys.
+        keys.delete(stored); // Delete the key here, because the cleanup after each test cannot list hidden keys.
     }
 
     @Test

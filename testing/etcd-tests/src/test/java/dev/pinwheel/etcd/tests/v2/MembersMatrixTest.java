@@ -26,13 +26,13 @@ import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Every call on members, on three members that are real and on three that are embedded. */
+/** Tests every v2 membership operation on both real and embedded three-member clusters. */
 @ParameterizedClass
 @MethodSource("dev.pinwheel.etcd.tests.v2.Setup#ofThree")
 @Timeout(120)
 @Tag("slow")
 class MembersMatrixTest {
-    /** Its members are killed and keep their ports, so nothing answers at their URLs. */
+    /** Supplies URLs at which nothing responds. The members are killed, but their ports stay reserved. */
     @AutoClose
     private static final EmbeddedEtcd DEAD = EmbeddedEtcd.start(3);
 
@@ -46,7 +46,7 @@ class MembersMatrixTest {
         this.running = running;
         this.etcd = running.client().build();
         this.members = running.face().members(etcd);
-        // etcd refuses every change until its members have been connected for 5 s.
+        // Wait until etcd accepts membership changes, which can take 5 s after its members connect.
         String taken = members.list().get(0).peerUrls().get(0).toString();
         await().until(() -> catchThrowable(() -> members.add(taken)) instanceof MembersException);
     }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The errors when another server listens on the port of etcd. */
+/** Tests the errors that a client reports when its endpoint is not an etcd server. */
 class NotEtcdTest {
 
     @ParameterizedTest
@@ -74,7 +74,7 @@ class NotEtcdTest {
             EtcdV2Client hurried = etcd.withDeadline(Duration.ofMillis(300));
             AtomicInteger calls = new AtomicInteger();
 
-            // On a slow machine, the first deadline may pass before the request is sent.
+            // Retry, because on a slow machine the deadline can expire before the request is sent.
             await().until(() -> {
                 String key = "/foo" + calls.incrementAndGet();
                 assertThatThrownBy(() -> hurried.keys().get(key)).isInstanceOf(DeadlineExceededException.class);
@@ -100,7 +100,7 @@ class NotEtcdTest {
         return Transports.client().endpoints(server.uri("").toString()).build();
     }
 
-    /** Starts a server that sends the same bytes after each request, and closes the connection. */
+    /** Starts a server that replies to any request with the given raw response, and then closes the connection. */
     private static RawServer serverThatSends(String response) {
         return RawServer.plain(connection -> {
             connection.readRequest();

@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** A combination of server, transport and API (blocking or asynchronous) for tests that run with several. */
+/** One combination of server type, transport and API style in the v2 matrix tests. */
 record Setup(Cluster.Kind servers, String transport, ApiStyle face) {
-    /** By default, each kind of server and each API once. */
+    /** The combinations for the default build, which cover each server type and each API style once. */
     private static final List<Setup> SELECTED = List.of(
             new Setup(Cluster.Kind.EMBEDDED, "okhttp", ApiStyle.BLOCKING),
             new Setup(Cluster.Kind.REAL, "jetty", ApiStyle.ASYNCHRONOUS));
@@ -38,7 +38,10 @@ record Setup(Cluster.Kind servers, String transport, ApiStyle face) {
         return setups.stream().filter(setup -> Transports.EVERY_COMBINATION || SELECTED.contains(setup));
     }
 
-    /** A setup and its cluster. The test class starts it, because a source of arguments cannot skip one of them. */
+    /**
+     * A setup and its cluster. The test class starts the cluster, so that a missing etcd skips only this setup. A JUnit
+     * argument source cannot skip individual arguments.
+     */
     static final class Running implements AutoCloseable {
         private final Setup setup;
         private final int members;

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Statistics, versions and raw calls, on three members that are real and on three that are embedded. */
+/** Tests v2 statistics, version queries and raw calls on both real and embedded three-member clusters. */
 @ParameterizedClass
 @MethodSource("dev.pinwheel.etcd.tests.v2.Setup#ofThree")
 @Timeout(120)

@@ -26,7 +26,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Long polls whose events arrive much later than their heads, while the server answers other requests at once. */
+/**
+ * Tests long polls in which the event arrives long after the response headers, although the server responds promptly to
+ * other requests.
+ */
 @Timeout(120)
 @Tag("slow")
 class LateEventTest {
@@ -41,9 +44,9 @@ class LateEventTest {
     }
 
     /**
-     * The history holds three changes, and each poll returns one.
+     * The fake server has three changes to deliver, and returns one per poll.
      *
-     * @param late how many polls get their events late
+     * @param late the number of polls whose event is delayed
      */
     @ParameterizedTest
     @MethodSource("delays")

@@ -21,8 +21,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Many watches of one client; the servers run in another process. Each watch needs a file descriptor at both ends, so
- * {@code -Dpinwheel.watches=10000} needs {@code ulimit -n 11000}.
+ * Measures the threads and heap that one client needs for many watches. The servers run in a separate process. Each
+ * watch needs a file descriptor in both processes, so {@code -Dpinwheel.watches=10000} requires
+ * {@code ulimit -n 11000}.
  */
 @Timeout(300)
 @Tag("programs")
@@ -30,10 +31,10 @@ class ManyWatchesTest {
     private static final int WATCHES =
             Integer.getInteger("pinwheel.watches", Transports.EVERY_COMBINATION ? 1_000 : 400);
     private static final int EVENTS = 2;
-    private static final int MAX_THREADS = 256; // As in T7.2; a transport may have a pool.
-    private static final long MAX_HEAP = 48 * 1024; // 32 KiB for the exchange (T7.3), and the rest for the watch.
+    private static final int MAX_THREADS = 256; // The limit from T7.2, which allows for a thread pool.
+    private static final long MAX_HEAP = 48 * 1024; // Bytes per watch, including 32 KiB for its request (T7.3).
 
-    /** OkHttp needs a thread for each exchange. */
+    /** Excludes OkHttp, which needs one thread per open request. */
     static List<String> transports() {
         return Transports.EVERY_COMBINATION ? List.of("jetty", "apache") : List.of("jetty");
     }
@@ -47,8 +48,8 @@ class ManyWatchesTest {
                         .transport(transport)
                         .endpoints(servers.endpoints())
                         .responseTimeout(Duration.ofSeconds(20))
-                        // Subscribers do not block. With one or two processors, the default starts a thread for each
-                        // event.
+                        // Run the non-blocking subscribers inline. On one or two processors, the default executor would
+                        // start a thread per event.
                         .callbackExecutor(Runnable::run)
                         .build()) {
             long start = etcd.keys().set("/many", "first").index();
@@ -97,11 +98,14 @@ class ManyWatchesTest {
 
     private static long usedHeap() {
         System.gc();
-        System.gc(); // The first collection may only find objects that the second one can free.
+        System.gc(); // Collect twice, because some objects are freed only by a second collection.
         return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
     }
 
-    /** Counts the watches on all members with separate clients: a burst may distribute them (F13). */
+    /**
+     * Counts the watches across all members, using one client per member. A burst of watches can trigger failover,
+     * which spreads them over several members (F13).
+     */
     private record Members(List<EtcdV2Client> clients) implements AutoCloseable {
         Members(String transport, String... endpoints) {
             this(Arrays.stream(endpoints)
@@ -127,7 +131,7 @@ class ManyWatchesTest {
         }
     }
 
-    /** A subscriber that counts. */
+    /** A subscriber that counts the events it receives. */
     private static final class One implements Flow.Subscriber<WatchEvent> {
         private final AtomicInteger delivered;
         private volatile @Nullable Throwable failure;

@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.tests.v2.watch;
 
 import dev.pinwheel.etcd.embedded.EmbeddedMember;
 
-/** A fault of one member of an embedded cluster. */
+/** A fault to inject into one member of an embedded cluster. */
 enum MemberFault {
     NOTHING,
     KILL,

@@ -19,14 +19,14 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/** A watch of a directory without changes, while other keys change more often than the history of a member holds. */
+/** Tests a watch on an idle directory while writes to other keys overflow etcd's 1,000-event history. */
 class QuietWatchTest {
     private static final int HISTORY = 1_000;
 
     @ParameterizedTest
     @FieldSource("dev.pinwheel.etcd.tests.support.Transports#SELECTED")
     @Execution(ExecutionMode.CONCURRENT)
-    @Tag("real-time") // The client has to measure the rate of changes before the history is full.
+    @Tag("real-time") // The client must measure the write rate before the event history overflows.
     void quietWatch_followsHistory(String transport) throws InterruptedException { // W4
         ScheduledExecutorService writer = Executors.newSingleThreadScheduledExecutor();
         try (EmbeddedEtcd cluster = EmbeddedEtcd.start(1);
@@ -37,12 +37,12 @@ class QuietWatchTest {
                         .build();
                 Watcher watcher = etcd.keys().watcher("/quiet", WatchOptions.recursive())) {
             long start = watcher.position().revision();
-            // At most 500 changes a second: the client knows their rate after a second, when the history must not be
-            // full.
+            // Write at most 500 times per second. The client takes a second to measure the write rate, and the event
+            // history must not overflow before then.
             Future<?> writes =
                     writer.scheduleWithFixedDelay(() -> etcd.keys().set("/busy", "value"), 0, 2, TimeUnit.MILLISECONDS);
 
-            // The position follows up to three polls behind, so this takes about 2,250 writes, one after the other.
+            // The watch position lags by up to three polls, so this takes about 2,250 sequential writes.
             await().atMost(Duration.ofSeconds(60)).until(() -> {
                 assertThat(writes).isNotDone();
                 assertThat(watcher.next(Duration.ZERO)).isEmpty();

@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.tests.v2.watch;
 
 import dev.pinwheel.etcd.testing.RealEtcd;
 
-/** A fault of one process of a real etcd cluster. */
+/** A fault to inject into one member of a real etcd cluster. */
 enum RealFault {
     SIGSTOP,
     SIGKILL;

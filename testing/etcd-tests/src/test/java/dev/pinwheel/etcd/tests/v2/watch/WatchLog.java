@@ -16,7 +16,7 @@ import java.util.concurrent.Flow;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The events of one watch, up to the change with the value "last". */
+/** Records a watch's events until it sees the sentinel value "last". */
 final class WatchLog implements Flow.Subscriber<WatchEvent> {
     static final String LAST = "last";
 
@@ -85,7 +85,7 @@ final class WatchLog implements Flow.Subscriber<WatchEvent> {
                         .isEmpty());
     }
 
-    /** Waits until all watches have delivered "last". */
+    /** Waits until every watch has delivered the sentinel value "last". */
     static void awaitLast(List<WatchLog> logs, Duration atMost) {
         CompletableFuture<?>[] all = logs.stream().map(WatchLog::done).toArray(CompletableFuture<?>[]::new);
         assertThatCode(() -> CompletableFuture.allOf(all).get(atMost.toMillis(), MILLISECONDS))

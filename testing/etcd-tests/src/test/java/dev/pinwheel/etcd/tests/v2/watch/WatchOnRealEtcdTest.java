@@ -24,8 +24,8 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Watches on real etcd processes that stop, end and restart, or that catch up from a snapshot. For a longer run:
- * {@code -Dpinwheel.watch.writes=10000 -Dpinwheel.watch.transports=jetty,apache,okhttp}.
+ * Tests v2 watches while real etcd members are paused, are killed and restarted, or catch up from a snapshot. For a
+ * longer run, use {@code -Dpinwheel.watch.writes=10000 -Dpinwheel.watch.transports=jetty,apache,okhttp}.
  */
 @Tag("real-etcd")
 @Timeout(600)
@@ -98,7 +98,8 @@ class WatchOnRealEtcdTest {
                 try (Watcher watcher = onFollower.keys().watcher("/trap", resync)) {
                     assertThat(watcher.next(Duration.ofSeconds(1))).isEmpty();
                     follower.pause();
-                    writeElsewhere(majority, 5_500); // More than the leader keeps for followers that lag.
+                    // Force a snapshot by writing more log entries than the leader retains for lagging followers.
+                    writeElsewhere(majority, 5_500);
                     long skipped = majority.keys().set("/trap", "skipped").index();
                     writeElsewhere(majority, 500);
                     follower.resume();
@@ -126,7 +127,7 @@ class WatchOnRealEtcdTest {
         }
     }
 
-    /** Writes fifty keys at a time, which etcd writes to the disk together. */
+    /** Writes unwatched keys, fifty at a time, so that etcd can batch its disk writes. */
     private static void writeElsewhere(EtcdV2Client etcd, int count) {
         for (int done = 0; done < count; done += 50) {
             CompletableFuture<?>[] fifty = IntStream.range(0, 50)

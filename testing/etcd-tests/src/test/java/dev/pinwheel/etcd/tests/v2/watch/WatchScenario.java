@@ -24,12 +24,12 @@ final class WatchScenario implements AutoCloseable {
     private final List<WatchLog> logs;
     private int faults;
 
-    /** Opens ten watches for each client; {@code clients} makes a client from a random seed. */
+    /** Opens ten watches per client. The {@code clients} function creates a client from a random seed. */
     WatchScenario(int watchingClients, IntFunction<EtcdV2Client> clients) {
         writing = clients.apply(0);
         watching = IntStream.rangeClosed(1, watchingClients).mapToObj(clients).toList();
         writer = new WatchWriter(writing, DIR);
-        // Starts before the first write, which the watches must deliver, too.
+        // Start just before the first write, so that the watches must also deliver that write.
         WatchOptions options = WatchOptions.after(writer.begin() - 1).withOnGap(OnGap.RESYNC);
         logs = IntStream.range(0, watchingClients)
                 .mapToObj(i -> tenWatches(watching.get(i), i, options))
@@ -71,7 +71,7 @@ final class WatchScenario implements AutoCloseable {
         WatchLog.awaitLast(logs, CATCHING_UP);
     }
 
-    /** Checks that no watch lost an event without reporting a gap, or delivered one twice. */
+    /** Checks that no watch delivered an event twice, or lost an event without reporting a gap. */
     void verify() {
         logs.forEach(log -> log.verify(writer.written()));
     }

@@ -28,18 +28,18 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Watches on embedded members that fail at random, while another client writes. {@code -Dpinwheel.watch.faults=100}
- * makes the run longer.
+ * Tests v2 watches while random embedded members fail and another client writes. For a longer run, use
+ * {@code -Dpinwheel.watch.faults=100}.
  */
 @Timeout(600)
 class WatchUnderFaultsTest {
     private static final int FAULTS = Integer.getInteger("pinwheel.watch.faults", Transports.EVERY_COMBINATION ? 4 : 2);
-    private static final int WRITES = 20; // So few that no watch may have a gap.
-    private static final int CLIENTS = 3; // Enough for watches on every member.
+    private static final int WRITES = 20; // Too few to overflow etcd's event history, so no gaps are expected.
+    private static final int CLIENTS = 3; // Enough clients to put watches on every member.
 
     private final Random random = new Random(7);
 
-    /** Every fault, each with another transport; or with all transports if the tag {@code full} is not excluded. */
+    /** Pairs each fault with one transport, or with every transport in builds that include the {@code full} tag. */
     static Stream<Arguments> faults() {
         List<MemberFault> faults = List.of(MemberFault.values());
         return faults.stream()
@@ -68,7 +68,7 @@ class WatchUnderFaultsTest {
         }
     }
 
-    /** The client has only a watch: no call tells it that the suspect has recovered. */
+    /** The client makes no other calls, so the watch itself must discover that the suspect member has recovered. */
     @Test
     @Execution(ExecutionMode.CONCURRENT)
     @Tag("real-time")

@@ -6,7 +6,7 @@ import dev.pinwheel.etcd.v2.EtcdV2Client;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Writes below a directory. Records acknowledged writes, and counts those that etcd may have applied. */
+/** Writes keys in a directory. Records the acknowledged writes, and counts the writes whose outcome is unknown. */
 final class WatchWriter {
     static final int KEYS = 10;
 
@@ -21,13 +21,13 @@ final class WatchWriter {
         this.dir = dir;
     }
 
-    /** Repeats the first write until etcd acknowledges it, and returns its index. */
+    /** Retries the first write until etcd acknowledges it, and returns its index. */
     long begin() {
         while (!attempt(dir + "/k0", "first")) {}
         return written.get(0).index();
     }
 
-    /** Writes to ten keys in turn. */
+    /** Makes {@code count} writes, cycling through ten keys. */
     void write(int count) {
         for (int i = 0; i < count; i++) {
             attempts++;
@@ -35,7 +35,7 @@ final class WatchWriter {
         }
     }
 
-    /** Writes "last" to every key, and repeats each write until etcd acknowledges it. */
+    /** Writes the sentinel value "last" to every key, retrying until etcd acknowledges each write. */
     void finish() {
         for (int i = KEYS - 1; i >= 0; i--) {
             while (!attempt(dir + "/k" + i, WatchLog.LAST)) {}

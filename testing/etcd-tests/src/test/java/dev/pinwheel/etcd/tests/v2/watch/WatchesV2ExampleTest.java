@@ -39,7 +39,7 @@ class WatchesV2ExampleTest {
                     try {
                         WatchesV2Example.follow(etcd, stored);
                     } catch (CallCancelledException interrupted) {
-                        // The test interrupts the example to end it.
+                        // Expected: the test stops the example by interrupting it.
                     } catch (IOException e) {
                         throw new UncheckedIOException(e);
                     }

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Waiting for a cluster (C11), and listeners of a running client (O3.2). */
+/** Tests {@code awaitAvailable} (C11), and adding and removing listeners on a running client (O3.2). */
 class AvailabilityTest {
     private static final Duration LONG = Duration.ofMinutes(1);
 
@@ -51,7 +51,7 @@ class AvailabilityTest {
         return count;
     }
 
-    /** A service starts before its cluster, whose members come up one by one. */
+    /** Simulates a service that starts before etcd, while the members come up one by one. */
     @Test
     @Tag("slow")
     void service_startsWhenTheSecondMemberDoes() {
@@ -125,7 +125,7 @@ class AvailabilityTest {
                 .build();
     }
 
-    /** A plug-in gets a client that it has not built, and leaves nothing behind when it is unloaded. */
+    /** Simulates a plug-in that adds a listener to its host's client, and removes the listener when it is unloaded. */
     @Test
     void plugIn_hearsEventsOnlyWhileItIsLoaded() {
         List<List<URI>> heard = new CopyOnWriteArrayList<>();
@@ -156,9 +156,9 @@ class AvailabilityTest {
         };
     }
 
-    /** A registry tells its own listeners the state of the connection, also if it starts during an outage. */
+    /** A listener that is added during an outage must still be notified of that outage. */
     @Test
-    @Tag("slow") // An outage is reported after five seconds.
+    @Tag("slow") // The client takes five seconds to report an outage.
     void registry_learnsOfAnOutageThatBeganBeforeIt() {
         cluster.members().forEach(EmbeddedMember::kill);
         assertThatThrownBy(() -> etcd.kv().get("a")).hasMessageStartingWith("get \"a\" failed (");

@@ -32,10 +32,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The threads that run the application's callbacks, which may block and may call the client (E13). */
+/** Tests the threading of application callbacks, which are allowed to block and to call the client (E13). */
 @Tag("real-etcd")
 @Tag("more-etcd")
-@SuppressWarnings("FutureReturnValueIgnored") // The tests watch the callbacks, not their results.
+@SuppressWarnings("FutureReturnValueIgnored") // The tests check the callbacks' side effects, not the futures.
 class CallbacksOnRealEtcdTest {
     @RegisterExtension
     static final SharedEtcd SERVER = new SharedEtcd();
@@ -74,7 +74,10 @@ class CallbacksOnRealEtcdTest {
         }
     }
 
-    /** Runs a stage on the client's thread. A future that is complete already would run it on this one. */
+    /**
+     * Runs {@code stage} on a callback thread after a put. Retries if the put completes so quickly that the stage would
+     * run on the calling thread.
+     */
     private static void runAfterPut(EtcdClient client, String key, Runnable stage) {
         Thread caller = Thread.currentThread();
         AtomicBoolean wasTooLate = new AtomicBoolean();
@@ -89,7 +92,7 @@ class CallbacksOnRealEtcdTest {
         } while (wasTooLate.getAndSet(false));
     }
 
-    /** Starts at a position, because a watch of {@code async()} "from now" could miss the next put. */
+    /** Watches from an explicit position, because an asynchronous {@code fromNow()} watch could miss the next put. */
     private static void watch(EtcdClient client, String key, Runnable callback) {
         WatchOptions now = WatchOptions.from(client.kv().get(Get.key(key)).position());
         client.async().kv().watch(KeyRange.key(key), now, event -> callback.run());

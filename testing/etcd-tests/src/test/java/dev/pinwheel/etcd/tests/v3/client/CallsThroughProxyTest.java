@@ -13,7 +13,10 @@ import dev.pinwheel.etcd.v3.kv.KeyValue;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Calls behind etcd's own proxy, which passes on only one of the login's headers, and changes the code of errors. */
+/**
+ * Tests calls through {@code etcd grpc-proxy}, which changes gRPC status codes and forwards an auth token only from the
+ * {@code token} header.
+ */
 @Tag("real-etcd")
 @Tag("more-etcd")
 class CallsThroughProxyTest {

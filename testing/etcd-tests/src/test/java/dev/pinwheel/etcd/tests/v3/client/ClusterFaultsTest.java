@@ -25,7 +25,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a client sees when the embedded cluster ends its leases, loses its history, or has random faults. */
+/**
+ * Tests how the embedded cluster's injected faults appear to a client: expired leases, lost watch history and random
+ * faults.
+ */
 class ClusterFaultsTest {
     private static final Duration LONG = Duration.ofSeconds(30);
 

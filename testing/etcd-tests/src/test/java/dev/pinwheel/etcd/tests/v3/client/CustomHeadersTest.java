@@ -31,7 +31,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Where the headers from {@code header(name, value)} go, and where they must not (K1.2). */
+/**
+ * Checks that custom headers are sent to cluster members, but never leak to other servers or into error messages
+ * (K1.2).
+ */
 class CustomHeadersTest {
     @AutoClose
     private final EmbeddedEtcd cluster = EmbeddedEtcd.start(3);
@@ -143,7 +146,7 @@ class CustomHeadersTest {
 
     @Test
     void gatewayRepeatsAValueToAWatch_exceptionMasksIt() {
-        // "not found" ends the watch immediately, whereas the client retries an unknown reason ten times.
+        // Use "not found", which fails the watch immediately. The client would retry an unrecognized error ten times.
         cluster.faults()
                 .always()
                 .matching(Requests.path("/etcdserverpb.Watch/Watch"))

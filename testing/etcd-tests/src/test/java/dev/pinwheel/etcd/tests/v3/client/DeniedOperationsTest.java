@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A denied call names the operation that the application called, and the keys that its role needs. */
+/** Checks that a "permission denied" error names the API operation and the keys that it needs access to. */
 @Timeout(60)
 class DeniedOperationsTest {
     private static final KeyRange PREFIX = KeyRange.prefix("a/");

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Gives a client and etcdctl the same environment variables. */
+/** Checks that a client and etcdctl can connect with the same environment variables. */
 @Tag("real-etcd")
 @Tag("programs")
 class EnvironmentTest {
@@ -51,7 +51,7 @@ class EnvironmentTest {
         }
     }
 
-    /** Reads the key with nothing but the environment. */
+    /** Runs in a child JVM, and reads the key with a client that is configured from environment variables. */
     public static void main(String... none) {
         try (EtcdClient client = V3Clients.builder().fromEnvironment().build()) {
             System.out.println(

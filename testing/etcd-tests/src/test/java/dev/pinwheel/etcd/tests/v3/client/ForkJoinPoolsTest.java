@@ -17,7 +17,7 @@ import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Blocking methods in a fork-join pool with one thread, such as the common pool on two cores. */
+/** Tests blocking calls in a single-threaded ForkJoinPool, such as the common pool on a two-core machine. */
 class ForkJoinPoolsTest {
     private final EmbeddedEtcd etcd = EmbeddedEtcd.start(1);
     private final EtcdClient client =
@@ -60,7 +60,8 @@ class ForkJoinPoolsTest {
         CompletableFuture<Thread> worker = new CompletableFuture<>();
         Future<Boolean> next = begin(() -> worker.complete(Thread.currentThread()) && acquire());
         Thread thread = worker.join();
-        // Only the wait that follows the short one has no time limit.
+        // The client parks briefly (TIMED_WAITING) before it asks the pool for a spare thread. WAITING means that it is
+        // past that point.
         await().until(() -> next.isDone()
                 || (client.clientStats().locksWaiting() == 1 && thread.getState() == Thread.State.WAITING));
 
@@ -75,7 +76,10 @@ class ForkJoinPoolsTest {
         }
     }
 
-    /** Returns when the task occupies the pool's thread. Waiting for the future runs no task of the pool. */
+    /**
+     * Submits a task and waits until it occupies the pool's thread. Returns a plain FutureTask, because waiting on a
+     * ForkJoinTask could run pool tasks on the test thread.
+     */
     private <T> Future<T> begin(Callable<T> task) throws InterruptedException {
         CountDownLatch begun = new CountDownLatch(1);
         FutureTask<T> future = new FutureTask<>(() -> {

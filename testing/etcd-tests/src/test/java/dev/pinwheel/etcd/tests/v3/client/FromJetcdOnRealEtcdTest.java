@@ -50,7 +50,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What applications need when they move from jetcd, with the examples of the guides. */
+/** Tests the features that applications need when migrating from jetcd, including the examples in the guides. */
 @Tag("real-etcd")
 @Tag("more-etcd")
 class FromJetcdOnRealEtcdTest {
@@ -238,7 +238,8 @@ class FromJetcdOnRealEtcdTest {
             Files.writeString(file, tokenOfApp(secured) + "\n");
             app.kv().put("app/a", "1");
 
-            root.auth().users().addWithoutPassword("certified"); // Ends all signed tokens.
+            // Any change to the auth store invalidates all existing JWTs.
+            root.auth().users().addWithoutPassword("certified");
             assertWrongPassword(app, "revision of auth store is old");
             Files.writeString(file, "not.a.token");
             assertWrongPassword(app, "invalid auth token");
@@ -281,7 +282,7 @@ class FromJetcdOnRealEtcdTest {
         root.auth().enable();
     }
 
-    /** etcd's gateway for JSON stands for the service that issues tokens. */
+    /** Fetches a token from etcd's JSON gateway, which stands in for an external token service. */
     private static String tokenOfApp(RealEtcd secured) throws IOException, InterruptedException {
         HttpRequest login = HttpRequest.newBuilder(URI.create(secured.endpoints()[0] + "/v3/auth/authenticate"))
                 .version(HttpClient.Version.HTTP_1_1)

@@ -30,14 +30,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code putAll}, {@code mirror} and {@code tryAcquire} with futures. */
+/** Tests the asynchronous versions of {@code putAll}, {@code mirror} and {@code tryAcquire}. */
 class FuturesOfLongCallsTest {
     private final EmbeddedEtcd cluster = EmbeddedEtcd.start(1);
     private final EtcdClient etcd =
             V3Clients.builder().endpoints(cluster.endpoints()).build();
     private final AsyncEtcdClient async = etcd.async();
 
-    /** Runs its stages only when a test does. */
+    /** The {@code stepwise} client's pending callbacks. They run only when a test calls {@link #runStages}. */
     private final Queue<Runnable> stages = new ConcurrentLinkedQueue<>();
 
     private final EtcdClient stepwise = V3Clients.builder()
@@ -65,7 +65,7 @@ class FuturesOfLongCallsTest {
         Stream.generate(stages::poll).takeWhile(stage -> stage != null).forEach(Runnable::run);
     }
 
-    /** An importer skips its work if another one runs. */
+    /** Simulates an importer that skips its work if another importer holds the lock. */
     @Test
     void importer_writesOnlyIfItGetsTheLock() {
         Lock lock = async.locks().tryAcquire("import", Duration.ZERO).join().orElseThrow();
@@ -85,9 +85,9 @@ class FuturesOfLongCallsTest {
                 .isInstanceOf(IllegalArgumentException.class);
     }
 
-    /** A migration copies keys from a scan, which blocks, and then serves them from memory. */
+    /** Simulates a migration that feeds a blocking scan into {@code putAll}, and then mirrors the copied keys. */
     @Test
-    @SuppressWarnings("StreamToIterable") // The puts are taken once, and must not be collected first.
+    @SuppressWarnings("StreamToIterable") // putAll iterates only once, and the test needs the stream to stay lazy.
     void migration_copiesAScanAndMirrorsIt() {
         etcd.kv().putAll(puts(600));
         Stream<Put> copies =

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a client says about the health of a real member. */
+/** Tests health checks against a real etcd member. */
 @Tag("real-etcd")
 @Tag("more-etcd")
 class HealthOnRealEtcdTest {
@@ -39,7 +39,7 @@ class HealthOnRealEtcdTest {
         assertThat(client.health().isWhole()).isTrue();
     }
 
-    /** Raises an alarm as a member with a full or a damaged disk does. */
+    /** Raises an alarm through the JSON gateway, to simulate a full or corrupt database. */
     private static void activate(String alarm, EtcdClient client) throws Exception {
         URI endpoint = client.endpoints().get(0);
         String member = Long.toUnsignedString(

@@ -9,14 +9,14 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Runs several programs in one JVM at the same time. When its input ends, it interrupts those that still run. */
+/** Runs several programs concurrently in one JVM, and interrupts them when stdin is closed. */
 final class ProgramRunner {
     private ProgramRunner() {}
 
     /**
      * Starts the programs.
      *
-     * @param commands the name of a class without a package, and its arguments after blanks
+     * @param commands one string per program: a class name followed by space-separated arguments
      */
     public static void main(String... commands) throws IOException {
         loadClasses();
@@ -27,18 +27,18 @@ final class ProgramRunner {
             threads.add(thread);
         }
         while (System.in.read() >= 0) {
-            // The input ends when the test stops this process.
+            // Block until the test closes stdin.
         }
         threads.forEach(Thread::interrupt);
     }
 
-    /** Otherwise all programs would wait for that at the same time, some of them with a short deadline. */
+    /** Loads the client's classes up front, so that class loading does not use up the programs' short deadlines. */
     private static void loadClasses() {
         try (EtcdClient client = EtcdClient.connect(System.getProperty("endpoint"));
                 Lock lock = client.locks().acquire("loading")) {
             client.async().kv().guardedBy(lock).put("loaded", "").join();
         } catch (RefusedException withoutLogin) {
-            // The classes are loaded all the same.
+            // Even a rejected call loads the classes.
         }
     }
 

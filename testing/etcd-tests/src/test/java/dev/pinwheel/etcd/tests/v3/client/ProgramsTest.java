@@ -33,22 +33,24 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The programs below {@code src/test/resources/v3-programs} are written as users would write them. They compile
- * unchanged, apart from the endpoint and a long pause, and do what they say. To add one, put it there and into
- * {@link #PROGRAMS}.
+ * Compiles and runs the sample user programs in {@code src/test/resources/v3-programs}. The test changes only their
+ * endpoint and one long sleep. To add a program, put it in that directory and list it in {@link #PROGRAMS}.
  */
-@SuppressWarnings("try") // Closing waits for the end of a JVM, which an interrupt may cut short.
+@SuppressWarnings("try") // Running.close() waits for a JVM to exit, so it can throw InterruptedException.
 @Tag("programs")
 class ProgramsTest {
     private static final Path SOURCES = Path.of("src/test/resources/v3-programs");
 
-    /** The programs of a released version, which were compiled against it. */
+    /** The sample programs, as compiled against an earlier release. */
     private static final Path RELEASED =
             Path.of("src/test/resources/released/programs.jar").toAbsolutePath();
 
     private static final Program FAILURES = new Program("Failures", "Put[", kv -> true);
 
-    /** These run later, because one prints what others write, and one keeps the cluster busy. */
+    /**
+     * These programs run after the others, because Failures prints the others' writes and VirtualThreads puts a heavy
+     * load on the cluster.
+     */
     private static final List<Program> LAST_PROGRAMS =
             List.of(FAILURES, new Program("VirtualThreads", "VirtualThreads has ended", kv -> true));
 
@@ -79,11 +81,11 @@ class ProgramsTest {
     static Path dir;
 
     /**
-     * A program, and what to expect of it.
+     * A program and its expected results.
      *
-     * @param command the name of its class, and its arguments
-     * @param output the start of a line that it prints
-     * @param effect whether the cluster has what the program writes
+     * @param command the class name and arguments
+     * @param output the start of a line that the program must print
+     * @param effect checks that the program's writes are in etcd
      */
     private record Program(String command, String output, Predicate<Kv> effect) {
 
@@ -125,7 +127,7 @@ class ProgramsTest {
             }
         }
 
-        /** Waits until each program has done what it says. */
+        /** Waits until every program has produced its expected output and writes. */
         void awaitSuccess(Kv kv) {
             await().atMost(Duration.ofMinutes(2))
                     .failFast(this::requireNoException)
@@ -143,7 +145,7 @@ class ProgramsTest {
             assertThat(printed).as(String.join("\n", printed)).noneMatch(line -> line.contains(" has thrown "));
         }
 
-        /** Interrupts the programs, which then have to end by themselves. */
+        /** Interrupts the programs, and checks that the JVM then exits on its own. */
         @Override
         public void close() throws IOException, InterruptedException {
             process.getOutputStream().close();

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/** The names below a prefix on real servers, and what they cost by the servers' own metrics (K5.1). */
+/** Tests {@code Kv.children} against real etcd, and measures its cost using the server's metrics (K5.1). */
 @Tag("real-etcd")
 class ChildrenOnRealEtcdTest {
 
@@ -104,7 +104,7 @@ class ChildrenOnRealEtcdTest {
                 .toList();
     }
 
-    /** Reads the first key after each subtree. */
+    /** Lists the children with one request each, by skipping to the first key after each subtree. */
     private static List<String> bySkips(Kv kv, String prefix) {
         List<String> names = new ArrayList<>();
         Get rest = Get.range(KeyRange.prefix(prefix)).keysOnly().limit(1);

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The names below a prefix (K5.1), beginning with programs of users. */
+/** Tests {@code Kv.children}, which lists the names directly under a prefix (K5.1). */
 class ChildrenTest {
     private final EmbeddedEtcd cluster = EmbeddedEtcd.start(1);
     private final EtcdClient etcd =
@@ -46,7 +46,7 @@ class ChildrenTest {
         write(IntStream.range(0, 150).mapToObj(i -> prefix + i).toArray(String[]::new));
     }
 
-    /** A catalog has the paths of ZooKeeper, without a slash at their end. */
+    /** Simulates a catalog that uses ZooKeeper-style paths, which have no trailing slash. */
     @Test
     void catalog_listsTheTablesOfEachDatabase() {
         write("/metadata", "/metadata-old/x", "/metadata/shop", "/metadata/shop-test/tables/users/columns/id");
@@ -61,7 +61,7 @@ class ChildrenTest {
         assertThat(tables).containsExactly("shop.orders", "shop.users", "shop-test.users");
     }
 
-    /** A console shows one level of a tenant's keys. */
+    /** Simulates an admin console that browses a tenant's keys one level at a time. */
     @Test
     void console_browsesANamespaceWithFutures() {
         write("team/a", "team/a-b", "team/a/", "team/a/x", "team/a//y", "team0");
@@ -100,7 +100,7 @@ class ChildrenTest {
                 .callbackExecutor(stages::add)
                 .build()) {
             CompletableFuture<List<String>> names = reader.async().kv().children("p/");
-            await().until(() -> !stages.isEmpty()); // The first response has come.
+            await().until(() -> !stages.isEmpty()); // Wait for the first response.
             write("p/a", "p/d");
             if (compacts) {
                 etcd.maintenance().compact(kv.put("other", "").header().revision());

@@ -16,11 +16,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/** The v3 API on each version of etcd, over each transport: in plain text, with TLS and with client certificates. */
+/** Tests the v3 API on every etcd version and transport, using plaintext, TLS and mutual TLS. */
 @Tag("real-etcd")
 @Tag("slow")
 class EtcdVersionsTest {
-    /** Shared, so that {@code bin/real-etcd} creates the certificates only once. */
+    /** The tests share this directory, so that {@code bin/real-etcd} generates the certificates only once. */
     @TempDir
     static Path dir;
 
@@ -40,7 +40,7 @@ class EtcdVersionsTest {
         }
     }
 
-    /** With authentication enabled, the name in the certificate is the user. */
+    /** With authentication enabled, etcd uses the certificate's common name as the user name. */
     @ParameterizedTest
     @FieldSource(EtcdVersions.EACH_VERSION)
     void clientCertificate_isTheUser(String version) {
@@ -73,7 +73,7 @@ class EtcdVersionsTest {
         }
     }
 
-    /** Trusts the certificates that the command has made. */
+    /** Trusts the CA that {@code bin/real-etcd} generated. */
     private Tls trustedServer() {
         return Tls.trusting(dir.resolve("ca.pem"));
     }

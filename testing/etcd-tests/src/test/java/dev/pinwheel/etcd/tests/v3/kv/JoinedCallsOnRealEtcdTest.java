@@ -33,7 +33,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Joined calls on a real etcd with low limits and with rights for each key (K8). */
+/**
+ * Tests {@code joined()} calls, which are batched into transactions, against a real etcd with low request limits and
+ * per-key permissions (K8).
+ */
 @Tag("real-etcd")
 @Tag("more-etcd")
 class JoinedCallsOnRealEtcdTest {
@@ -138,7 +141,10 @@ class JoinedCallsOnRealEtcdTest {
         assertThat(revisionsOf("k/")).isEmpty();
     }
 
-    /** Puts are joined only if this thread is faster than etcd, which a busy machine can prevent. */
+    /**
+     * Repeats the puts until some of them share a transaction. Puts are batched only if this thread issues them faster
+     * than etcd responds, which may not happen on a busy machine.
+     */
     private void repeatUntilJoined(String prefix, Runnable puts) {
         int rounds = 0;
         do {
@@ -153,7 +159,7 @@ class JoinedCallsOnRealEtcdTest {
                 .toList();
     }
 
-    /** Starts all calls at once, and returns the failures by their numbers. */
+    /** Runs all calls concurrently, and returns the failures keyed by call index. */
     private static Map<Integer, Throwable> failures(IntFunction<CompletableFuture<?>> call) {
         List<CompletableFuture<?>> calls =
                 IntStream.range(0, CALLS).<CompletableFuture<?>>mapToObj(call).toList();

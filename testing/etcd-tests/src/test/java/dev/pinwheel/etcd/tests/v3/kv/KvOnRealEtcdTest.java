@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Keys and values of the v3 API on a real etcd, over every transport that carries gRPC. */
+/** Tests the v3 key-value API against real etcd, on every transport that supports gRPC. */
 @Tag("real-etcd")
 class KvOnRealEtcdTest {
     @AutoClose

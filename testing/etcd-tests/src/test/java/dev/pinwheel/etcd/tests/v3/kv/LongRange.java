@@ -10,7 +10,9 @@ import dev.pinwheel.etcd.v3.kv.Put;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** A range of 12 MB, whose scan needs many pages. Its keys are in directories, and not in order. */
+/**
+ * A 12 MB key range that takes many pages to scan. The keys have directory-style names and are written out of order.
+ */
 final class LongRange {
     static final KeyRange KEYS = KeyRange.prefix("long/");
     static final Get ALL = Get.range(KEYS);
@@ -26,12 +28,12 @@ final class LongRange {
         kv.put("long0", "outside");
     }
 
-    /** Checks that a scan has the entries of a single read. */
+    /** Checks that a paged scan returns the same entries as a single get. */
     static void assertScans(Kv kv, Get get) {
         assertSame(kv.scan(get).stream().toList(), kv.get(get).entries());
     }
 
-    /** Does not print the values after a failure. */
+    /** Compares two lists of entries without printing their large values on failure. */
     static void assertSame(List<KeyValue> entries, List<KeyValue> expected) {
         assertThat(entries.stream().map(KeyValue::key).toList())
                 .isNotEmpty()

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Long scans on real servers (K5.2, K5.3). */
+/** Tests multi-page scans against real etcd (K5.2, K5.3). */
 @Tag("real-etcd")
 @Tag("slow")
 class LongScansOnRealEtcdTest {
@@ -68,7 +68,7 @@ class LongScansOnRealEtcdTest {
                         .endpoints(server.endpoints())
                         .observer(call -> result -> failures.addAll(result.failedAttempts()))
                         .build()) {
-            LongRange.write(etcd.kv(), "vvv"); // The first page of each scan has 6 MB.
+            LongRange.write(etcd.kv(), "vvv"); // This makes the first page of each scan 6 MB.
             CompletableFuture<Long> scans = etcd.async()
                     .call(client -> IntStream.range(0, 5)
                             .mapToLong(i -> client.kv().scan(ALL).stream().count())

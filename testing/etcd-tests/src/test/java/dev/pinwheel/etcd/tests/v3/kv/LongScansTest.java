@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 
-/** Long scans over sockets, on the embedded cluster (K5.2, K5.3). */
+/** Tests multi-page scans against the embedded cluster, over real sockets (K5.2, K5.3). */
 @Tag("slow")
 class LongScansTest {
     private static final String NAMESPACE = "team/";

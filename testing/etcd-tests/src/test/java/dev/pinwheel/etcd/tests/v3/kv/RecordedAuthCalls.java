@@ -8,10 +8,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Makes recorded calls of the service {@code Auth} through the API. */
+/** Replays recorded {@code Auth} RPCs through the client API. */
 record RecordedAuthCalls(Auth auth) {
 
-    /** Makes a call, and returns what the response lists. */
+    /** Makes the call, and returns its result as a list. The list is empty for calls that only change something. */
     List<?> send(String call, Map<String, Object> request) {
         return switch (call) {
             case "Auth/AuthStatus" -> List.of(auth.isEnabled());
@@ -39,7 +39,8 @@ record RecordedAuthCalls(Auth auth) {
                     users.addWithoutPassword(name);
                 } else {
                     String password = text(request, "password");
-                    users.add(name, password.isEmpty() ? "not empty" : password); // The API needs one.
+                    // The client API rejects an empty password.
+                    users.add(name, password.isEmpty() ? "not empty" : password);
                 }
             }
             case "Auth/UserDelete" -> users.remove(name);
@@ -57,7 +58,7 @@ record RecordedAuthCalls(Auth auth) {
         }
     }
 
-    /** Returns what a recorded response lists, in the form of {@link #send}. */
+    /** Converts a recorded response to the format that {@link #send} returns. */
     static List<?> expected(String call, Map<String, Object> response) {
         return switch (call) {
             case "Auth/AuthStatus" -> List.of(response.containsKey("enabled"));

@@ -19,15 +19,18 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Plays recorded exchanges with users, roles and permissions through the client, and compares the results. Where the
- * recording has a token, there is a client with the user and the password.
+ * Replays recorded user, role and permission requests through the client, and compares the results with the recording.
+ * Each auth token in the recording maps to a client that logs in as the same user.
  */
 @Tag("real-etcd")
 @Tag("more-etcd")
 class RecordedAuthTest {
     private static final int MIN_PLAYED = 130;
 
-    /** Holds for all versions: the client itself refuses the invalid permissions that only etcd 3.4 accepts. */
+    /**
+     * The 3.6 recording works for every version. etcd 3.4 accepts some invalid permissions, but the client rejects them
+     * before sending.
+     */
     private static final String RECORDING = "3.6";
 
     private static final List<String> NAMES =
@@ -52,13 +55,13 @@ class RecordedAuthTest {
         assertThat(played).isGreaterThan(MIN_PLAYED);
     }
 
-    /** Plays a scenario on a new server. */
+    /** Replays one scenario against a fresh server. */
     private static final class Player implements AutoCloseable {
         private static final String NO_TOKEN = "";
 
         private final String transport;
         private final RealEtcdCommand etcd;
-        private final Map<String, EtcdClient> clients = new HashMap<>(); // By the name of their token.
+        private final Map<String, EtcdClient> clients = new HashMap<>(); // Keyed by the token's name in the recording.
         private final RecordedMessages messages;
 
         Player(String transport, RealEtcdCommand etcd) {
@@ -74,7 +77,10 @@ class RecordedAuthTest {
             return V3Clients.builder().transport(transport).endpoints(etcd.endpoints());
         }
 
-        /** Ends at the first change that the API does not offer. Returns how many steps were played. */
+        /**
+         * Replays the scenario and returns the number of steps replayed. Stops at the first write that the client API
+         * cannot express.
+         */
         int play(String scenario, List<String> differences) {
             int played = 0;
             for (Map<String, Object> step :
@@ -120,7 +126,7 @@ class RecordedAuthTest {
             }
         }
 
-        /** Makes a client for later steps. It logs in with its first call. */
+        /** Creates a client for the later steps that use this login's token. The client logs in on its first call. */
         private String logIn(Map<String, Object> request, Map<String, Object> step) {
             if (!step.containsKey("capture")) {
                 throw new NotOfferedException("a login without a call");

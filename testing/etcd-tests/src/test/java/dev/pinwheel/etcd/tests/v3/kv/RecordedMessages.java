@@ -22,16 +22,17 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Converts recorded messages of the service {@code KV} to the API's requests, and its results to recorded messages.
+ * Converts recorded {@code KV} requests to client API operations. Also converts recorded responses and API results to a
+ * common format for comparison.
  *
- * @param base the revision of the store before the first step
+ * @param base the store's revision before the first step
  */
 record RecordedMessages(long base) {
     private static final Bytes NO_END = Bytes.of(new byte[1]);
     private static final Map<Object, SortOrder> ORDERS =
             Map.of("NONE", SortOrder.ASCENDING, "ASCEND", SortOrder.ASCENDING, "DESCEND", SortOrder.DESCENDING);
 
-    /** A request that the API cannot express, such as a read with a negative limit. */
+    /** Thrown for a request that the client API cannot express, such as a read with a negative limit. */
     static final class NotOfferedException extends RuntimeException {
         private static final long serialVersionUID = 1;
 
@@ -177,7 +178,10 @@ record RecordedMessages(long base) {
         return new KeyRange(key, end);
     }
 
-    /** Returns what a recorded message says, without the headers inside transactions, which differ between versions. */
+    /**
+     * Flattens a recorded response for comparison. Omits the nested headers in transactions, which differ between etcd
+     * versions.
+     */
     List<Object> expected(Map<String, Object> response) {
         List<Object> said = new ArrayList<>();
         said.add("revision " + number(response, "header"));
@@ -185,7 +189,7 @@ record RecordedMessages(long base) {
         return said;
     }
 
-    /** Returns the revision in the header of a recorded response, or that before the first step. */
+    /** Returns the revision in a recorded response's header. */
     long revision(Map<String, Object> response) {
         return number(new TreeMap<>(response), "header");
     }
@@ -203,7 +207,7 @@ record RecordedMessages(long base) {
         }
     }
 
-    /** Returns what a result of the API says, in the form of {@link #expected}. */
+    /** Converts an API result to the format that {@link #expected} returns. */
     static List<Object> actual(OperationResult result) {
         List<Object> said = new ArrayList<>();
         said.add("revision " + result.header().revision());
@@ -240,7 +244,7 @@ record RecordedMessages(long base) {
                 number(left, "lease"));
     }
 
-    /** Reads a number, or an expression such as "+3", and removes it. */
+    /** Removes and returns a numeric field. A string such as "+3" is relative to the base revision. */
     private long number(Map<String, Object> fields, String name) {
         Object value = fields.remove(name);
         if (value instanceof String text) {
@@ -260,7 +264,7 @@ record RecordedMessages(long base) {
         return value == null ? Bytes.of(new byte[0]) : Bytes.of(value.toString().getBytes(UTF_8));
     }
 
-    /** Returns the items of a list, with repeated ones expanded, and removes the list. */
+    /** Removes and returns a list field, expanding any {@code $repeat} entries. */
     static List<Map<String, Object>> items(Map<String, Object> fields, String name) {
         List<Map<String, Object>> items = new ArrayList<>();
         for (Object item : Optional.ofNullable((List<?>) fields.remove(name)).orElse(List.of())) {

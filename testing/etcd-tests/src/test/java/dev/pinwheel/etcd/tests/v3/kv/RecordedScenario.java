@@ -11,7 +11,7 @@ import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.json.JsonFactory;
 
-/** Calls that were recorded with real etcds, and what one version has answered. */
+/** A sequence of recorded requests, with the responses from one version of real etcd. */
 record RecordedScenario(List<Map<String, Object>> steps) {
     private static final Path DIRECTORY = Project.module("etcd-embedded").resolve("src/test/resources/golden-v3");
 

@@ -25,8 +25,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Plays exchanges that were recorded with real etcds through the client, and compares the results. Requests that the
- * API refuses or does not offer are not sent; etcd has refused the former, too.
+ * Replays requests recorded against real etcd through the client, and compares the results with the recording. Requests
+ * that the client API cannot express are skipped. If the client rejects a request, etcd must also have rejected it in
+ * the recording.
  */
 @Tag("real-etcd")
 @Tag("slow")
@@ -71,7 +72,10 @@ class RecordedScenariosTest {
         assertThat(played).isGreaterThan(MIN_PLAYED);
     }
 
-    /** Ends at the first write that the API does not offer. Returns how many steps were played. */
+    /**
+     * Replays the scenario and returns the number of steps replayed. Stops at the first write that the client API
+     * cannot express.
+     */
     private static int play(Kv kv, String scenario, List<String> differences) {
         long base = kv.delete(Delete.range(KeyRange.all())).header().revision();
         RecordedMessages messages = new RecordedMessages(base);
@@ -95,7 +99,7 @@ class RecordedScenariosTest {
         return played;
     }
 
-    /** Returns how the result differs from the recorded one. */
+    /** Replays one step, and describes any difference from the recorded result. */
     private static Optional<String> play(Kv kv, RecordedMessages messages, Map<String, Object> step) {
         String call = step.get("call").toString();
         Map<String, Object> request = RecordedMessages.map(step.getOrDefault("request", Map.of()));

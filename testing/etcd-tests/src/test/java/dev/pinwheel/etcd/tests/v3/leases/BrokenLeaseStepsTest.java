@@ -35,8 +35,11 @@ import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A step of the client that throws ends its work with that cause, and frees its keys and leases. */
-@SuppressWarnings("try") // Some resources are only held.
+/**
+ * Checks that an unexpected exception inside a lease or lock operation fails the operation with that cause, and
+ * releases its keys and leases.
+ */
+@SuppressWarnings("try") // Some try blocks hold a resource without referencing it.
 class BrokenLeaseStepsTest {
     private static final Duration TTL = Duration.ofSeconds(60);
 
@@ -44,7 +47,7 @@ class BrokenLeaseStepsTest {
     private final EmbeddedEtcd etcd = EmbeddedEtcd.start(1);
     private final BlockingQueue<Object> reports = new LinkedBlockingQueue<>();
 
-    /** Breaks the steps of leases and locks that compute a pause. */
+    /** A random generator that throws whenever lease or lock code uses it to compute a retry delay. */
     private final RandomGenerator random = () -> {
         if (StackWalker.getInstance()
                 .walk(frames ->
@@ -79,7 +82,7 @@ class BrokenLeaseStepsTest {
 
     @Test
     void acquire_endsWithTheCause() {
-        breakAfter("KV/Txn", 2); // The call itself tries again once.
+        breakAfter("KV/Txn", 2); // Drop two responses, because the first retry has no delay.
         assertBroken(client.async().locks().acquire("a"));
     }
 
@@ -92,7 +95,8 @@ class BrokenLeaseStepsTest {
     @Test
     void grant_endsWithTheCause() {
         breakAfter("Lease/LeaseGrant");
-        assertEndsWithTheCause(client.async().leases().grant(TTL)); // Its lease has no keys, and expires.
+        // Don't expect a revocation here. The lease has no keys, so it is left to expire.
+        assertEndsWithTheCause(client.async().leases().grant(TTL));
     }
 
     @Test
@@ -184,7 +188,10 @@ class BrokenLeaseStepsTest {
         }
     }
 
-    /** Loses the response to the next such request, so that the client computes a pause. */
+    /**
+     * Drops the response to the next matching request. The client then computes a retry delay, which makes
+     * {@link #random} throw.
+     */
     private void breakAfter(String pattern) {
         breakAfter(pattern, 1);
     }
@@ -210,7 +217,7 @@ class BrokenLeaseStepsTest {
                 .hasCause(cause);
     }
 
-    @SuppressWarnings("unchecked") // As Kotlin and Lombok throw checked exceptions.
+    @SuppressWarnings("unchecked") // Throws an undeclared checked exception, as Kotlin and Lombok code can.
     private static <E extends Throwable> boolean sneak(Throwable checked) throws E {
         throw (E) checked;
     }

@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What many keys of one session cost, as the server counts it. */
+/** Uses etcd's metrics to check how many streams and requests a session with 10,000 keys needs. */
 @Tag("real-etcd")
 @Tag("slow")
 class LargeSessionTest {

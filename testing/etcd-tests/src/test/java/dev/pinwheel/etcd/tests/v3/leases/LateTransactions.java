@@ -15,7 +15,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Holds back a write when a test wants it, as a slow network does: the client sees a broken connection. */
+/**
+ * A transport that simulates a write delayed in the network. The client sees a broken connection, and etcd receives the
+ * write only when the test calls {@link #deliver}.
+ */
 final class LateTransactions implements TransportFactory {
     private final TransportFactory real = Transports.named("jdk");
     private final AtomicBoolean isHolding = new AtomicBoolean();
@@ -26,7 +29,7 @@ final class LateTransactions implements TransportFactory {
         isHolding.set(true);
     }
 
-    /** Sends the write that was held back, and waits until etcd has answered. */
+    /** Sends the delayed write, and waits for etcd's response. */
     void deliver() {
         held.join().run();
     }

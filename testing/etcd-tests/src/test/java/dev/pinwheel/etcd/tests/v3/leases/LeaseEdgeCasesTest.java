@@ -34,7 +34,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What can go wrong with leases and locks, apart from the cluster. */
+/** Tests lease and lock problems that occur on a healthy cluster, such as unclosed handles and revoked permissions. */
 @Tag("real-etcd")
 @Tag("more-etcd")
 class LeaseEdgeCasesTest {
@@ -80,7 +80,7 @@ class LeaseEdgeCasesTest {
         }
     }
 
-    @SuppressWarnings("CheckReturnValue") // That is the mistake.
+    @SuppressWarnings("CheckReturnValue") // This method leaks the handles on purpose.
     private static void forget(EtcdClient client, Set<String> told) {
         Duration ttl = Duration.ofSeconds(60);
         client.async().locks().withTtl(ttl).acquire("kept/lock").join();
@@ -99,7 +99,7 @@ class LeaseEdgeCasesTest {
 
     @Test
     @Tag("slow")
-    @SuppressWarnings("try") // The observation only has to stay open.
+    @SuppressWarnings("try") // The try blocks hold resources without referencing them.
     void observe_afterItsRoleWasAway_goesOn() {
         try (RealEtcdCommand etcd = RealEtcdCommand.start(V3Clients.VERSION, "--auth");
                 EtcdClient root = client(etcd, "root", "root")) {
@@ -168,7 +168,7 @@ class LeaseEdgeCasesTest {
             root.auth().users().add("guest", "guest");
             long id = root.leases().grantOnce(ttl);
             root.kv().put(Put.of("secret", "1").withLease(id));
-            if (!V3Clients.VERSION.equals("3.4")) { // 3.4.23 tells the keys to every user.
+            if (!V3Clients.VERSION.equals("3.4")) { // etcd 3.4.23 lets any user list a lease's keys.
                 assertThatThrownBy(() -> guest.leases().timeToLive(id))
                         .isInstanceOfSatisfying(
                                 RefusedException.class,
@@ -207,7 +207,7 @@ class LeaseEdgeCasesTest {
                 await("the end of the old lease")
                         .until(() -> root.kv().get("app/me").isEmpty());
                 root.auth().users().changePassword("app", "first");
-                await().atMost(Duration.ofSeconds(30)) // The back-off of the login adds up to 5 s.
+                await().atMost(Duration.ofSeconds(30)) // Login backoff can add another 5 s.
                         .until(() -> root.kv().get("app/me").isPresent());
                 me.update("there");
             }
@@ -216,7 +216,10 @@ class LeaseEdgeCasesTest {
         }
     }
 
-    /** 3.4.23 checks neither the token nor the permissions of a renewal, so the lease would stay alive. */
+    /**
+     * Revokes all leases on etcd 3.4. Version 3.4.23 does not check tokens or permissions on renewals, so the leases
+     * would otherwise stay alive.
+     */
     private static void endLeasesOnOldEtcd(EtcdClient root) {
         if (V3Clients.VERSION.equals("3.4")) {
             root.leases().list().forEach(root.leases()::revoke);

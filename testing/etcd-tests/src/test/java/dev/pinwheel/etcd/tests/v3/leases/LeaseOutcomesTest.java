@@ -39,8 +39,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The outcome of a method of leases, locks and elections speaks of all its requests. */
-@SuppressWarnings("try") // Some resources are only held.
+/**
+ * Checks the outcome that a failed lease, lock or election method reports. The outcome must account for every request
+ * that the method sent.
+ */
+@SuppressWarnings("try") // Some try blocks hold a resource without referencing it.
 class LeaseOutcomesTest {
     private static final Duration TTL = Duration.ofSeconds(60);
     private static final String GRANT = "Lease/LeaseGrant";
@@ -267,7 +270,7 @@ class LeaseOutcomesTest {
         return V3Clients.builder().endpoints(twoEndpoints()).build();
     }
 
-    /** With a second endpoint, a call repeats a request by itself. */
+    /** Returns two URLs for the same member, so that the client has a second endpoint to retry on. */
     private String[] twoEndpoints() {
         String endpoint = etcd.endpoints().get(0).toString();
         return new String[] {endpoint, endpoint.replace("127.0.0.1", "localhost")};

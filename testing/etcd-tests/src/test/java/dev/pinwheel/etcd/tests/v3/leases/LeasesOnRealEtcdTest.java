@@ -32,9 +32,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Leases of the v3 API on a real etcd. No test leaves a lease behind. */
+/** Tests v3 leases against real etcd. A test fails if it leaks a lease. */
 @Tag("real-etcd")
-@SuppressWarnings("try") // Closing early is what some of these tests are about.
+@SuppressWarnings("try") // Some tests deliberately close a resource inside its try block.
 class LeasesOnRealEtcdTest {
     private static final Duration TTL = Duration.ofSeconds(60);
 
@@ -56,7 +56,7 @@ class LeasesOnRealEtcdTest {
     @Tag("real-time")
     void lease_outlivesItsTtl() {
         try (Lease lease = leases.grant(Duration.ofMillis(1))) {
-            assertThat(lease.ttl()).isEqualTo(Duration.ofSeconds(2)); // The least that etcd grants.
+            assertThat(lease.ttl()).isEqualTo(Duration.ofSeconds(2)); // This is etcd's minimum TTL.
             kv.put(Put.of("kept", "1").withLease(lease));
             long begin = System.nanoTime();
             await().until(() ->

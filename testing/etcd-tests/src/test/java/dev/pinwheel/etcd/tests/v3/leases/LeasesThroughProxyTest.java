@@ -15,7 +15,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Leases behind etcd's own proxy, which answers renewals in any order, and only while the request is open. */
+/**
+ * Tests leases through {@code etcd grpc-proxy}. The proxy may respond to renewals out of order, and responds only while
+ * the request stream is open.
+ */
 @Tag("real-etcd")
 @Tag("more-etcd")
 class LeasesThroughProxyTest {

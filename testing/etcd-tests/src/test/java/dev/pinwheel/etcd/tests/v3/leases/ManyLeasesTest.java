@@ -16,10 +16,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Ten thousand leases in one client, on three members. */
+/** Checks that one client can keep 10,000 leases alive on a three-member cluster. */
 @Tag("real-etcd")
 @Tag("full")
-@SuppressWarnings("try") // Closing early is what some of these tests are about.
+@SuppressWarnings("try") // The test closes the client inside its try block, to time the revocations.
 class ManyLeasesTest {
     private static final int LEASES = 10_000;
     private static final Duration TTL = Duration.ofSeconds(20);

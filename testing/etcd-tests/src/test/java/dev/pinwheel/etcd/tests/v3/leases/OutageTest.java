@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Leases and locks of clients that no member answers for some time. */
+/** Tests leases and locks while the whole cluster is temporarily unreachable. */
 class OutageTest {
     private static final Duration TTL = Duration.ofMinutes(1);
     private static final Duration MIN_TTL = Duration.ofSeconds(2);
@@ -47,7 +47,7 @@ class OutageTest {
                 Fault.answer(503, "no healthy upstream"));
     }
 
-    /** Long enough for the loss of each lease. */
+    /** Injects an outage that lasts longer than {@code MIN_TTL}, and checks that the futures keep waiting. */
     private void fail(Fault outage, CompletableFuture<?>... waiting) {
         etcd.faults().always().inject(outage);
         etcd.members().get(0).resetConnections();

@@ -26,10 +26,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A registration follows its key, and no write of it or of a leader is undone by an earlier one. */
+/**
+ * Checks that a registration notices when its key is deleted or overwritten. Also checks that a delayed request never
+ * undoes a later {@code update} or {@code proclaim}.
+ */
 @Tag("real-etcd")
 @Tag("more-etcd")
-@SuppressWarnings("try") // Closing early is what some of these tests are about.
+@SuppressWarnings("try") // Some tests deliberately close a resource inside its try block.
 class RegistrationsOnRealEtcdTest {
     private static final Duration TTL = Duration.ofSeconds(60);
 

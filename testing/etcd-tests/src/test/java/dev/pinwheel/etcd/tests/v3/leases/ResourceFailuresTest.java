@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What the application notices when a lease, a lock or a mirror fails. */
+/** Tests how lock and mirror failures are reported to the application. */
 class ResourceFailuresTest {
     private final EmbeddedEtcd etcd = EmbeddedEtcd.start(1);
     private final EtcdClient client =

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Leases, locks and registrations when the cluster is no longer as the client left it. */
+/** Tests leases, locks and registrations after the cluster's data is rolled back or the cluster is replaced. */
 class RestoredLeasesTest {
     private static final Duration TTL = Duration.ofMinutes(10);
 
@@ -65,7 +65,7 @@ class RestoredLeasesTest {
     }
 
     @Test
-    @Tag("real-etcd") // All embedded clusters have the same id.
+    @Tag("real-etcd") // The test needs two cluster IDs, and all embedded clusters share one.
     @Tag("more-etcd")
     void anotherCluster_endsWhatIsHeldAndRevokesNothingThere() {
         Requests revocations = Requests.path("/etcdserverpb.Lease/LeaseRevoke");
@@ -77,7 +77,7 @@ class RestoredLeasesTest {
             CompletableFuture<Lock> contender = client.async().locks().acquire("a");
             await().until(() -> client.kv().get(Get.prefix("a/")).count() == 2);
             old.members().get(0).pause();
-            contender.cancel(true); // Its revocation is not answered.
+            contender.cancel(true); // This sends a lease revocation, which hangs on the paused member.
 
             client.setEndpoints(etcd.endpoints().get(0).toString());
             client.kv().get("first");

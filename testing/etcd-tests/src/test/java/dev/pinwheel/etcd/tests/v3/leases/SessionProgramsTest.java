@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What applications build with sessions, exclusive keys and detached leases. */
+/** Tests realistic uses of sessions, exclusive keys and detached leases. */
 @Tag("real-etcd")
 @Tag("more-etcd")
 class SessionProgramsTest {
@@ -36,7 +36,7 @@ class SessionProgramsTest {
     @RegisterExtension
     static final SharedEtcd SERVER = new SharedEtcd();
 
-    /** The registry of an RPC framework: a process exports many services, and withdraws single ones. */
+    /** Models an RPC service registry, in which a process exports many services and can withdraw them individually. */
     private record Registry(Session session, String address, Map<String, Registration> exported) {
 
         void export(String service) {
@@ -48,7 +48,7 @@ class SessionProgramsTest {
         }
     }
 
-    /** A broker that owns topics while it has their keys, and writes their state only then. */
+    /** Models a message broker that owns a topic for as long as it holds the topic's exclusive key. */
     private record Broker(EtcdClient etcd, Session session, String name, Map<String, ExclusiveKey> topics) {
 
         boolean own(String topic) {
@@ -171,7 +171,7 @@ class SessionProgramsTest {
         await().until(() -> etcd.kv().get("job").isEmpty());
     }
 
-    /** Ends the lease of the old key while the session waits for it, as its expiry would. */
+    /** Starts claiming the key, and then revokes the previous owner's lease to simulate its expiry. */
     private static ExclusiveKey claimAfterTheOldLease(EtcdClient etcd, Session session, Put me) {
         long old = leaseOf(etcd, "nodes/7");
         CompletableFuture<Optional<ExclusiveKey>> claim = etcd.async().call(any -> session.tryClaim(me, TTL));

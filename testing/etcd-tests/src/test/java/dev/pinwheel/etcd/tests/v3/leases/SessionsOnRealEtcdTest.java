@@ -29,7 +29,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The keys of a session end before their lease, which takes more than a revocation. */
+/**
+ * Tests closing individual keys in a session. The keys share one lease, so the client cannot simply revoke the lease to
+ * remove a key.
+ */
 @Tag("real-etcd")
 @Tag("more-etcd")
 class SessionsOnRealEtcdTest {
@@ -56,7 +59,7 @@ class SessionsOnRealEtcdTest {
             network.deliver();
 
             assertThat(kv.get("late/me")).isEmpty();
-            // The fence is a stored format.
+            // The client wrote a fence key to block the delayed write. Its format must stay the same across releases.
             assertThat(kv.get(Get.prefix("own/")).entries())
                     .map(fence -> fence.key() + "=" + fence.value() + " on " + fence.leaseId())
                     .containsExactly("own/" + Long.toHexString(lease) + "/2= on " + lease);
@@ -159,7 +162,10 @@ class SessionsOnRealEtcdTest {
         assertThat(etcd.kv().get(Get.prefix("binary/")).entries()).isEmpty();
     }
 
-    /** A second name of the member lets the client repeat a request that is held back. */
+    /**
+     * Lists the member under two hostnames, so that the client has a second endpoint on which to retry a delayed
+     * request.
+     */
     private EtcdClient.Builder connect(RealEtcdCommand etcd) {
         String endpoint = etcd.endpoints().get(0).toString();
         return V3Clients.builder().transport(network).endpoints(endpoint, endpoint.replace("127.0.0.1", "localhost"));

@@ -24,10 +24,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Data below the name of an election does not disturb it. */
+/** Checks that unrelated keys under an election's prefix do not affect the election. */
 @Tag("real-etcd")
 @Tag("more-etcd")
-@SuppressWarnings("try") // The leader resigns early.
+@SuppressWarnings("try") // The tests resign by closing the leadership inside its try block.
 class ElectionDataTest {
     @RegisterExtension
     static final SharedEtcd SERVER = new SharedEtcd();

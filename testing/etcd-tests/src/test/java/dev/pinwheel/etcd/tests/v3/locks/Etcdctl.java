@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Starts etcd's own command. */
+/** Runs {@code etcdctl} against a test cluster. */
 final class Etcdctl {
     private Etcdctl() {}
 
@@ -26,13 +26,13 @@ final class Etcdctl {
                 .start();
     }
 
-    /** Revokes all leases, because etcdctl leaves its own behind. */
+    /** Revokes all leases, because etcdctl does not clean up after itself. */
     static void revokeLeases(EtcdClient client) {
         for (long id : client.leases().list()) {
             try {
                 client.leases().revoke(id);
             } catch (RefusedException gone) {
-                // Its owner has revoked it meanwhile.
+                // The lease's owner revoked it first.
             }
         }
     }

@@ -17,10 +17,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A real etcd lists the keys of a reused lease, and compares their leases and revisions (L3.3). */
+/**
+ * Checks on real etcd that a lock that reuses a lease deletes the keys left over from the lease's previous use (L3.3).
+ */
 @Tag("real-etcd")
 @Tag("slow")
-@SuppressWarnings("try") // A lock is only held.
+@SuppressWarnings("try") // One try block holds a lock without referencing it.
 class LeftoverKeysOnRealEtcdTest {
     @RegisterExtension
     static final SharedEtcd SERVER = new SharedEtcd();

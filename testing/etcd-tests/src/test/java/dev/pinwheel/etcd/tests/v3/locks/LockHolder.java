@@ -11,7 +11,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
-/** A process that holds a lock, and prints again and again whether it believes that it does. */
+/**
+ * A child process that acquires a lock, prints "held" repeatedly while {@code isHeld()} is true, and then prints
+ * "lost".
+ */
 final class LockHolder {
     private LockHolder() {}
 
@@ -31,15 +34,15 @@ final class LockHolder {
     }
 
     /**
-     * Runs until it has lost the lock.
+     * Runs until the lock is lost.
      *
-     * @param arguments the name of the lock, and the endpoints
+     * @param arguments the lock name, followed by the endpoints
      */
     public static void main(String... arguments) {
         String[] endpoints = Arrays.copyOfRange(arguments, 1, arguments.length);
         try (EtcdClient client =
                 V3Clients.withDefaultTimes().endpoints(endpoints).build()) {
-            // On a busy machine, a new JVM needs longer for its first lock than the short lease lives.
+            // Warm up first, because on a busy machine a new JVM's first acquisition can take longer than the 3 s TTL.
             client.locks().withTtl(Duration.ofMinutes(1)).acquire("warm-up").close();
             hold(client, arguments[0]);
         }

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Leases and locks while members of a real cluster, or their holder, fail. */
+/** Tests leases and locks while real etcd members fail or the lock holder's JVM is paused. */
 @Tag("real-etcd")
 @Tag("slow")
 class LocksUnderFaultsTest {
@@ -44,7 +44,10 @@ class LocksUnderFaultsTest {
         etcd = RealEtcd.startWithNetwork(V3Clients.VERSION, 3);
     }
 
-    /** A member that the last test has repaired may still be starting, or may cause an election. */
+    /**
+     * Waits for a healthy cluster, because a member that the previous test repaired may still be starting or may
+     * trigger an election.
+     */
     @BeforeEach
     void awaitAllMembers() {
         etcd.members().forEach(LocksUnderFaultsTest::awaitHealth);
@@ -106,15 +109,17 @@ class LocksUnderFaultsTest {
             assertThat(client.kv().get("kept").map(KeyValue::value)).contains("1");
             client.kv().guardedBy(lock).put("kept", "2");
         } finally {
-            // After the lock is closed: a leader that goes on after a pause can revoke leases that others have renewed.
+            // Repair the member only after closing the lock. A paused leader that resumes can revoke leases that were
+            // renewed on other members.
             failed.forEach(fault::repair);
         }
     }
 
-    @Test // L1: without a quorum, the client gives up before the server can.
+    @Test // L1: without a quorum, the client must report the loss before etcd can expire the lease.
     @Tag("real-time")
     void lossOfTheQuorum_isReportedInTime() {
-        // The leader must stop, too. Without a quorum, it would renew the lease until it steps down.
+        // One of the paused members must be the leader, because a leader without a quorum keeps renewing leases until
+        // it steps down.
         RealEtcd.Member leader = leader();
         RealEtcd.Member follower = otherThan(leader);
         try (EtcdClient client = client();
@@ -133,14 +138,14 @@ class LocksUnderFaultsTest {
                 follower.resume();
                 leader.resume();
             }
-            // The client revokes the lost lease, so that no contender waits for its end.
+            // The client revokes the lost lease, so the next contender does not have to wait for it to expire.
             other.locks().acquire("quorum").close();
             assertThat(lock.isHeld()).isFalse();
             assertThatCode(lock::close).doesNotThrowAnyException();
         }
     }
 
-    @Test // L1: a leader that is cut off renews leases until it steps down, and the others do not learn of that.
+    @Test // L1: a partitioned leader renews leases until it steps down, but its peers never see those renewals.
     @Tag("real-time")
     void holderAtACutOffLeader_isToldBeforeItsSuccessorBegins() {
         RealEtcd.Member leader = leader();
@@ -185,7 +190,7 @@ class LocksUnderFaultsTest {
         }
     }
 
-    @Test // L1: the holder looks at the clock before it does anything else.
+    @Test // L1: isHeld() checks the clock, so it reports the loss as soon as the JVM resumes.
     @Tag("real-time")
     void jvmStoppedForLongerThanTheTtl_knowsItsLoss() throws Exception {
         Process holder = LockHolder.start("sleepy", etcd.endpoints());
@@ -195,10 +200,11 @@ class LocksUnderFaultsTest {
             Programs.signal(holder, "STOP");
             client.locks().acquire("sleepy").close();
             while (lines.ready()) {
-                assertThat(lines.readLine()).isEqualTo("held"); // Before the stop.
+                assertThat(lines.readLine()).isEqualTo("held"); // Drain the lines printed before SIGSTOP.
             }
             Programs.signal(holder, "CONT");
-            String first = lines.readLine(); // It may have been stopped between its look at the lock and this line.
+            // Allow one stale "held" line, in case the JVM was stopped between checking the lock and printing.
+            String first = lines.readLine();
             assertThat(first.equals("held") ? lines.readLine() : first).isEqualTo("lost");
         } finally {
             holder.destroyForcibly();

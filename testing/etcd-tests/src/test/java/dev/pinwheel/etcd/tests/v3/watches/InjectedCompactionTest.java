@@ -16,10 +16,10 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A user's test that lets the embedded server pretend a compaction. */
+/** Tests {@code Fault.compactedWatch}, which lets users simulate a compaction on the embedded cluster. */
 class InjectedCompactionTest {
 
-    /** The client asks for progress before its first watch, and sends a ping before one that is resumed. */
+    /** The fault must hit the application's watch, not the progress request or ping that the client sends first. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void compactedWatch_hitsTheWatchOfTheApplication(boolean isResumed) {

@@ -23,7 +23,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Programs of users that follow the changes of a mirror, key by key (V5.3). */
+/** Tests realistic uses of {@code Mirror.onKeyChanges} (V5.3). */
 class KeyChangesTest {
     private final EmbeddedEtcd cluster = EmbeddedEtcd.start(3);
     private final EmbeddedMember member = cluster.members().get(2);
@@ -42,9 +42,12 @@ class KeyChangesTest {
         cluster.close();
     }
 
-    /** A scheduler gives the tasks of a dead worker to others, also if it has restarted during an outage. */
+    /**
+     * Simulates a scheduler that reassigns a dead worker's tasks, even if the worker died and restarted while the
+     * scheduler was disconnected.
+     */
     @Test
-    @SuppressWarnings("FutureReturnValueIgnored") // As in the guide.
+    @SuppressWarnings("FutureReturnValueIgnored") // The guide's example ignores the future.
     void scheduler_seesEachDeadWorkerAcrossAGap() {
         long lease = others.leases().grantOnce(Duration.ofMinutes(1));
         kv.put(Put.of("workers/a", "idle").withLease(lease));
@@ -81,7 +84,7 @@ class KeyChangesTest {
         }
     }
 
-    /** A router parses only what has changed, and never publishes half of a transaction. */
+    /** Simulates a router that parses only the changed routes, and must never publish half of a transaction. */
     @Test
     void router_publishesWholeRevisionsUntilItsClientCloses() {
         kv.put("routes/blue", "100");

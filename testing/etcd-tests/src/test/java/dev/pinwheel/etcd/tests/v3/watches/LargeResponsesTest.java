@@ -21,7 +21,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What many changes at once cost a member, by its own count, which does not depend on how busy the machine is. */
+/**
+ * Checks the CPU time and traffic that large watch responses cost an etcd member. The tests use etcd's own metrics, so
+ * that they do not depend on machine load.
+ */
 @Tag("real-etcd")
 @Tag("slow")
 class LargeResponsesTest {
@@ -67,7 +70,7 @@ class LargeResponsesTest {
         try (Watcher slow = client.kv().watch(KeyRange.key("large"), WatchOptions.after(start))) {
             for (int i = 1; i <= CHANGES; i++) {
                 assertThat(((WatchEvent.Put) slow.next()).entry().modRevision()).isEqualTo(start + i);
-                LockSupport.parkNanos(Duration.ofMillis(50).toNanos()); // The consumer works on the event.
+                LockSupport.parkNanos(Duration.ofMillis(50).toNanos()); // Simulate slow event processing.
             }
         }
         assertThat(metric("etcd_network_client_grpc_sent_bytes_total") - before)

@@ -48,7 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Watches and mirrors of the v3 API on a real etcd, over every transport that carries gRPC. */
+/** Tests v3 watches and mirrors against real etcd, on every transport that supports gRPC. */
 @Tag("real-etcd")
 class RangeWatchOnRealEtcdTest {
     private static final Duration SOON = Duration.ofSeconds(10);
@@ -223,7 +223,7 @@ class RangeWatchOnRealEtcdTest {
                     try {
                         WatchesExample.follow(client, stored);
                     } catch (CallCancelledException interrupted) {
-                        // The test interrupts the example to end it.
+                        // Expected: the test stops the example by interrupting it.
                     } catch (IOException e) {
                         throw new UncheckedIOException(e);
                     }
@@ -297,7 +297,7 @@ class RangeWatchOnRealEtcdTest {
         }
     }
 
-    @Test // V5: etcd sends the changes on to a user who has lost the right to read them.
+    @Test // V5: etcd keeps sending events after read permission is revoked, so the client has to detect this itself.
     @Tag("slow")
     void mirror_withoutItsRight_throwsTheReason() {
         try (RealEtcdCommand secured = RealEtcdCommand.start(V3Clients.VERSION, "--auth");

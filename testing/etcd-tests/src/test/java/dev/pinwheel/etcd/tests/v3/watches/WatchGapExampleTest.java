@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 
-/** The guide's loop that goes on after a gap without loading the range. */
+/** Tests the guide's example that resumes a watch after missed events, without reloading the key range. */
 class WatchGapExampleTest {
 
     @Test // V4
@@ -27,7 +27,7 @@ class WatchGapExampleTest {
             example.start();
             try {
                 await().until(() -> {
-                    others.kv().put("users/a", "new"); // Until the watch has started.
+                    others.kv().put("users/a", "new"); // Repeat the write until the watch has started and sees it.
                     return !cache.containsKey("users/a");
                 });
                 assertThat(cache).containsOnlyKeys("users/b");
@@ -57,7 +57,7 @@ class WatchGapExampleTest {
         try {
             WatchGapExample.invalidate(etcd, cache);
         } catch (CallCancelledException interrupted) {
-            // The test interrupts the example to end it.
+            // Expected: the test stops the example by interrupting it.
         }
     }
 }

@@ -21,7 +21,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/** Many threads of one client use watches and mirrors on a real etcd. Each is then compared with the history. */
+/**
+ * Opens watches and mirrors on real etcd from many threads that share one client, and checks their results against the
+ * recorded writes.
+ */
 @Tag("real-etcd")
 @Tag("slow")
 class WatchHistoryTest {

@@ -26,7 +26,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Large mirrors and many watches on a real etcd. Prints the figures of the benchmarks' measuring.md. */
+/**
+ * Load-tests large mirrors and many watches on real etcd. Prints the figures quoted in the benchmarks' measuring.md.
+ */
 @Tag("full")
 @Tag("real-etcd")
 class WatchLoadTest {
@@ -81,7 +83,7 @@ class WatchLoadTest {
     }
 
     /** Writes for ten seconds, and returns how long some of the writes took to appear in the mirror. */
-    @SuppressWarnings("FutureReturnValueIgnored") // The mirror shows the result.
+    @SuppressWarnings("FutureReturnValueIgnored") // The test observes the writes through the mirror.
     private static List<Long> change(AsyncKv kv, Mirror mirror) {
         AtomicReference<WatchPosition> last = new AtomicReference<>();
         List<Long> delays = new ArrayList<>();

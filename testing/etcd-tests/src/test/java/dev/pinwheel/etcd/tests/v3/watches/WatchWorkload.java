@@ -29,7 +29,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Opens mirrors and watches, writes, awaits and compacts, and keeps what each has shown. Thread-safe. */
+/**
+ * A thread-safe random workload of writes, compactions, watches and mirrors. It records the results of each watch and
+ * mirror, so that they can be checked afterwards.
+ */
 final class WatchWorkload {
     private static final Duration PATIENT = Duration.ofSeconds(30);
 
@@ -47,7 +50,7 @@ final class WatchWorkload {
         this.client = client;
     }
 
-    /** Opens and closes one mirror or watch. Does nothing after a timeout, because each further one would take long. */
+    /** Exercises one mirror or watch. Does nothing once a round has failed, to avoid waiting for more timeouts. */
     void round(Random random) throws InterruptedException {
         if (hasFailed) {
             return;
@@ -65,7 +68,7 @@ final class WatchWorkload {
         }
     }
 
-    /** Compares all mirrors and watches with the history. */
+    /** Checks every mirror and watch against the recorded writes, and returns the mismatches. */
     List<String> faults() {
         return checks.stream().map(Supplier::get).flatMap(Optional::stream).toList();
     }
@@ -176,7 +179,8 @@ final class WatchWorkload {
         try {
             client.maintenance().compact(revision);
         } catch (RefusedException refused) {
-            if (refused.reason() != RefusedException.Reason.COMPACTED) { // Another thread was faster.
+            // COMPACTED only means that another thread compacted first.
+            if (refused.reason() != RefusedException.Reason.COMPACTED) {
                 throw refused;
             }
         }

@@ -26,7 +26,10 @@ import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/** Watches and mirrors where the versions of etcd differ. Authentication is on, so recent ones hide their version. */
+/**
+ * Tests watch and mirror behavior that differs between etcd versions. Authentication is enabled, which makes recent
+ * etcd releases hide their version.
+ */
 @Tag("real-etcd")
 @Tag("slow")
 @ParameterizedClass
@@ -48,7 +51,7 @@ class WatchesOnEachVersionTest {
 
     @AfterParameterizedClassInvocation
     static void stop() {
-        if (etcd != null) { // Without this version, the tests were skipped.
+        if (etcd != null) { // The field is null if this etcd version is not installed.
             etcd.close();
             etcd = null;
         }
@@ -99,7 +102,8 @@ class WatchesOnEachVersionTest {
 
     @Test // V5
     void revisionThatEndsWithAGuard_isComplete() {
-        kv.delete(Delete.range(KeyRange.all())); // Some keys of other tests come after the guards.
+        // Delete other tests' keys, so that the exactly-once guard key sorts last.
+        kv.delete(Delete.range(KeyRange.all()));
         kv.exactlyOnce().put("a", "1");
         kv.put("b", "1");
         try (Mirror mirror = kv.mirror(KeyRange.all());
@@ -117,7 +121,7 @@ class WatchesOnEachVersionTest {
         assertThat(eventAfterCompactedDeletion()).isInstanceOfAny(WatchEvent.Delete.class, WatchEvent.Snapshot.class);
     }
 
-    @Test // V1.2: The client waits only a second for the member's version.
+    @Test // V1.2: This is timing-sensitive, because the client waits only one second for the member's version.
     @Tag("real-time")
     void deletionAtACompaction_isAGapOnlyOnAnOldMember() {
         assertThat(eventAfterCompactedDeletion())

@@ -36,7 +36,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Watches behind etcd's own proxy, which merges those of a range, and says neither the cluster nor how far they are.
+ * Tests watches through {@code etcd grpc-proxy}. The proxy coalesces watches on the same range, and reports neither the
+ * cluster ID nor watch progress.
  */
 @Tag("real-etcd")
 @Tag("more-etcd")
@@ -126,7 +127,7 @@ class WatchesThroughProxyTest {
         }
     }
 
-    @ParameterizedTest // V1: A member sends 1,000 revisions at a time. After these, the proxy merges the two watches.
+    @ParameterizedTest // V1: etcd sends 1,000 revisions per batch. The proxy merges the watches after the first batch.
     @ValueSource(booleans = {true, false})
     void watchThatCatchesUpBesideAnother_getsEveryChange(boolean wantsPuts) {
         String key = "long/" + wantsPuts;

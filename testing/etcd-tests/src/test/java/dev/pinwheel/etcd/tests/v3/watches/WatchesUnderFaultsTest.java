@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Watches and mirrors while members of a real cluster fail. */
+/** Tests watches and mirrors while members of a real cluster fail. */
 @Tag("real-etcd")
 @Tag("slow")
 class WatchesUnderFaultsTest {
@@ -51,7 +51,7 @@ class WatchesUnderFaultsTest {
         return V3Clients.withDefaultTimes().endpoints(endpoints).build();
     }
 
-    /** The endpoints that a fault of this one leaves. */
+    /** Returns all endpoints except the given one. */
     private static String[] others(URI endpoint) {
         return Stream.of(etcd.endpoints())
                 .filter(other -> !other.equals(endpoint.toString()))
@@ -67,7 +67,8 @@ class WatchesUnderFaultsTest {
                 EtcdClient writer = client(others(client.endpoints().get(0)));
                 Watcher watcher = client.kv().watch(KeyRange.prefix(prefix));
                 Mirror mirror = client.kv().mirror(KeyRange.prefix(prefix))) {
-            RealEtcd.Member victim = etcd.member(client.endpoints().get(0)); // Where the first stream is, too.
+            // The watch stream is connected to the client's first endpoint.
+            RealEtcd.Member victim = etcd.member(client.endpoints().get(0));
             AtomicBoolean isWriting = new AtomicBoolean(true);
             CompletableFuture<Integer> writes = writer.async().call(any -> write(writer, prefix, isWriting));
             List<WatchEvent> events = new ArrayList<>();
@@ -147,13 +148,13 @@ class WatchesUnderFaultsTest {
                 writer.kv().put(prefix + i, "" + i);
                 acknowledged++;
             } catch (EtcdException unknown) {
-                // The write may have been applied. It is not repeated.
+                // Don't retry, because the write may have been applied.
             }
         }
         return acknowledged;
     }
 
-    /** Reads events for some time, and returns the longest time without one. */
+    /** Reads events for the given duration, and returns the longest wait for an event. */
     private static Duration read(Watcher watcher, List<WatchEvent> events, Duration time) {
         long longest = 0;
         long last = System.nanoTime();

@@ -12,11 +12,11 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Collectors;
 
 /**
- * The history of one range, as the responses to its writes tell it. Unlike that of etcd, it survives compactions. Any
- * thread may add to it; one thread compares afterwards.
+ * The history of one key range, built from write responses so that it survives compaction. Any thread may add changes,
+ * but the checks must run on one thread afterwards.
  */
 final class WriteHistory {
-    /** A key was written or deleted. */
+    /** A put or delete of one key. */
     record Change(String key, long revision, boolean isDelete) {
         static Change of(WatchEvent event) {
             return event instanceof WatchEvent.Put put
@@ -27,14 +27,14 @@ final class WriteHistory {
 
     private final NavigableMap<Long, List<Change>> changes = new ConcurrentSkipListMap<>();
 
-    /** The revision of each key, after each revision. */
+    /** Maps each store revision to the keys that existed at that point and their mod revisions. */
     private final NavigableMap<Long, Map<String, Long>> states = new TreeMap<>();
 
     void add(Change... ofOneRevision) {
         changes.put(ofOneRevision[0].revision(), List.of(ofOneRevision));
     }
 
-    /** Returns what is wrong with the entries of a mirror that has awaited a revision. */
+    /** Returns an error message unless the mirror's entries match the range at revision {@code awaited} or later. */
     Optional<String> checkMirror(List<KeyValue> entries, long awaited) {
         Map<String, Long> shown = revisions(entries);
         return states().tailMap(states().floorKey(awaited), true).containsValue(shown)
@@ -42,7 +42,7 @@ final class WriteHistory {
                 : Optional.of("a mirror shows " + shown + ", but revision " + awaited + " has " + stateAt(awaited));
     }
 
-    /** Returns what is wrong with the events of a watch that has started after a revision. */
+    /** Returns an error message unless the events match the changes made since revision {@code after}. */
     Optional<String> checkWatch(long after, List<WatchEvent> events) {
         long from = after;
         List<Change> delivered = new ArrayList<>();

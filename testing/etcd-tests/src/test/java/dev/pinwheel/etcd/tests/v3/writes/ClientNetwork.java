@@ -11,12 +11,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The way from clients to the members of a real cluster. It can lose all data for some time, or reset connections. */
+/** A TCP proxy between clients and the members of a real cluster. It can stall traffic or reset connections. */
 final class ClientNetwork implements AutoCloseable {
     private final Map<ServerSocket, URI> members = new ConcurrentHashMap<>();
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
 
-    /** The member whose data waits. Guarded by this. */
+    /** The member whose traffic is currently stalled. Guarded by {@code this}. */
     private URI cut = URI.create("");
 
     ClientNetwork(RealEtcd etcd) {
@@ -31,12 +31,12 @@ final class ClientNetwork implements AutoCloseable {
         }
     }
 
-    /** Returns the endpoints for a client. */
+    /** Returns the proxy endpoints that clients should connect to. */
     String[] endpoints() {
         return members.keySet().stream().map(ClientNetwork::endpoint).toArray(String[]::new);
     }
 
-    /** Returns the member behind one of the endpoints. */
+    /** Returns the URL of the member behind a proxy endpoint. */
     URI member(URI endpoint) {
         return members.entrySet().stream()
                 .filter(entry -> endpoint(entry.getKey()).equals(endpoint.toString()))
@@ -49,7 +49,9 @@ final class ClientNetwork implements AutoCloseable {
         return "http://127.0.0.1:" + server.getLocalPort();
     }
 
-    /** Holds back all data from and to a member, as when packets are lost and sent again later. */
+    /**
+     * Stalls all traffic to and from a member until {@link #heal}, as if packets were dropped and later retransmitted.
+     */
     synchronized void cut(URI member) {
         cut = member;
     }
@@ -75,7 +77,7 @@ final class ClientNetwork implements AutoCloseable {
             socket.setSoLinger(true, 0);
             socket.close();
         } catch (IOException ended) {
-            // It is closed.
+            // The socket is already closed.
         }
     }
 
@@ -113,7 +115,7 @@ final class ClientNetwork implements AutoCloseable {
                 to.getOutputStream().write(buffer, 0, count);
             }
         } catch (IOException | InterruptedException ended) {
-            // The other direction ends, too.
+            // Treat an error like EOF, and reset both sockets below.
         }
         reset(from);
         reset(to);
@@ -134,7 +136,7 @@ final class ClientNetwork implements AutoCloseable {
             try {
                 server.close();
             } catch (IOException ended) {
-                // It is closed.
+                // Ignore errors, because the socket is no longer needed.
             }
         }
         reset();

@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** What happens to a real cluster, or to the way there, while clients use it. */
+/** The cluster and network faults to inject while clients are writing to real etcd. */
 enum ClusterFault {
     KILLED,
     STOPPED,
@@ -24,16 +24,16 @@ enum ClusterFault {
     OUT_OF_SPACE,
     PROXY_BROKEN;
 
-    /** Those of which each build tries some. */
+    /** The faults that the short test injects. */
     static final List<ClusterFault> QUICK = List.of(KILLED, STOPPED, ISOLATED, OUT_OF_SPACE, PROXY_BROKEN);
 
     private static final int RESETS = 5;
 
     /**
-     * What can fail.
+     * The cluster, network and transport to inject faults into.
      *
-     * @param observer reaches the members directly
-     * @param compact deletes the history until its last call, over this member
+     * @param observer a client that connects directly to the members
+     * @param compact compacts through the given member, up to the revision seen by its previous invocation
      */
     record Setup(
             RealEtcd etcd,
@@ -50,7 +50,7 @@ enum ClusterFault {
         }
     }
 
-    /** Lets it happen, and repairs it after some time. */
+    /** Injects this fault, and repairs it after {@code time}. */
     void happen(Setup setup, RealEtcd.Member victim, Duration time) {
         RealEtcd etcd = setup.etcd();
         ClientNetwork network = setup.network();
@@ -105,7 +105,8 @@ enum ClusterFault {
                 pass(time);
                 Quota.clear(setup.observer(), () -> {
                     setup.compact().accept(victim);
-                    pass(time); // Clients may still need the history that the next call deletes.
+                    // Give clients time to resolve in-doubt writes before compacting the history that they need.
+                    pass(time);
                     setup.compact().accept(victim);
                 });
             }

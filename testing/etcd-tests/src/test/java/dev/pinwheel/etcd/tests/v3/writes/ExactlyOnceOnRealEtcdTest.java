@@ -41,7 +41,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Exactly-once writes on a real etcd, together with everything that they can be combined with. */
+/** Tests exactly-once writes against real etcd, in combination with locks, leases, namespaces, batching and watches. */
 @Tag("real-etcd")
 class ExactlyOnceOnRealEtcdTest {
     @RegisterExtension
@@ -59,7 +59,7 @@ class ExactlyOnceOnRealEtcdTest {
                 .build();
         once = client.kv().exactlyOnce();
         ETCD.client().kv().delete(Delete.range(KeyRange.all()));
-        once.put("before", "1"); // Makes the guard.
+        once.put("before", "1"); // The first exactly-once write creates the client's guard key.
     }
 
     @AfterEach
@@ -160,7 +160,7 @@ class ExactlyOnceOnRealEtcdTest {
         try {
             lock.close();
         } catch (LockLostException expected) {
-            // The test has deleted its key.
+            // The test deleted the lock's key on purpose.
         }
     }
 
@@ -173,7 +173,9 @@ class ExactlyOnceOnRealEtcdTest {
         try (Lease lease = client.leases().grant(Duration.ofMinutes(1))) {
             int rounds = 0;
             long revisions;
-            do { // Puts are joined only if this thread is faster than etcd, which a busy machine can prevent.
+            // Repeat until some puts share a transaction. That happens only if this thread issues them faster than etcd
+            // responds, which a busy machine can prevent.
+            do {
                 List<CompletableFuture<Put.Result>> puts = IntStream.range(0, 40)
                         .mapToObj(i -> (i % 2 == 0 ? joined : guarded)
                                 .put(Put.of("key" + i, "1").withLease(lease)))
@@ -185,7 +187,8 @@ class ExactlyOnceOnRealEtcdTest {
             } while (revisions == 40 && ++rounds < 100);
             assertThat(revisions).isLessThan(40);
 
-            // Only now: after a refusal, each put of that transaction is sent alone.
+            // Test a rejected put separately, because a rejection makes the client resend every put in that batch
+            // individually.
             List<CompletableFuture<Put.Result>> others = IntStream.range(0, 10)
                     .mapToObj(i -> joined.put("beside" + i, "1"))
                     .toList();

@@ -13,7 +13,7 @@ import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.kv.Kv;
 import org.junit.jupiter.params.ParameterizedTest;
 
-/** Exactly-once writes on the embedded cluster, over every transport. */
+/** Tests exactly-once writes against the embedded cluster, on every transport. */
 class ExactlyOnceTest {
     private static final Requests TRANSACTIONS = Requests.method("POST").withPath("/etcdserverpb.KV/Txn");
 

@@ -17,17 +17,17 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Exactly-once writes while members of a real cluster fail. */
+/** Tests exactly-once writes while members of a real cluster fail. */
 @Tag("real-etcd")
 @Tag("slow")
 class ExactlyOnceUnderFaultsTest {
     /** How many writes each transport has to make in the long test. */
     private static final int WRITES = Integer.getInteger("once.writes", 100_000);
 
-    /** How long it may take for that. */
+    /** The time limit for completing the writes. */
     private static final Duration MAX_TIME = Duration.ofMinutes(Integer.getInteger("once.minutes", 10));
 
-    /** The only transport to test; empty for all. */
+    /** Restricts the long test to one transport. If empty, all transports are tested. */
     private static final String TRANSPORT = System.getProperty("once.transport", "");
 
     @Test
@@ -45,9 +45,9 @@ class ExactlyOnceUnderFaultsTest {
     }
 
     /**
-     * Lets each fault happen, again and again, until the writers have made enough writes.
+     * Cycles through the faults until each has been injected and the writers have completed enough writes.
      *
-     * @param quota in MiB
+     * @param quota etcd's storage quota, in MiB
      */
     private static void run(
             String transport,

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Writes whose lock is lost while they are under way (L4). */
+/** Tests writes that are guarded by a lock, when the lock is lost while the write is in flight (L4). */
 @Tag("real-etcd")
 @Tag("more-etcd")
 class GuardedWritesTest {

@@ -21,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
 
-/** Threads that write exactly once, and a check whether the history of the cluster agrees with what they were told. */
+/** Runs exactly-once writes on several threads, and checks their reported outcomes against the cluster's history. */
 final class OnceWriters {
     private static final String DATA = "data/";
     private static final String COUNTS = DATA + "count/";
@@ -39,7 +39,7 @@ final class OnceWriters {
     private long compactable;
     private long compacted;
 
-    /** Writes nothing yet. The observer reads what the client has written. */
+    /** {@code client} makes the writes, and {@code observer} reads them back. Call {@link #start} to begin writing. */
     OnceWriters(EtcdClient client, EtcdClient observer) {
         this.client = client;
         this.observer = observer;
@@ -47,7 +47,10 @@ final class OnceWriters {
         this.plainHistory = new ValueHistory(observer, PlainPuts.KEYS);
     }
 
-    /** Starts the writers. Half of them give up soon. One in four writes in the ordinary way instead. */
+    /**
+     * Starts the writer threads. Half of them use a short deadline. Every fourth thread makes ordinary puts, for
+     * comparison.
+     */
     void start(int writers) {
         for (int i = 0; i < writers; i++) {
             int writer = i;
@@ -137,13 +140,13 @@ final class OnceWriters {
     }
 
     /**
-     * Deletes the history until the last call of this method, so that clients can still settle what they have written
-     * since.
+     * Compacts up to the revision seen by the previous call to this method. Newer history is kept, because clients need
+     * it to resolve in-doubt writes.
      */
     void compact(URI endpoint) {
         long before = compactable;
         compactable = readHistory();
-        if (before > compacted) { // etcd refuses to compact twice.
+        if (before > compacted) { // etcd rejects a second compaction at the same revision.
             GatewayCompaction.compact(endpoint, before);
             compacted = before;
         }
@@ -156,7 +159,7 @@ final class OnceWriters {
         return end;
     }
 
-    /** Compares the whole history with what the writers were told. */
+    /** Checks the reported outcomes against the cluster's full history. */
     void check() {
         long end = readHistory();
         plain.report(plainHistory.readTo(end));

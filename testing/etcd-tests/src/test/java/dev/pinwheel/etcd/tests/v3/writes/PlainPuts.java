@@ -8,16 +8,16 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Ordinary puts. They show what the same faults do to a client that cannot settle its writes. Thread-safe. */
+/** Makes ordinary puts, to show how the same faults affect writes that are not exactly-once. Thread-safe. */
 final class PlainPuts {
     static final String KEYS = "plain/";
 
     private final AtomicInteger count = new AtomicInteger();
 
-    /** The revision of the store after the client had given up each value. */
+    /** For each put with an unknown outcome, maps its value to the store's revision just after the client gave up. */
     private final Map<String, Long> inDoubt = new ConcurrentHashMap<>();
 
-    /** Writes a value of its own. */
+    /** Writes {@code value}, which must be unique, and records it if the outcome is unknown. */
     void put(EtcdClient client, EtcdClient observer, String value) {
         count.incrementAndGet();
         try {
@@ -34,7 +34,7 @@ final class PlainPuts {
             try {
                 return observer.kv().get(Get.key(KEYS)).header().revision();
             } catch (EtcdException repeated) {
-                // The cluster has no leader yet.
+                // Retry until the cluster has a leader again.
             }
         }
     }

@@ -11,14 +11,14 @@ import dev.pinwheel.etcd.v3.kv.Delete;
 import java.time.Duration;
 import org.awaitility.core.ThrowingRunnable;
 
-/** Lets a real cluster reach the quota of its database. */
+/** Fills a real cluster up to its storage quota, and frees the space again. */
 final class Quota {
     private static final String KEYS = "fill/";
     private static final String VALUE = "x".repeat(1 << 20);
 
     private Quota() {}
 
-    /** Returns the option of etcd for a quota in MiB. */
+    /** Returns the etcd flag that sets the quota to {@code size} MiB. */
     static String option(int size) {
         return "--quota-backend-bytes=" + ((long) size << 20);
     }
@@ -40,9 +40,9 @@ final class Quota {
     }
 
     /**
-     * Frees the space, and ends the alarm.
+     * Frees the space and disarms the NOSPACE alarm.
      *
-     * @param compact deletes the history
+     * @param compact an action that compacts the cluster
      */
     static void clear(EtcdClient client, Runnable compact) {
         repeatAfterElection(() -> client.kv().delete(Delete.prefix(KEYS)));
@@ -51,7 +51,10 @@ final class Quota {
         client.maintenance().alarms().forEach(client.maintenance()::disarm);
     }
 
-    /** The large writes can delay the leader's heartbeats, and an election leaves a write in doubt. */
+    /**
+     * Retries the writes until they succeed. Large writes can delay heartbeats and trigger an election, which fails the
+     * write in flight.
+     */
     private static void repeatAfterElection(ThrowingRunnable writes) {
         await().atMost(Duration.ofMinutes(5))
                 .pollInSameThread()

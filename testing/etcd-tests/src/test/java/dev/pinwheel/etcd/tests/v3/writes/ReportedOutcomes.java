@@ -16,12 +16,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
-/** What writers were told about their writes, to be compared with the history of the cluster. Thread-safe. */
+/**
+ * Records the outcome that the client reported for each write, for comparison with the cluster's history. Thread-safe.
+ */
 final class ReportedOutcomes {
-    /** Stands for the revision of a write that was applied, if its writer does not get the revision. */
+    /** A placeholder revision for an applied write whose actual revision is not returned to the caller. */
     static final long APPLIED = 0;
 
-    /** Stands for the revision of a write whose conditions did not hold. */
+    /** A placeholder revision for a conditional write whose condition failed. */
     static final long NOT_APPLIED = -1;
 
     private final Queue<ReportedOutcome> all = new ConcurrentLinkedQueue<>();
@@ -29,25 +31,28 @@ final class ReportedOutcomes {
     private final AtomicInteger failed = new AtomicInteger();
     private final AtomicInteger settledLater = new AtomicInteger();
 
-    /** What one writer does at a time. It begins the next step when it was told how this one has ended. */
+    /** Identifies one operation by one writer thread. Each writer runs its operations sequentially. */
     record Step(int writer, int number) {}
 
     /**
-     * What a writer was told about one write.
+     * The outcome that the client reported for one write.
      *
-     * @param value differs from that of all other writes
-     * @param wasApplied empty if the writer has cancelled the write, and so was told nothing
+     * @param value the written value, which is unique to this write
+     * @param wasApplied empty if the writer cancelled the write, in which case no outcome was reported
      */
     private record ReportedOutcome(
             Step step, String value, long revision, Optional<CompletableFuture<Boolean>> wasApplied) {
 
-        /** Returns whether the history agrees. {@code found} is empty if the history does not have the value. */
+        /**
+         * Returns whether this outcome matches the cluster's history. {@code found} is the revision at which the value
+         * was written, if any.
+         */
         private boolean isRight(Optional<Long> found, Optional<Boolean> applied) {
             return applied.map(it -> it == found.isPresent()).orElse(true)
                     && (revision <= 0 || found.equals(Optional.of(revision)));
         }
 
-        /** Waits until it is known. Empty if it cannot be known. */
+        /** Waits for the client to determine whether the write was applied. Returns an empty Optional if it cannot. */
         private Optional<Boolean> outcome() {
             return wasApplied.flatMap(known -> known.orTimeout(60, TimeUnit.SECONDS)
                     .handle((applied, unknown) -> Optional.ofNullable(applied))
@@ -55,7 +60,7 @@ final class ReportedOutcomes {
         }
     }
 
-    /** The revisions of one writer. */
+    /** Checks that one writer's revisions increase from each step to the next. */
     private static final class Revisions {
         private int step;
         private long beforeStep;
@@ -76,7 +81,7 @@ final class ReportedOutcomes {
         return count.get() - failed.get();
     }
 
-    /** Runs a write, which returns its revision. */
+    /** Runs a write and records its outcome. The supplier returns the write's revision. */
     void write(Step step, String value, Supplier<Long> write) {
         try {
             long revision = write.get();
@@ -98,10 +103,9 @@ final class ReportedOutcomes {
     }
 
     /**
-     * Checks that each write has taken effect as its writer was told, and that no write was overtaken by a later one of
-     * the same writer.
+     * Checks that every reported outcome was correct, and that each writer's writes were applied in order.
      *
-     * @param history the revisions of all values that were ever written
+     * @param history maps every value ever written to its revision
      */
     void check(Map<String, Long> history) {
         Map<String, Long> unexplained = new HashMap<>(history);

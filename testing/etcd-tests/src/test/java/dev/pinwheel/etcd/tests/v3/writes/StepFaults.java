@@ -22,10 +22,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
-/** A transport that lets one chosen request of a call fail, and can refuse all later ones. */
+/** A transport that fails the nth request of a call, and optionally all requests after it. */
 final class StepFaults implements TransportFactory {
 
-    /** What happens to the chosen request. The client sees a lost connection. */
+    /** How the selected request fails. In every case, the client sees a lost connection. */
     enum Fault {
         LOST_RESPONSE,
         LATE_REQUEST,
@@ -41,7 +41,7 @@ final class StepFaults implements TransportFactory {
         }
     }
 
-    /** One fault, from the time at which a test has planned it. */
+    /** Tracks the state of one scheduled fault. */
     static final class Plan {
         private final Fault fault;
         private final String keys;
@@ -56,7 +56,7 @@ final class StepFaults implements TransportFactory {
             this.requestsBefore = new AtomicInteger(requestsBefore);
         }
 
-        /** Returns the gRPC method that has failed; empty if the call had fewer requests. */
+        /** Returns the failed request's gRPC method, or "" if the call finished before the fault was triggered. */
         String method() {
             return method;
         }
@@ -66,7 +66,7 @@ final class StepFaults implements TransportFactory {
             return retried;
         }
 
-        /** Lets the late request arrive, if there is one, and waits until etcd has answered it. */
+        /** Sends the delayed request, if there is one, and waits for etcd's response. */
         void deliver() {
             late.get().join();
         }
@@ -78,7 +78,7 @@ final class StepFaults implements TransportFactory {
     private final AtomicReference<Plan> plan = new AtomicReference<>();
     private final AtomicReference<Runnable> beforeNext = new AtomicReference<>();
 
-    /** Returns a client that knows the server under two names, so that it can repeat a request. */
+    /** Returns a client that lists the server under two hostnames, so that it has a second endpoint to retry on. */
     EtcdClient client(RealEtcdCommand etcd) {
         String url = etcd.endpoints().get(0).toString();
         return V3Clients.builder()
@@ -89,13 +89,13 @@ final class StepFaults implements TransportFactory {
                 .build();
     }
 
-    /** Plans a fault for a call that uses the keys below a prefix. */
+    /** Schedules a fault after {@code requestsBefore} requests. {@code keys} is the key prefix that the call uses. */
     Plan plan(Fault fault, String keys, int requestsBefore) {
         plan.set(new Plan(fault, keys, requestsBefore));
         return plan.get();
     }
 
-    /** Runs an action after the client has made its next request, and before etcd gets it. */
+    /** Runs an action just before the client's next request is sent to etcd. */
     void beforeNext(Runnable action) {
         beforeNext.set(action);
     }
@@ -139,7 +139,7 @@ final class StepFaults implements TransportFactory {
         };
     }
 
-    /** Returns false if the request is to be sent as usual. */
+    /** Applies the scheduled fault if it is due. Returns false if the caller should send the request normally. */
     private boolean intercept(Transport transport, HttpRequest request, ResponseListener listener) {
         String method = request.uri().getPath().replaceAll(".*/", "");
         Plan now = STEPS.contains(method) ? plan.get() : null;
@@ -147,7 +147,7 @@ final class StepFaults implements TransportFactory {
         if (action != null) {
             action.run();
         }
-        // An earlier call that was given up may still read its result.
+        // Ignore reads of other keys, because an earlier, abandoned call may still be looking up its outcome.
         if (now == null
                 || (method.equals("Range") && !new String(request.body().orElseThrow(), UTF_8).contains(now.keys))) {
             return false;

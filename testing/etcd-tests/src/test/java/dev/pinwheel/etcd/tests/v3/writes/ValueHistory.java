@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The revision of each value that was written below a prefix. No value may be written twice. */
+/** Records the revision at which each value under a prefix was written, and fails if a value was written twice. */
 final class ValueHistory {
     private final EtcdClient observer;
     private final String prefix;
@@ -24,14 +24,17 @@ final class ValueHistory {
         this.prefix = prefix;
     }
 
-    /** Reads the history up to a revision, and returns all of it. What was read before may have been compacted. */
+    /**
+     * Reads new events up to revision {@code end}, and returns everything recorded so far. Revisions that have already
+     * been read can safely be compacted.
+     */
     Map<String, Long> readTo(long end) {
         try (Watcher watcher = observer.kv().watch(KeyRange.prefix(prefix), WatchOptions.after(read))) {
             while (watcher.position().revision() < end) {
                 watcher.next(Duration.ofMillis(200)).ifPresent(event -> {
                     KeyValue entry = ((WatchEvent.Put) event).entry();
                     Long before = revisions.put(entry.value(), entry.modRevision());
-                    // The last reading may have ended inside of a revision.
+                    // The same event can arrive twice if the previous call stopped partway through a revision.
                     assertThat(before).as("an earlier write of %s", entry).isIn(null, entry.modRevision());
                 });
             }

@@ -12,7 +12,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** The methods of {@code Kv} that write. Each begins with the keys a and b, and leaves them in a known state. */
+/**
+ * The {@code Kv} write methods under test. Each starts from the state {@link #BEFORE}, and declares the state that it
+ * should produce.
+ */
 enum WriteMethod {
     PUT("a=new/2 b=old/1"),
     PUT_WITH_TTL("a=new/2+ttl b=old/1"),
@@ -30,7 +33,10 @@ enum WriteMethod {
     TRANSACT_WITHOUT_READS("a=new/2+ttl b=old/1"),
     PUT_ALL("a=last/3+ttl b=new/2+ttl");
 
-    /** The keys with their values and versions, and whether they have a lease. */
+    /**
+     * The initial state. Each entry has the form {@code key=value/version}, followed by {@code +ttl} if the key has a
+     * lease.
+     */
     static final String BEFORE = "a=old/1 b=old/1";
 
     static final String AFTER_FIRST_BATCH = "a=new/2+ttl b=new/2+ttl";
@@ -51,7 +57,7 @@ enum WriteMethod {
         return this != TRANSACT && this != TRANSACT_WITHOUT_READS && this != PUT_ALL;
     }
 
-    /** Calls the method for the keys below a prefix. Returns its result. */
+    /** Calls this write method on the keys under the prefix {@code at}, and returns its result. */
     Object call(Kv kv, String at, KeyValue a) {
         return switch (this) {
             case PUT, PUT_WITH_TTL, KEEP_VALUE_WITH_TTL, PUT_RETURNING_PREVIOUS -> kv.put(put(at));
@@ -65,7 +71,7 @@ enum WriteMethod {
                                 timed(at + "a", tx.get(at + "a").orElseThrow().value() + "!"))
                         .put(at + "b", "new"));
             case TRANSACT_WITHOUT_READS -> kv.transact(tx -> tx.put(timed(at + "a", "new")));
-            case PUT_ALL -> { // The second put of a key begins a new batch.
+            case PUT_ALL -> { // Writing key "a" twice forces putAll to use two batches.
                 kv.putAll(List.of(timed(at + "a", "new"), timed(at + "b", "new"), timed(at + "a", "last")));
                 yield true;
             }

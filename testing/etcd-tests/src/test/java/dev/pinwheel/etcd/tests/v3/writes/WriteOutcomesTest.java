@@ -32,7 +32,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Each method that writes keys, with its options together, and with a fault at each of its requests (E5, K3, K7). */
+/**
+ * Fails each request of every write method in turn, and checks that the reported outcome is correct. Covers
+ * combinations of locks, namespaces and exactly-once options (E5, K3, K7).
+ */
 @Tag("real-etcd")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("slow")
@@ -78,7 +81,7 @@ class WriteOutcomesTest {
     @AfterAll
     void stop() {
         if (etcd == null) {
-            return; // The tests were skipped.
+            return; // etcd is not installed, so the tests were skipped.
         }
         locks.forEach(Lock::close);
         client.close();
@@ -119,7 +122,9 @@ class WriteOutcomesTest {
         assertThat(request).as("requests that have failed").isPositive();
     }
 
-    /** Returns false if the call has fewer requests. */
+    /**
+     * Fails the call's nth request and checks the outcome. Returns false if the call does not send that many requests.
+     */
     private boolean check(WriteMethod method, View view, Fault fault, int request) {
         String at = ++calls + "/";
         Kv direct = in(observer, view).kv();
@@ -166,7 +171,7 @@ class WriteOutcomesTest {
         return !wasApplied ? List.of(WriteMethod.BEFORE) : changesNothing ? List.of() : List.of(method.after());
     }
 
-    /** Returns null if the client cannot tell. */
+    /** Returns whether the failed write was applied, or null if the client cannot tell. */
     private static Boolean wasApplied(EtcdException failure) {
         return failure.wasApplied()
                 .exceptionally(unknown -> null)
@@ -174,7 +179,7 @@ class WriteOutcomesTest {
                 .join();
     }
 
-    /** Checks that the client knows as much as errors.md says. */
+    /** Checks that the reported outcome is as precise as errors.md promises. */
     private static void checkOutcome(
             WriteMethod method, Mode mode, Fault fault, String failed, Object end, String what) {
         boolean isBeforeTheWrite = failed.equals("LeaseGrant") || failed.equals("Range");
