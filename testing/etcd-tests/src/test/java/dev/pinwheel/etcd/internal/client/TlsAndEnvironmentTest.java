@@ -133,7 +133,7 @@ class TlsAndEnvironmentTest {
         "any host, ENDPOINTS, true",
         "any host, CERT KEY, false"
     })
-    void serverOfAnotherName_needsASettingThatRemains(String form, String variables, boolean isAccepted) {
+    void hostnameOverride_survivesOnlySomeVariables(String form, String variables, boolean isAccepted) {
         assertThat(userAt(named, builder(form, variables)).isPresent()).isEqualTo(isAccepted);
     }
 

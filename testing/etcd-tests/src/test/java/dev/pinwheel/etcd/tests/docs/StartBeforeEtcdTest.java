@@ -39,7 +39,7 @@ class StartBeforeEtcdTest {
 
     @ParameterizedTest
     @FieldSource("WAITS")
-    void wait_outlastsTheStart_onlyWithWaitForReady(Consumer<EtcdClient> wait) {
+    void call_beforeEtcdStarts_waitsOnlyWithWaitForReady(Consumer<EtcdClient> wait) {
         try (EmbeddedEtcd cluster = EmbeddedEtcd.start(1)) {
             EmbeddedMember member = cluster.members().get(0);
             member.kill();

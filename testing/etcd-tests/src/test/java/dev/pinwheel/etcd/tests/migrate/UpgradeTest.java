@@ -25,7 +25,7 @@ class UpgradeTest {
         "deleted key, true, ''",
         "deleted key, false, v2 WAL"
     })
-    void remains_stopTheStart_asTheCheckPredicts(String remains, boolean hasSnapshot, String error, @TempDir Path dir)
+    void leftovers_blockStartupAsEtcdutlPredicts(String remains, boolean hasSnapshot, String error, @TempDir Path dir)
             throws Exception {
         try (RealEtcd etcd = RealEtcd.startVersion("3.5", 1, "--enable-v2")) {
             try (EtcdV2Client v2 = Clients.v2(etcd)) {

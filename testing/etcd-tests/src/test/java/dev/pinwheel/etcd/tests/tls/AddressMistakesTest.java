@@ -299,8 +299,8 @@ class AddressMistakesTest {
     /** Checks the error message from the blocking and asynchronous v2 APIs. */
     private static void assertExplainedByV2(Mistake mistake, String... titles) throws Exception {
         for (String transport : Transports.ALL) {
-            for (ApiStyle face : ApiStyle.values()) {
-                if (!Transports.EVERY_COMBINATION && (face == ApiStyle.BLOCKING) != transport.equals("jetty")) {
+            for (ApiStyle style : ApiStyle.values()) {
+                if (!Transports.EVERY_COMBINATION && (style == ApiStyle.BLOCKING) != transport.equals("jetty")) {
                     // To save time, the default build makes blocking calls on Jetty and asynchronous calls on the other
                     // transports.
                     continue;
@@ -309,9 +309,9 @@ class AddressMistakesTest {
                 mistake.make(builder);
                 try (EtcdV2Client client = builder.build()) {
                     EtcdException failure = catchThrowableOfType(
-                            EtcdException.class, () -> face.keys(client).get("/foo"));
+                            EtcdException.class, () -> style.keys(client).get("/foo"));
 
-                    assertThat(expected(titles)).as(transport + ", " + face).contains(anonymous(message(failure)));
+                    assertThat(expected(titles)).as(transport + ", " + style).contains(anonymous(message(failure)));
                 }
             }
         }

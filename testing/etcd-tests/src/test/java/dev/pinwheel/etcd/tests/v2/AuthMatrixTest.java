@@ -53,7 +53,7 @@ class AuthMatrixTest {
     AuthMatrixTest(Setup.Running running) {
         this.running = running;
         this.etcd = running.client("root", ROOT);
-        this.auth = running.face().auth(etcd);
+        this.auth = running.style().auth(etcd);
         this.users = auth.users();
         this.roles = auth.roles();
     }
@@ -208,7 +208,7 @@ class AuthMatrixTest {
                 running.client("alice", "pw"),
                 running.client("nobody", ROOT))) {
             try (other) {
-                AuthApi theirs = running.face().auth(other);
+                AuthApi theirs = running.style().auth(other);
                 assertThat(theirs.isEnabled()).isTrue();
                 assertThat(refusal(theirs::disable).isUnauthorized()).isTrue();
                 assertThat(refusal(() -> theirs.users().list()).isUnauthorized())
@@ -222,10 +222,10 @@ class AuthMatrixTest {
                         .hasMessageContaining("Use the credentials of a user with the root role");
                 assertThat(catchThrowableOfType(
                                         MembersException.class,
-                                        () -> running.face().members(other).remove("abc"))
+                                        () -> running.style().members(other).remove("abc"))
                                 .isUnauthorized())
                         .isTrue();
-                assertThat(running.face().members(other).list())
+                assertThat(running.style().members(other).list())
                         .as("anyone can read the members")
                         .hasSize(1);
             }
@@ -247,23 +247,23 @@ class AuthMatrixTest {
                 EtcdV2Client impostor = running.client("alice", "wrong");
                 EtcdV2Client guest = running.client().build()) {
             assertThat(value(alice)).isEqualTo("secret");
-            assertThat(running.face()
+            assertThat(running.style()
                             .keys(alice)
                             .get("/app/", GetOptions.recursive())
                             .node()
                             .nodes())
                     .hasSize(1);
-            assertUnauthorized(() -> running.face().keys(alice).set("/app/config", "x"));
-            assertUnauthorized(() -> running.face().keys(alice).get("/other"));
+            assertUnauthorized(() -> running.style().keys(alice).set("/app/config", "x"));
+            assertUnauthorized(() -> running.style().keys(alice).get("/other"));
             assertUnauthorized(() -> value(bob));
             assertUnauthorized(() -> value(impostor));
             assertThat(value(guest)).as("a guest still reads").isEqualTo("secret");
-            assertUnauthorized(() -> running.face().keys(guest).set("/app/config", "x"));
+            assertUnauthorized(() -> running.style().keys(guest).set("/app/config", "x"));
 
             users.grant("bob", "reader");
             assertThat(value(bob)).isEqualTo("secret");
             roles.grant("reader", PermissionType.WRITE, "/app/config");
-            assertThat(running.face()
+            assertThat(running.style()
                             .keys(bob)
                             .set("/app/config", "bobs")
                             .node()
@@ -285,7 +285,7 @@ class AuthMatrixTest {
         enable();
 
         try (EtcdV2Client alice = running.client("alice", "pw")) {
-            KeysApi shop = running.face().keys(alice).namespace("/shop");
+            KeysApi shop = running.style().keys(alice).namespace("/shop");
             assertThat(shop.get("/", GetOptions.recursive()).node().nodes())
                     .extracting(Node::key)
                     .containsExactly("/a");
@@ -305,7 +305,7 @@ class AuthMatrixTest {
         enable();
 
         try (EtcdV2Client guest = running.client().build()) {
-            KeysApi keys = running.face().keys(guest);
+            KeysApi keys = running.style().keys(guest);
             assertThat(keys.namespace("/open")
                             .get("/", GetOptions.recursive())
                             .node()
@@ -327,14 +327,14 @@ class AuthMatrixTest {
         enable();
 
         try (EtcdV2Client alice = running.client("alice", "pw")) {
-            KeysApi queue = running.face().keys(alice).namespace("/queue");
+            KeysApi queue = running.style().keys(alice).namespace("/queue");
             queue.createInOrder("/", "job");
             assertThat(queue.get("/").node().nodes()).extracting(Node::value).containsExactly("job");
         }
     }
 
     private String value(EtcdV2Client who) {
-        return running.face().keys(who).get("/app/config").node().value();
+        return running.style().keys(who).get("/app/config").node().value();
     }
 
     private void enable() {

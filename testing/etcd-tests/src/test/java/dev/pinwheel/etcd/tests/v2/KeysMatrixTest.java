@@ -44,7 +44,7 @@ class KeysMatrixTest {
     KeysMatrixTest(Setup.Running running) {
         this.running = running;
         this.etcd = running.client().build();
-        this.keys = running.face().keys(etcd);
+        this.keys = running.style().keys(etcd);
     }
 
     @BeforeParameterizedClassInvocation

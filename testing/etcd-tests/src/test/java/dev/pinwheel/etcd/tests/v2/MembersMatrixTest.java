@@ -45,7 +45,7 @@ class MembersMatrixTest {
     MembersMatrixTest(Setup.Running running) {
         this.running = running;
         this.etcd = running.client().build();
-        this.members = running.face().members(etcd);
+        this.members = running.style().members(etcd);
         // Wait until etcd accepts membership changes, which can take 5 s after its members connect.
         String taken = members.list().get(0).peerUrls().get(0).toString();
         await().until(() -> catchThrowable(() -> members.add(taken)) instanceof MembersException);

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** One combination of server type, transport and API style in the v2 matrix tests. */
-record Setup(Cluster.Kind servers, String transport, ApiStyle face) {
+record Setup(Cluster.Kind servers, String transport, ApiStyle style) {
     /** The combinations for the default build, which cover each server type and each API style once. */
     private static final List<Setup> SELECTED = List.of(
             new Setup(Cluster.Kind.EMBEDDED, "okhttp", ApiStyle.BLOCKING),
@@ -30,8 +30,8 @@ record Setup(Cluster.Kind servers, String transport, ApiStyle face) {
         List<Setup> setups = new ArrayList<>();
         for (Cluster.Kind servers : Cluster.Kind.all()) {
             for (String transport : Transports.ALL) {
-                for (ApiStyle face : ApiStyle.values()) {
-                    setups.add(new Setup(servers, transport, face));
+                for (ApiStyle style : ApiStyle.values()) {
+                    setups.add(new Setup(servers, transport, style));
                 }
             }
         }
@@ -60,8 +60,8 @@ record Setup(Cluster.Kind servers, String transport, ApiStyle face) {
             return setup.servers();
         }
 
-        ApiStyle face() {
-            return setup.face();
+        ApiStyle style() {
+            return setup.style();
         }
 
         String[] endpoints() {

@@ -43,7 +43,7 @@ class StatsMatrixTest {
     StatsMatrixTest(Setup.Running running) {
         this.running = running;
         this.etcd = running.client().build();
-        this.stats = running.face().stats(etcd);
+        this.stats = running.style().stats(etcd);
     }
 
     @BeforeParameterizedClassInvocation
@@ -88,7 +88,7 @@ class StatsMatrixTest {
         for (URI endpoint : etcd.endpoints()) {
             try (EtcdV2Client one =
                     running.client().endpoints(others(endpoint)).random(() -> 0).build()) {
-                LeaderStats found = running.face().stats(one).leader();
+                LeaderStats found = running.style().stats(one).leader();
                 assertThat(found.leader()).isEqualTo(leader);
                 assertThat(found.followers().keySet()).containsExactlyInAnyOrderElementsOf(followers);
             }
@@ -143,7 +143,7 @@ class StatsMatrixTest {
 
     @Test
     void version() {
-        Versions versions = running.face() == ApiStyle.BLOCKING
+        Versions versions = running.style() == ApiStyle.BLOCKING
                 ? etcd.version()
                 : etcd.async().version().join();
 
@@ -168,7 +168,7 @@ class StatsMatrixTest {
     }
 
     private RawResponse call(RawRequest request) {
-        return running.face() == ApiStyle.BLOCKING
+        return running.style() == ApiStyle.BLOCKING
                 ? etcd.call(request)
                 : etcd.async().call(request).join();
     }

@@ -128,30 +128,30 @@ class AvailabilityTest {
     /** Simulates a plug-in that adds a listener to its host's client, and removes the listener when it is unloaded. */
     @Test
     void plugIn_hearsEventsOnlyWhileItIsLoaded() {
-        List<List<URI>> heard = new CopyOnWriteArrayList<>();
+        List<List<URI>> received = new CopyOnWriteArrayList<>();
         List<List<URI>> all = new CopyOnWriteArrayList<>();
-        ClientListener plugIn = onEndpoints(heard);
+        ClientListener plugIn = onEndpoints(received);
         EtcdClient view = etcd.withNamespace("plug-in/");
         view.addListener(plugIn);
         etcd.addListener(onEndpoints(all));
         etcd.setEndpoints(cluster.endpoints().get(0).toString());
-        await().until(() -> heard.size() == 1);
+        await().until(() -> received.size() == 1);
 
         view.removeListener(plugIn);
         etcd.setEndpoints(cluster.endpoints().get(1).toString());
         await().until(() -> all.size() == 2);
 
-        assertThat(heard).containsExactly(cluster.endpoints().subList(0, 1));
+        assertThat(received).containsExactly(cluster.endpoints().subList(0, 1));
         etcd.close();
         etcd.removeListener(plugIn);
         assertThatThrownBy(() -> etcd.addListener(plugIn)).hasMessageContaining("the client is closed");
     }
 
-    private static ClientListener onEndpoints(List<List<URI>> heard) {
+    private static ClientListener onEndpoints(List<List<URI>> received) {
         return new ClientListener() {
             @Override
             public void endpointsChanged(List<URI> endpoints) {
-                heard.add(endpoints);
+                received.add(endpoints);
             }
         };
     }

@@ -97,7 +97,7 @@ class ClusterFaultsTest {
     }
 
     @Test
-    void withoutLeader_bothAreRefused() {
+    void expireLeasesAndLoseWatchHistory_withoutLeader_areRejected() {
         try (EmbeddedEtcd cluster = EmbeddedEtcd.start(1)) {
             cluster.members().get(0).kill();
 

@@ -73,7 +73,7 @@ class ChildrenTest {
     }
 
     @Test
-    void top_hasNoGuardsOfExactlyOnceWrites() {
+    void rootListing_hidesExactlyOnceGuardKeys() {
         kv.exactlyOnce().put("a/1", "");
         write("z");
 
@@ -82,7 +82,7 @@ class ChildrenTest {
     }
 
     @Test
-    void nameThatIsNoText_isRefused() {
+    void nonUtf8Name_isRejected() {
         kv.put(Put.of(Bytes.of(new byte[] {'a', '/', 'b', '/', -1}), Bytes.utf8("")));
 
         assertThat(kv.children("a/")).containsExactly("b");

@@ -52,13 +52,13 @@ class LeaseEdgeCasesTest {
                 reports.add(new Report(what, openedHere));
             }
         };
-        Set<String> told = ConcurrentHashMap.newKeySet();
+        Set<String> events = ConcurrentHashMap.newKeySet();
         try (RealEtcdCommand etcd = RealEtcdCommand.start(V3Clients.VERSION);
                 EtcdClient client = V3Clients.builder()
                         .endpoints(etcd.endpoints())
                         .listener(listener)
                         .build()) {
-            forget(client, told);
+            forget(client, events);
             await().atMost(HANG).pollInterval(Duration.ofSeconds(1)).until(() -> {
                 System.gc();
                 return reports.size() >= 4;
@@ -67,7 +67,7 @@ class LeaseEdgeCasesTest {
             assertThat(client.kv().get(Get.prefix("kept/")).entries()).hasSize(6);
             assertThat(client.leases().list()).hasSize(7);
             client.leases().list().forEach(client.leases()::revoke);
-            await().atMost(HANG).untilAsserted(() -> assertThat(told).contains("leader", "lease", "key", "LOST"));
+            await().atMost(HANG).untilAsserted(() -> assertThat(events).contains("leader", "lease", "key", "LOST"));
             assertThat(reports)
                     .allMatch(report -> Arrays.stream(report.openedHere().getStackTrace())
                             .anyMatch(frame -> frame.getMethodName().equals("forget")))
@@ -81,7 +81,7 @@ class LeaseEdgeCasesTest {
     }
 
     @SuppressWarnings("CheckReturnValue") // This method leaks the handles on purpose.
-    private static void forget(EtcdClient client, Set<String> told) {
+    private static void forget(EtcdClient client, Set<String> events) {
         Duration ttl = Duration.ofSeconds(60);
         client.async().locks().withTtl(ttl).acquire("kept/lock").join();
         client.kv()
@@ -90,17 +90,17 @@ class LeaseEdgeCasesTest {
         client.leases().register(Put.of("kept/registration", ""), ttl);
         client.leases().openSession(ttl).register(Put.of("kept/session", ""));
 
-        client.elections().withTtl(ttl).campaign("kept/election", "me").onLost(() -> told.add("leader"));
-        client.leases().grant(ttl).onLost(() -> told.add("lease"));
+        client.elections().withTtl(ttl).campaign("kept/election", "me").onLost(() -> events.add("leader"));
+        client.leases().grant(ttl).onLost(() -> events.add("lease"));
         Session listening = client.leases().openSession(ttl);
-        listening.onState(state -> told.add(state.name()));
-        listening.claim(Put.of("kept/key", "")).onLost(() -> told.add("key"));
+        listening.onState(state -> events.add(state.name()));
+        listening.claim(Put.of("kept/key", "")).onLost(() -> events.add("key"));
     }
 
     @Test
     @Tag("slow")
     @SuppressWarnings("try") // The try blocks hold resources without referencing them.
-    void observe_afterItsRoleWasAway_goesOn() {
+    void observe_afterRoleIsRevokedAndRestored_resumes() {
         try (RealEtcdCommand etcd = RealEtcdCommand.start(V3Clients.VERSION, "--auth");
                 EtcdClient root = client(etcd, "root", "root")) {
             root.auth().users().add("guest", "guest");
@@ -160,7 +160,7 @@ class LeaseEdgeCasesTest {
     }
 
     @Test
-    void leaseWithKeysOfOthers_stillTellsItsTimes() {
+    void times_ofLeaseWithUnreadableKeys_succeeds() {
         Duration ttl = Duration.ofSeconds(60);
         try (RealEtcdCommand etcd = RealEtcdCommand.start(V3Clients.VERSION, "--auth");
                 EtcdClient root = client(etcd, "root", "root");

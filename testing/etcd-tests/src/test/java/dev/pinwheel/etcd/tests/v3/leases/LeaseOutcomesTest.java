@@ -149,11 +149,11 @@ class LeaseOutcomesTest {
         };
         byte[] emptyMessage = new byte[5];
         always("Lease/LeaseKeepAlive", Fault.answer(200, Headers.of("content-type", "application/grpc"), emptyMessage));
-        try (EtcdClient told = V3Clients.builder()
+        try (EtcdClient listening = V3Clients.builder()
                         .endpoints(etcd.endpoints())
                         .listener(listener)
                         .build();
-                var lease = told.leases().grant(Duration.ofSeconds(2))) {
+                var lease = listening.leases().grant(Duration.ofSeconds(2))) {
             assertThat(loss)
                     .succeedsWithin(Duration.ofSeconds(20))
                     .asString()

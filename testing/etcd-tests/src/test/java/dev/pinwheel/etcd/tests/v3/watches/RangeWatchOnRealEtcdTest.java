@@ -299,7 +299,7 @@ class RangeWatchOnRealEtcdTest {
 
     @Test // V5: etcd keeps sending events after read permission is revoked, so the client has to detect this itself.
     @Tag("slow")
-    void mirror_withoutItsRight_throwsTheReason() {
+    void mirror_afterPermissionIsRevoked_throwsPermissionDenied() {
         try (RealEtcdCommand secured = RealEtcdCommand.start(V3Clients.VERSION, "--auth");
                 EtcdClient root = secured(secured, "root", "root");
                 EtcdClient app = secured(secured, "app", "secret")) {

@@ -105,7 +105,7 @@ class WatchLoadTest {
     }
 
     @Test // V2, W10
-    void manyWatches_shareAStream() throws InterruptedException {
+    void manyWatches_allReceiveEvents() throws InterruptedException {
         try (EtcdClient client = client()) {
             WatchPosition start = client.kv().put("many", "0").position();
             int threads = Thread.activeCount();

@@ -30,7 +30,7 @@ final class OnceWriters {
 
     private final EtcdClient client;
     private final EtcdClient observer;
-    private final ReportedOutcomes told = new ReportedOutcomes();
+    private final ReportedOutcomes outcomes = new ReportedOutcomes();
     private final PlainPuts plain = new PlainPuts();
     private final ValueHistory history;
     private final ValueHistory plainHistory;
@@ -69,7 +69,7 @@ final class OnceWriters {
     }
 
     int count() {
-        return told.count();
+        return outcomes.count();
     }
 
     void stop() {
@@ -82,20 +82,20 @@ final class OnceWriters {
         String value = step.writer() + "-" + step.number();
         String shared = DATA + "shared/" + step.number() % 3;
         switch (step.number() % 6) {
-            case 0 -> told.write(step, value, () -> revision(once.put(shared, value)));
+            case 0 -> outcomes.write(step, value, () -> revision(once.put(shared, value)));
             case 1 ->
-                told.write(
+                outcomes.write(
                         step,
                         value,
                         () -> once.putIfAbsent(DATA + "new/" + step.number(), value)
                                 ? ReportedOutcomes.APPLIED
                                 : ReportedOutcomes.NOT_APPLIED);
-            case 2 -> told.write(step, value, () -> eitherBranch(once, value));
-            case 3 -> told.write(step, value, () -> increment(once, value));
+            case 2 -> outcomes.write(step, value, () -> eitherBranch(once, value));
+            case 3 -> outcomes.write(step, value, () -> increment(once, value));
             case 4 -> joined(limited.async().kv().exactlyOnce().joined(), step, value);
             default -> {
                 limited.async().kv().exactlyOnce().put(shared, value).cancel(true);
-                told.cancelled(step, value);
+                outcomes.cancelled(step, value);
             }
         }
     }
@@ -127,7 +127,7 @@ final class OnceWriters {
                 .toList();
         for (int i = 0; i < JOINED; i++) {
             CompletableFuture<Put.Result> put = puts.get(i);
-            told.write(step, value + "-" + i, () -> revision(join(put)));
+            outcomes.write(step, value + "-" + i, () -> revision(join(put)));
         }
     }
 
@@ -163,7 +163,7 @@ final class OnceWriters {
     void check() {
         long end = readHistory();
         plain.report(plainHistory.readTo(end));
-        told.check(history.readTo(end));
+        outcomes.check(history.readTo(end));
         int counted = observer.kv()
                 .get(COUNTER)
                 .map(KeyValue::value)

@@ -112,17 +112,17 @@ final class ReportedOutcomes {
         Map<Integer, Revisions> writers = new HashMap<>();
         List<String> wrong = new ArrayList<>();
         List<String> unknown = new ArrayList<>();
-        for (ReportedOutcome told : all) {
-            Optional<Boolean> applied = told.outcome();
-            Optional<Long> found = Optional.ofNullable(unexplained.remove(told.value()));
-            if (applied.isEmpty() && told.wasApplied().isPresent()) {
-                unknown.add(told.toString());
+        for (ReportedOutcome reported : all) {
+            Optional<Boolean> applied = reported.outcome();
+            Optional<Long> found = Optional.ofNullable(unexplained.remove(reported.value()));
+            if (applied.isEmpty() && reported.wasApplied().isPresent()) {
+                unknown.add(reported.toString());
             }
             boolean isInOrder = found.isEmpty()
-                    || writers.computeIfAbsent(told.step().writer(), writer -> new Revisions())
-                            .isInOrder(told.step().number(), found.get());
-            if (!isInOrder || !told.isRight(found, applied)) {
-                wrong.add(told + ", but the history has " + found + (isInOrder ? "" : ", out of order"));
+                    || writers.computeIfAbsent(reported.step().writer(), writer -> new Revisions())
+                            .isInOrder(reported.step().number(), found.get());
+            if (!isInOrder || !reported.isRight(found, applied)) {
+                wrong.add(reported + ", but the history has " + found + (isInOrder ? "" : ", out of order"));
             }
         }
         System.out.println("exactly-once writes: " + count + ", " + failed + " failed, " + settledLater
