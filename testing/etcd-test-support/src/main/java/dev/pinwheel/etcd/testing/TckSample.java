@@ -35,8 +35,8 @@ public final class TckSample implements PostDiscoveryFilter {
     }
 
     /**
-     * Returns true for tests that are never sampled: most of the matrix, which selects its own sample, and chapters
-     * that repeat the same tests in a different mode.
+     * Returns true for tests to skip entirely. These are the matrix tests outside the matrix's own sample, and chapters
+     * that repeat other tests in a different mode.
      */
     private static boolean isOmitted(TestDescriptor test) {
         String id = test.getUniqueId().toString();

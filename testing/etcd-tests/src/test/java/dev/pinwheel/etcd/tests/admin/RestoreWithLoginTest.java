@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests auth tokens that were issued before a restore. A restore resets the Raft index, and etcd blocks a request until
- * its index reaches the one in the request's token.
+ * Tests auth tokens that were issued before a restore. A token contains a Raft index, and etcd blocks the request until
+ * it has reached that index. A restore resets the index, so requests with old tokens hang.
  */
 @Tag("real-etcd")
 @Tag("slow")
@@ -54,7 +54,10 @@ class RestoreWithLoginTest {
         }
     }
 
-    /** Advances the Raft index beyond any that the restored cluster will reach, and then enables authentication. */
+    /**
+     * Makes many writes and then enables authentication, so that tokens have a higher Raft index than the restored
+     * cluster.
+     */
     private static void prepare(RealEtcd cluster) {
         try (EtcdClient etcd =
                 V3Clients.builder().endpoints(cluster.endpoints()).build()) {

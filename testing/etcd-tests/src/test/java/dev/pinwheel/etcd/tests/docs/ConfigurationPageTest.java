@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The page "Configuring the client" has one row for each option of the two builders. */
+/** Checks that the configuration guide has a table row for every v2 and v3 builder option. */
 class ConfigurationPageTest {
     private static final String PAGE = "docs/start/configuration.md";
 

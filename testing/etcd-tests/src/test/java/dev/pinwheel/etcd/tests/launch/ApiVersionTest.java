@@ -28,7 +28,7 @@ class ApiVersionTest {
                 .hasMessageContainingAll("etcd-core needs etcd-api 0.12 or later", "etcd-bom");
     }
 
-    /** Transports must check the etcd-api version themselves, because an equally old etcd-core would accept it. */
+    /** If etcd-core and etcd-api are both outdated, only the transport can detect the version mismatch. */
     @ParameterizedTest
     @ValueSource(
             classes = {

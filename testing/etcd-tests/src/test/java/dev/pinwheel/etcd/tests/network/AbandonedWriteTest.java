@@ -98,7 +98,8 @@ class AbandonedWriteTest {
     void close_longAfterAnAnsweredWrite_isGraceful(String kind, boolean isTls) throws InterruptedException {
         try (KeyClient client = connect(kind, isTls)) {
             client.put("answered");
-            // Wait long enough that a transport that missed the response would consider the connection unresponsive.
+            // Stay idle. If the transport wrongly thinks that the write is still pending, this is long enough
+            // for it to consider the connection unresponsive.
             Thread.sleep(600);
             relay.forgetConnections(); // Drop the server's reply to GOAWAY, which would otherwise cause a reset.
         }

@@ -29,7 +29,7 @@ final class Tunnels {
         return client -> {
             int methods = client.read(2)[1];
             client.read(methods);
-            client.write(new byte[] {SOCKS_5, 0}); // No authentication.
+            client.write(new byte[] {SOCKS_5, 0}); // Select the "no authentication" method.
             int addressType = client.read(4)[3];
             int addressLength = addressType == IPV4 ? IPV4_LENGTH : client.readByte();
             client.read(addressLength + Short.BYTES);

@@ -23,8 +23,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /**
- * Checks that password credentials take precedence over a client certificate for root. Each action runs on a new
- * client, so that it is that client's first request.
+ * Checks that a user's password takes precedence over root's client certificate. Every action uses a new client, to
+ * verify that this holds from the very first request.
  */
 @Tag("real-etcd")
 class CredentialsWithCertificateTest {

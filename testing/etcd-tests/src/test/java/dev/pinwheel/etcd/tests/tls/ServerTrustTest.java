@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Tests certificate trust settings and key usages. OpenSSL generates the root CA, the intermediate CA and the server
  * certificates.
  */
-@Tag("real-etcd") // This test needs openssl rather than etcd.
+@Tag("real-etcd") // The test needs the openssl program, so it runs with the real etcd tests.
 @Tag("more-etcd")
 class ServerTrustTest {
     private static final String CA = "-addext basicConstraints=critical,CA:true";

@@ -28,7 +28,8 @@ class DirectoryTtlTest {
                         Transports.client().endpoints(server.endpoints()).build()) {
 
             KeysApi keys = client.keys();
-            String dir = "/worker".repeat(60); // Long enough that the message truncates etcd's error.
+            // Use a key so long that etcd's error text is truncated in the exception message.
+            String dir = "/worker".repeat(60);
             Node created = keys.set(dir, "", SetOptions.dir().withTtl(Duration.ofHours(1)))
                     .node();
 

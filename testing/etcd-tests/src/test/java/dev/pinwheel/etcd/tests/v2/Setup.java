@@ -39,8 +39,8 @@ record Setup(Cluster.Kind servers, String transport, ApiStyle style) {
     }
 
     /**
-     * A setup and its cluster. The test class starts the cluster, so that a missing etcd skips only this setup. A JUnit
-     * argument source cannot skip individual arguments.
+     * A setup and its cluster. The test class must call {@link #start}. If the argument source started the cluster, a
+     * missing etcd would skip every setup, including the embedded ones.
      */
     static final class Running implements AutoCloseable {
         private final Setup setup;

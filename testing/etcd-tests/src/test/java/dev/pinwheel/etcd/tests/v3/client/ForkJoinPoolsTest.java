@@ -60,8 +60,8 @@ class ForkJoinPoolsTest {
         CompletableFuture<Thread> worker = new CompletableFuture<>();
         Future<Boolean> next = begin(() -> worker.complete(Thread.currentThread()) && acquire());
         Thread thread = worker.join();
-        // The client parks briefly (TIMED_WAITING) before it asks the pool for a spare thread. WAITING means that it is
-        // past that point.
+        // Wait until the call has asked the pool for a spare thread. Before that, it parks with a timeout, so its state
+        // is TIMED_WAITING rather than WAITING.
         await().until(() -> next.isDone()
                 || (client.clientStats().locksWaiting() == 1 && thread.getState() == Thread.State.WAITING));
 

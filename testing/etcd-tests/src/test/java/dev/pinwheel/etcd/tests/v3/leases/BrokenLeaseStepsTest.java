@@ -82,7 +82,8 @@ class BrokenLeaseStepsTest {
 
     @Test
     void acquire_endsWithTheCause() {
-        breakAfter("KV/Txn", 2); // Drop two responses, because the first retry has no delay.
+        // Drop two responses, because the call retries once before the lock's own backoff applies.
+        breakAfter("KV/Txn", 2);
         assertBroken(client.async().locks().acquire("a"));
     }
 

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Checks on real etcd that a lock that reuses a lease deletes the keys left over from the lease's previous use (L3.3).
+ * Checks on real etcd that when a lock reuses a lease, it deletes any keys that earlier locks left on that lease
+ * (L3.3).
  */
 @Tag("real-etcd")
 @Tag("slow")
