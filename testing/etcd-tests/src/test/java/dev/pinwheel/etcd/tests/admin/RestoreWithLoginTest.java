@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The log of a restored cluster begins again, and etcd lets a token wait until the log has reached its number. */
+/**
+ * Tests auth tokens that were issued before a restore. A token contains a Raft index, and etcd blocks the request until
+ * it has reached that index. A restore resets the index, so requests with old tokens hang.
+ */
 @Tag("real-etcd")
 @Tag("slow")
 class RestoreWithLoginTest {
@@ -51,7 +54,10 @@ class RestoreWithLoginTest {
         }
     }
 
-    /** Makes the log longer than that of the restored cluster becomes, and then asks for logins. */
+    /**
+     * Makes many writes and then enables authentication, so that tokens have a higher Raft index than the restored
+     * cluster.
+     */
     private static void prepare(RealEtcd cluster) {
         try (EtcdClient etcd =
                 V3Clients.builder().endpoints(cluster.endpoints()).build()) {

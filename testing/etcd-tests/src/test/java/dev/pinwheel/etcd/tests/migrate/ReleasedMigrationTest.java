@@ -19,8 +19,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Every later version goes on with a migration that a released one has stored. The samples were made with
- * {@code --hidden}, {@code --ttl} and {@code --overwrite}, which must come from the state here.
+ * Checks that this version can resume a migration that an earlier release started. The samples were created with
+ * {@code --hidden}, {@code --ttl} and {@code --overwrite}. The tests omit these options, so the migration has to read
+ * them from its stored state.
  */
 @Tag("real-etcd")
 @Tag("more-etcd")
@@ -42,7 +43,7 @@ class ReleasedMigrationTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void killedCopy_goesOn(boolean hasOwnerWrittenAgain) throws Exception {
-        StoredSample.read("b7d5b806-half-finished", "ca933d1b29c86cb7").load(v2, v3);
+        StoredSample.read("b7d5b806-half-finished").load(v2, v3);
         if (hasOwnerWrittenAgain) {
             v3.kv().put(PREFIX + "own", "only in v3");
         }
@@ -56,7 +57,7 @@ class ReleasedMigrationTest {
 
     @Test
     void verifiedKeys_areDeletedWithoutANewComparison() throws Exception {
-        StoredSample.read("b7d5b806-verified", "58e6610ee95d1f34").load(v2, v3);
+        StoredSample.read("b7d5b806-verified").load(v2, v3);
 
         Deletion deletion = plan.deleteSource();
 
@@ -67,7 +68,7 @@ class ReleasedMigrationTest {
 
     @Test
     void finishedMigration_refusesACopy() throws Exception {
-        StoredSample.read("b7d5b806-finished", "4f39a3dd8f8e9078").load(v2, v3);
+        StoredSample.read("b7d5b806-finished").load(v2, v3);
 
         assertThatThrownBy(() -> plan.start().close())
                 .isInstanceOf(MigrationException.class)

@@ -1,7 +1,6 @@
 package dev.pinwheel.etcd.tests.support;
 
 import dev.pinwheel.etcd.spi.Capability;
-import dev.pinwheel.etcd.spi.Exchange;
 import dev.pinwheel.etcd.spi.Headers;
 import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.ResponseHead;
@@ -10,14 +9,12 @@ import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportConfig;
 import dev.pinwheel.etcd.spi.TransportException;
 import dev.pinwheel.etcd.spi.TransportFactory;
-import java.nio.ByteBuffer;
-import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** Loses responses to transactions when a test wants it, as if a connection had broken. */
+/** A transport that drops transaction responses on demand, as if the connection had broken. */
 public final class LossyTransport implements TransportFactory {
     private static final int ONE_IN = 3;
 
@@ -27,21 +24,17 @@ public final class LossyTransport implements TransportFactory {
     private volatile boolean hasBrokenProxy;
 
     public LossyTransport(String name) {
-        this.real = ServiceLoader.load(TransportFactory.class).stream()
-                .map(ServiceLoader.Provider::get)
-                .filter(factory -> factory.name().equals(name))
-                .findFirst()
-                .orElseThrow();
+        this.real = Transports.named(name);
     }
 
-    /** Loses the next response to a transaction, and does something else before the client notices. */
+    /** Drops the next transaction response, and runs {@code meanwhile} before reporting the failure to the client. */
     public void loseResponse(Runnable meanwhile) {
         next.set(meanwhile);
     }
 
     /**
-     * Until this is switched off, replaces one response in three by that of a proxy whose connection has broken after
-     * etcd had received the transaction.
+     * While enabled, replaces every third transaction response with a gRPC error. This simulates a proxy that loses its
+     * upstream connection after etcd has received the transaction.
      */
     public void breakProxy(boolean isBroken) {
         hasBrokenProxy = isBroken;
@@ -84,13 +77,13 @@ public final class LossyTransport implements TransportFactory {
         }
         Runnable meanwhile = next.getAndSet(null);
         if (meanwhile != null) {
-            return new Losing(listener, () -> reportLoss(listener, meanwhile));
+            return replacingResponse(listener, () -> reportLoss(listener, meanwhile));
         }
         boolean isReplaced = hasBrokenProxy && transactions.incrementAndGet() % ONE_IN == 0;
-        return isReplaced ? new Losing(listener, () -> answerAsProxy(listener)) : listener;
+        return isReplaced ? replacingResponse(listener, () -> answerAsProxy(listener)) : listener;
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // The listener gets the failure.
+    @SuppressWarnings("FutureReturnValueIgnored") // Any failure is passed to the listener.
     private static void reportLoss(ResponseListener listener, Runnable meanwhile) {
         CompletableFuture.runAsync(meanwhile)
                 .whenComplete((done, failure) -> listener.onFailure(new TransportException(
@@ -103,32 +96,7 @@ public final class LossyTransport implements TransportFactory {
         listener.onComplete();
     }
 
-    /** Reads the whole response, and then does something else. */
-    private record Losing(ResponseListener listener, Runnable ending) implements ResponseListener {
-        @Override
-        public void onStart(Exchange exchange) {
-            listener.onStart(exchange);
-            exchange.request(Long.MAX_VALUE);
-        }
-
-        @Override
-        public void onHeaders(ResponseHead head) {
-            // Is lost.
-        }
-
-        @Override
-        public void onData(ByteBuffer chunk) {
-            // Is lost.
-        }
-
-        @Override
-        public void onComplete() {
-            ending.run();
-        }
-
-        @Override
-        public void onFailure(TransportException failure) {
-            listener.onFailure(failure);
-        }
+    private static ResponseListener replacingResponse(ResponseListener listener, Runnable replacement) {
+        return new DiscardingListener(listener::onStart, replacement, listener::onFailure);
     }
 }

@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** A combination of server, transport and API (blocking or asynchronous) for tests that run with several. */
-record Setup(Cluster.Kind servers, String transport, ApiStyle face) {
-    /** By default, each kind of server and each API once. */
+/** One combination of server type, transport and API style in the v2 matrix tests. */
+record Setup(Cluster.Kind servers, String transport, ApiStyle style) {
+    /** The combinations for the default build, which cover each server type and each API style once. */
     private static final List<Setup> SELECTED = List.of(
             new Setup(Cluster.Kind.EMBEDDED, "okhttp", ApiStyle.BLOCKING),
             new Setup(Cluster.Kind.REAL, "jetty", ApiStyle.ASYNCHRONOUS));
@@ -30,15 +30,18 @@ record Setup(Cluster.Kind servers, String transport, ApiStyle face) {
         List<Setup> setups = new ArrayList<>();
         for (Cluster.Kind servers : Cluster.Kind.all()) {
             for (String transport : Transports.ALL) {
-                for (ApiStyle face : ApiStyle.values()) {
-                    setups.add(new Setup(servers, transport, face));
+                for (ApiStyle style : ApiStyle.values()) {
+                    setups.add(new Setup(servers, transport, style));
                 }
             }
         }
         return setups.stream().filter(setup -> Transports.EVERY_COMBINATION || SELECTED.contains(setup));
     }
 
-    /** A setup and its cluster. The test class starts it, because a source of arguments cannot skip one of them. */
+    /**
+     * A setup and its cluster. The test class must call {@link #start}. If the argument source started the cluster, a
+     * missing etcd would skip every setup, including the embedded ones.
+     */
     static final class Running implements AutoCloseable {
         private final Setup setup;
         private final int members;
@@ -57,8 +60,8 @@ record Setup(Cluster.Kind servers, String transport, ApiStyle face) {
             return setup.servers();
         }
 
-        ApiStyle face() {
-            return setup.face();
+        ApiStyle style() {
+            return setup.style();
         }
 
         String[] endpoints() {

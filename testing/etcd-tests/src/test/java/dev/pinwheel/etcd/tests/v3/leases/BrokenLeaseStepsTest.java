@@ -11,6 +11,7 @@ import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.embedded.fault.Fault;
 import dev.pinwheel.etcd.embedded.request.Requests;
+import dev.pinwheel.etcd.testing.ClientLog;
 import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Delete;
@@ -34,8 +35,11 @@ import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A step of the client that throws ends its work with that cause, and frees its keys and leases. */
-@SuppressWarnings("try") // Some resources are only held.
+/**
+ * Checks that an unexpected exception inside a lease or lock operation fails the operation with that cause, and
+ * releases its keys and leases.
+ */
+@SuppressWarnings("try") // Some try blocks hold a resource without referencing it.
 class BrokenLeaseStepsTest {
     private static final Duration TTL = Duration.ofSeconds(60);
 
@@ -43,7 +47,7 @@ class BrokenLeaseStepsTest {
     private final EmbeddedEtcd etcd = EmbeddedEtcd.start(1);
     private final BlockingQueue<Object> reports = new LinkedBlockingQueue<>();
 
-    /** Breaks the steps of leases and locks that compute a pause. */
+    /** A random generator that throws whenever lease or lock code uses it to compute a retry delay. */
     private final RandomGenerator random = () -> {
         if (StackWalker.getInstance()
                 .walk(frames ->
@@ -78,7 +82,8 @@ class BrokenLeaseStepsTest {
 
     @Test
     void acquire_endsWithTheCause() {
-        breakAfter("KV/Txn", 2); // The call itself tries again once.
+        // Drop two responses, because the call retries once before the lock's own backoff applies.
+        breakAfter("KV/Txn", 2);
         assertBroken(client.async().locks().acquire("a"));
     }
 
@@ -91,7 +96,8 @@ class BrokenLeaseStepsTest {
     @Test
     void grant_endsWithTheCause() {
         breakAfter("Lease/LeaseGrant");
-        assertEndsWithTheCause(client.async().leases().grant(TTL)); // Its lease has no keys, and expires.
+        // Don't expect a revocation here. The lease has no keys, so it is left to expire.
+        assertEndsWithTheCause(client.async().leases().grant(TTL));
     }
 
     @Test
@@ -151,15 +157,14 @@ class BrokenLeaseStepsTest {
 
     @Test
     void revocations_goOnAfterABrokenOne() {
-        try (LeaseEdgeCasesTest.Warnings warnings =
-                LeaseEdgeCasesTest.Warnings.collect("an internal client task threw an exception")) {
+        try (ClientLog log = new ClientLog()) {
             Lease first = client.leases().grant(TTL);
             etcd.faults()
                     .always()
                     .matching(Requests.path("/etcdserverpb.Lease/LeaseRevoke"))
                     .inject(Fault.resetAfterApplying());
             first.close();
-            await().until(() -> !warnings.texts().isEmpty());
+            await().until(() -> !log.warningsContaining("an internal client task threw an exception").isEmpty());
         }
         etcd.faults().clear();
         try (Lock lock = client.locks().acquire("a")) {
@@ -184,7 +189,10 @@ class BrokenLeaseStepsTest {
         }
     }
 
-    /** Loses the response to the next such request, so that the client computes a pause. */
+    /**
+     * Drops the response to the next matching request. The client then computes a retry delay, which makes
+     * {@link #random} throw.
+     */
     private void breakAfter(String pattern) {
         breakAfter(pattern, 1);
     }
@@ -210,7 +218,7 @@ class BrokenLeaseStepsTest {
                 .hasCause(cause);
     }
 
-    @SuppressWarnings("unchecked") // As Kotlin and Lombok throw checked exceptions.
+    @SuppressWarnings("unchecked") // Throws an undeclared checked exception, as Kotlin and Lombok code can.
     private static <E extends Throwable> boolean sneak(Throwable checked) throws E {
         throw (E) checked;
     }

@@ -9,6 +9,7 @@ import dev.pinwheel.etcd.LockLostException;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.RefusedException.Reason;
 import dev.pinwheel.etcd.auth.PermissionType;
+import dev.pinwheel.etcd.testing.ClientLog;
 import dev.pinwheel.etcd.testing.RealEtcdCommand;
 import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
@@ -30,15 +31,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.logging.Handler;
-import java.util.logging.Level;
-import java.util.logging.LogRecord;
-import java.util.logging.Logger;
-import java.util.logging.StreamHandler;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What can go wrong with leases and locks, apart from the cluster. */
+/** Tests lease and lock problems that occur on a healthy cluster, such as unclosed handles and revoked permissions. */
 @Tag("real-etcd")
 @Tag("more-etcd")
 class LeaseEdgeCasesTest {
@@ -56,13 +52,13 @@ class LeaseEdgeCasesTest {
                 reports.add(new Report(what, openedHere));
             }
         };
-        Set<String> told = ConcurrentHashMap.newKeySet();
+        Set<String> events = ConcurrentHashMap.newKeySet();
         try (RealEtcdCommand etcd = RealEtcdCommand.start(V3Clients.VERSION);
                 EtcdClient client = V3Clients.builder()
                         .endpoints(etcd.endpoints())
                         .listener(listener)
                         .build()) {
-            forget(client, told);
+            forget(client, events);
             await().atMost(HANG).pollInterval(Duration.ofSeconds(1)).until(() -> {
                 System.gc();
                 return reports.size() >= 4;
@@ -71,7 +67,7 @@ class LeaseEdgeCasesTest {
             assertThat(client.kv().get(Get.prefix("kept/")).entries()).hasSize(6);
             assertThat(client.leases().list()).hasSize(7);
             client.leases().list().forEach(client.leases()::revoke);
-            await().atMost(HANG).untilAsserted(() -> assertThat(told).contains("leader", "lease", "key", "LOST"));
+            await().atMost(HANG).untilAsserted(() -> assertThat(events).contains("leader", "lease", "key", "LOST"));
             assertThat(reports)
                     .allMatch(report -> Arrays.stream(report.openedHere().getStackTrace())
                             .anyMatch(frame -> frame.getMethodName().equals("forget")))
@@ -84,8 +80,8 @@ class LeaseEdgeCasesTest {
         }
     }
 
-    @SuppressWarnings("CheckReturnValue") // That is the mistake.
-    private static void forget(EtcdClient client, Set<String> told) {
+    @SuppressWarnings("CheckReturnValue") // This method leaks the handles on purpose.
+    private static void forget(EtcdClient client, Set<String> events) {
         Duration ttl = Duration.ofSeconds(60);
         client.async().locks().withTtl(ttl).acquire("kept/lock").join();
         client.kv()
@@ -94,17 +90,17 @@ class LeaseEdgeCasesTest {
         client.leases().register(Put.of("kept/registration", ""), ttl);
         client.leases().openSession(ttl).register(Put.of("kept/session", ""));
 
-        client.elections().withTtl(ttl).campaign("kept/election", "me").onLost(() -> told.add("leader"));
-        client.leases().grant(ttl).onLost(() -> told.add("lease"));
+        client.elections().withTtl(ttl).campaign("kept/election", "me").onLost(() -> events.add("leader"));
+        client.leases().grant(ttl).onLost(() -> events.add("lease"));
         Session listening = client.leases().openSession(ttl);
-        listening.onState(state -> told.add(state.name()));
-        listening.claim(Put.of("kept/key", "")).onLost(() -> told.add("key"));
+        listening.onState(state -> events.add(state.name()));
+        listening.claim(Put.of("kept/key", "")).onLost(() -> events.add("key"));
     }
 
     @Test
     @Tag("slow")
-    @SuppressWarnings("try") // The observation only has to stay open.
-    void observe_afterItsRoleWasAway_goesOn() {
+    @SuppressWarnings("try") // The try blocks hold resources without referencing them.
+    void observe_afterRoleIsRevokedAndRestored_resumes() {
         try (RealEtcdCommand etcd = RealEtcdCommand.start(V3Clients.VERSION, "--auth");
                 EtcdClient root = client(etcd, "root", "root")) {
             root.auth().users().add("guest", "guest");
@@ -164,7 +160,7 @@ class LeaseEdgeCasesTest {
     }
 
     @Test
-    void leaseWithKeysOfOthers_stillTellsItsTimes() {
+    void times_ofLeaseWithUnreadableKeys_succeeds() {
         Duration ttl = Duration.ofSeconds(60);
         try (RealEtcdCommand etcd = RealEtcdCommand.start(V3Clients.VERSION, "--auth");
                 EtcdClient root = client(etcd, "root", "root");
@@ -172,7 +168,7 @@ class LeaseEdgeCasesTest {
             root.auth().users().add("guest", "guest");
             long id = root.leases().grantOnce(ttl);
             root.kv().put(Put.of("secret", "1").withLease(id));
-            if (!V3Clients.VERSION.equals("3.4")) { // 3.4.23 tells the keys to every user.
+            if (!V3Clients.VERSION.equals("3.4")) { // etcd 3.4.23 lets any user list a lease's keys.
                 assertThatThrownBy(() -> guest.leases().timeToLive(id))
                         .isInstanceOfSatisfying(
                                 RefusedException.class,
@@ -189,7 +185,7 @@ class LeaseEdgeCasesTest {
         try (RealEtcdCommand etcd = RealEtcdCommand.start(V3Clients.VERSION, "--auth");
                 EtcdClient root = client(etcd, "root", "root");
                 EtcdClient app = client(etcd, "app", "first");
-                Warnings warnings = Warnings.collect("registration of \"app/me\"")) {
+                ClientLog log = new ClientLog()) {
             root.auth().roles().add("app");
             root.auth().roles().grant("app", PermissionType.READ_WRITE, own);
             root.auth().users().add("app", "first");
@@ -197,8 +193,8 @@ class LeaseEdgeCasesTest {
             try (Registration me = app.leases().register(Put.of("app/me", "here"), Duration.ofSeconds(2))) {
                 root.auth().roles().revoke("app", own);
                 endLeasesOnOldEtcd(root);
-                await().until(() -> warnings.texts().size() == 1);
-                assertThat(warnings.texts().get(0)).contains("permission denied");
+                await().until(() -> registrationWarnings(log).size() == 1);
+                assertThat(registrationWarnings(log).get(0)).contains("permission denied");
                 await("the end of the old lease")
                         .until(() -> root.kv().get("app/me").isEmpty());
                 root.auth().roles().grant("app", PermissionType.READ_WRITE, own);
@@ -206,21 +202,24 @@ class LeaseEdgeCasesTest {
 
                 root.auth().users().changePassword("app", "second");
                 endLeasesOnOldEtcd(root);
-                await().until(() -> warnings.texts().size() == 2);
-                assertThat(warnings.texts().get(1)).contains("authentication failed");
+                await().until(() -> registrationWarnings(log).size() == 2);
+                assertThat(registrationWarnings(log).get(1)).contains("authentication failed");
                 await("the end of the old lease")
                         .until(() -> root.kv().get("app/me").isEmpty());
                 root.auth().users().changePassword("app", "first");
-                await().atMost(Duration.ofSeconds(30)) // The back-off of the login adds up to 5 s.
+                await().atMost(Duration.ofSeconds(30)) // Login backoff can add another 5 s.
                         .until(() -> root.kv().get("app/me").isPresent());
                 me.update("there");
             }
             assertThat(root.kv().get("app/me")).isEmpty();
-            assertThat(warnings.texts()).hasSize(2);
+            assertThat(registrationWarnings(log)).hasSize(2);
         }
     }
 
-    /** 3.4.23 checks neither the token nor the permissions of a renewal, so the lease would stay alive. */
+    /**
+     * Revokes all leases on etcd 3.4. Version 3.4.23 does not check tokens or permissions on renewals, so the leases
+     * would otherwise stay alive.
+     */
     private static void endLeasesOnOldEtcd(EtcdClient root) {
         if (V3Clients.VERSION.equals("3.4")) {
             root.leases().list().forEach(root.leases()::revoke);
@@ -234,28 +233,7 @@ class LeaseEdgeCasesTest {
                 .build();
     }
 
-    /** The warnings of all clients that contain a text. */
-    record Warnings(Logger logger, Handler handler, List<String> texts) implements AutoCloseable {
-
-        static Warnings collect(String part) {
-            List<String> texts = new CopyOnWriteArrayList<>();
-            Handler handler = new StreamHandler() {
-                @Override
-                public synchronized void publish(LogRecord entry) {
-                    if (entry.getLevel().equals(Level.WARNING)
-                            && entry.getMessage().contains(part)) {
-                        texts.add(entry.getMessage());
-                    }
-                }
-            };
-            Logger logger = Logger.getLogger("dev.pinwheel.etcd");
-            logger.addHandler(handler);
-            return new Warnings(logger, handler, texts);
-        }
-
-        @Override
-        public void close() {
-            logger.removeHandler(handler);
-        }
+    private static List<String> registrationWarnings(ClientLog log) {
+        return log.warningsContaining("registration of \"app/me\"");
     }
 }
