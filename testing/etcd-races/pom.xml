@@ -11,7 +11,7 @@
 
   <artifactId>etcd-races</artifactId>
   <name>Pinwheel: races between threads</name>
-  <description>Tries orders of threads on the classes that share memory without a lock. Never published.</description>
+  <description>Explores thread interleavings in the classes that share memory without a lock. Never published.</description>
 
   <properties>
     <!-- These tests have their own module, because Lincheck instruments the classes in its JVM and needs a newer Kotlin version than etcd-tests uses. -->

@@ -11,7 +11,7 @@
 
   <artifactId>etcd-simulation</artifactId>
   <name>Pinwheel: simulation</name>
-  <description>Runs real clients against a simulated network and cluster in virtual time, and judges the histories. Never published.</description>
+  <description>Runs real clients against a simulated network and cluster in virtual time, and checks the histories. Never published.</description>
 
   <dependencies>
     <dependency>
