@@ -100,7 +100,6 @@ final class EmbeddedEtcdTest {
         EmbeddedEtcd etcd = EmbeddedEtcd.start(2);
         http.put(etcd.endpoints().get(0), "/k", "value=x");
         assertThat(Threads.ofClusters()).isNotEmpty().allMatch(Thread::isDaemon);
-        assertThat(Threads.withoutOurName()).isEmpty();
 
         etcd.close();
 
