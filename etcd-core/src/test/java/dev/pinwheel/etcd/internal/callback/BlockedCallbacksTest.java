@@ -32,8 +32,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Futures end whatever the callbacks do, with a limited number of threads (E13). The threads are real, because the
- * client looks at how they are blocked.
+ * Tests that futures complete even if callbacks block, and that the thread count stays bounded (E13). These tests use
+ * real threads, because the client inspects what its threads are blocked on.
  */
 class BlockedCallbacksTest {
     private static final Duration SOON = Duration.ofSeconds(30);
@@ -180,7 +180,10 @@ class BlockedCallbacksTest {
         return allOf(startStages(client, count, stage));
     }
 
-    /** Attaches the stages while a silent call has the only permit, so that none of them runs on this thread. */
+    /**
+     * A hung call occupies the client's only call slot while the stages are attached. This prevents the futures from
+     * completing early and running their stages on the test thread.
+     */
     private List<CompletableFuture<Void>> startStages(EtcdClient client, int count, Runnable stage) {
         etcd.then(request -> ScriptedTransport.silence());
         CompletableFuture<?> first = client.async().kv().get("a");

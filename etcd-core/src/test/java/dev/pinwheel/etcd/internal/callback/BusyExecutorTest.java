@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Futures end although the application's executor does not run their stages (E13). */
+/** Tests that futures complete even if the application's callback executor is blocked or drops tasks (E13). */
 class BusyExecutorTest {
     private final ScriptedEtcd etcd = new ScriptedEtcd();
     private final CompletableFuture<Boolean> release = new CompletableFuture<>();
@@ -101,7 +101,7 @@ class BusyExecutorTest {
         }
     }
 
-    /** Returns a pool whose only thread is outside of virtual time, and runs nothing of the client during the test. */
+    /** Returns a pool whose only thread is blocked for the whole test. That thread does not use virtual time. */
     private ThreadPoolExecutor blockedPool(BlockingQueue<Runnable> queue) {
         ThreadPoolExecutor pool = new ThreadPoolExecutor(1, 1, 0, SECONDS, queue);
         pool.execute(release::join);

@@ -20,7 +20,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Spare threads run the callbacks that a pool has discarded, and no others (E13). The pools here never start a thread.
+ * Tests that the client runs a callback on its own threads if, and only if, the application's pool discarded it (E13).
+ * The pools in these tests never start a thread.
  */
 class DiscardingExecutorTest {
     private final List<String> ran = new ArrayList<>();

@@ -11,7 +11,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Real threads that race to submit tasks (E13). */
+/** Submits tasks concurrently from real threads to expose races in the pool (E13). */
 class ThreadPoolRaceTest {
 
     @Test
@@ -26,7 +26,8 @@ class ThreadPoolRaceTest {
                     for (int round = 0; round < rounds; round++) {
                         pool.execute(left::countDown);
                         if (round % (i + 2) == 0) {
-                            LockSupport.parkNanos(1); // Lets threads become idle just when the next task comes.
+                            // Pause briefly, so that workers go idle just as the next task arrives.
+                            LockSupport.parkNanos(1);
                         }
                     }
                 }))

@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The threads that run a client's callbacks (E13). */
+/** Tests the thread pool that runs a client's callbacks (E13). */
 class ThreadPoolTest {
     private static final int MAX_THREADS = 64;
 
@@ -85,7 +85,7 @@ class ThreadPoolTest {
     void brokenTask_leavesNothingToTheNext() {
         Queue<Boolean> interrupted = new ConcurrentLinkedQueue<>();
         Queue<Throwable> thrown = new ConcurrentLinkedQueue<>();
-        IntStream.range(0, MAX_THREADS - 1).forEach(i -> callbacks.execute(this::block)); // One thread is left.
+        IntStream.range(0, MAX_THREADS - 1).forEach(i -> callbacks.execute(this::block)); // Block all but one thread.
         callbacks.execute(() -> {
             Thread thread = Thread.currentThread();
             thread.setUncaughtExceptionHandler((where, failure) -> thrown.add(failure));

@@ -21,7 +21,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** Code of the application throws checked exceptions, as Kotlin and Lombok do. */
+/** Tests application callbacks that throw undeclared checked exceptions, as Kotlin and Lombok code can. */
 public class ThrowingHooksTest {
     private final ScriptedTransport transport = new ScriptedTransport();
     private final IOException checked = new IOException("bad JSON");
@@ -54,7 +54,8 @@ public class ThrowingHooksTest {
     public void subscriber_isCancelledAndReported() {
         CompletableFuture<Throwable> reported = new CompletableFuture<>();
         Executor executor = task -> {
-            Thread thread = runtime().threads("mine").newThread(new FutureTask<>(task, true)); // Hides what escapes.
+            // FutureTask swallows exceptions, so the handler sees only those that the client reports explicitly.
+            Thread thread = runtime().threads("mine").newThread(new FutureTask<>(task, true));
             thread.setUncaughtExceptionHandler((where, thrown) -> reported.complete(thrown));
             thread.start();
         };

@@ -171,8 +171,8 @@ class CredentialsTest {
         }
     }
 
-    /** The supplier gives these results in their order, and then stays with the last one. */
-    @SuppressWarnings("NullAway") // A supplier that returns null is one that fails.
+    /** Configures a credentials supplier that returns these results in order, and then repeats the last one. */
+    @SuppressWarnings("NullAway") // A null result simulates a failing supplier.
     private EtcdV2Client.Builder supplied(@Nullable Credentials... results) {
         return clientOf(transport, "a")
                 .credentialsFrom(() -> results[Math.min(asked.getAndIncrement(), results.length - 1)]);

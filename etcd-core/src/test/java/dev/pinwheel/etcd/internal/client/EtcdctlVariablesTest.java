@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** {@code EnvironmentTest} in the examples compares the variables with etcdctl. */
+/** Tests the {@code ETCDCTL_*} variables. {@code EnvironmentTest} in etcd-tests compares them with etcdctl. */
 class EtcdctlVariablesTest {
     @Test
     void variables_configureTheClient() {
@@ -69,7 +69,7 @@ class EtcdctlVariablesTest {
 
     @Test // E9
     void keyThatIsNoValidPath_isNotQuoted() {
-        // Every system refuses the last character in a path, as Windows refuses a line end.
+        // The NUL character makes this an invalid path on every OS. On Windows, the newline alone would be enough.
         String key = "-----BEGIN PRIVATE KEY-----\nsecret\0";
 
         assertThatThrownBy(() -> client(Map.of("ETCDCTL_CERT", "client.pem", "ETCDCTL_KEY", key)))

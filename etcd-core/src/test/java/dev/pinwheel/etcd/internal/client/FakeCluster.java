@@ -180,7 +180,7 @@ final class FakeCluster {
         public void send(byte[] data, boolean isLast) {
             ByteBuffer messages = ByteBuffer.wrap(data);
             while (messages.hasRemaining()) {
-                messages.get(); // The compression flag.
+                messages.get(); // Skip the compression flag.
                 byte[] message = new byte[messages.getInt()];
                 messages.get(message);
                 serveV3(message);
@@ -248,7 +248,7 @@ final class FakeCluster {
 
         @Override
         public void read() {
-            // Responses are pushed.
+            // Responses are pushed, so there is nothing to fetch.
         }
 
         @Override

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Long-lived streams: messages, back-pressure, tokens, and what follows from their ends. */
+/** Tests long-lived gRPC streams: message delivery, backpressure, auth tokens and error handling. */
 class GrpcStreamTest {
     private static final byte[] TOKEN = "\0\0\0\0\7\022\005token".getBytes(ISO_8859_1);
     private static final byte[] HELLO = {0, 0, 0, 0, 1, 42};
@@ -80,7 +80,7 @@ class GrpcStreamTest {
                 .hasToString("http://a:1");
     }
 
-    @Test // As a proxy ends a stream whose request has ended.
+    @Test // A proxy ends the stream with "context canceled" after the client half-closes it.
     void finishedStream_doesNotMoveTheNextOnes() throws InterruptedException {
         GrpcStreams streams = streams(any -> any);
         GrpcStream stream = open(streams);
@@ -106,7 +106,7 @@ class GrpcStreamTest {
     @ParameterizedTest
     @CsvSource({
         "7, etcdserver: permission denied, REFUSED",
-        "3, etcdserver: user name is empty, REFUSED", // There are no credentials.
+        "3, etcdserver: user name is empty, REFUSED", // The client has no credentials to log in with.
         "14, etcdserver: no leader, LOST",
         "3, etcdserver: revision of auth store is old, LOST",
         "13, stream terminated by RST_STREAM, LOST",

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** A blocking queue for one consumer, which waits in the time of a runtime. */
+/** A single-consumer blocking queue. It waits on the runtime's clock, so it also works in virtual time. */
 final class Inbox<T> {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
@@ -22,19 +22,19 @@ final class Inbox<T> {
         consumer.wakeAll();
     }
 
-    /** Returns whether nothing has come, after the other threads of virtual time have had their turns. */
+    /** Runs the other threads until they all block, then returns whether the queue is still empty. */
     boolean staysEmpty() {
         VirtualTime.settle();
         return items.isEmpty();
     }
 
-    /** Waits for the next item without a limit. */
+    /** Waits indefinitely for the next item. */
     T take() throws InterruptedException {
         consumer.await(() -> !items.isEmpty(), ClientRuntime.FOREVER);
         return items.remove();
     }
 
-    /** Waits for an item that the test expects. */
+    /** Waits for the next item, and fails the test on timeout. */
     T expect(String name) throws InterruptedException {
         if (!consumer.await(() -> !items.isEmpty(), TIMEOUT.toNanos())) {
             throw new AssertionError("no " + name + " within " + TIMEOUT);

@@ -30,7 +30,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The probes of F13 over a scripted cluster: a has the pin, b comes next; the response timeout is 30 s. */
+/**
+ * Tests health probes on a scripted cluster (F13). The client prefers host "a" and fails over to "b". The response
+ * timeout is 30 s.
+ */
 class ProbesTest {
     private static final Reaction VERSION = text(200, "application/json", "{\"etcdserver\":\"3.4.23\"}");
     private static final Reaction HEALTHY = text(200, "text/plain", "{\"health\":\"true\"}");
@@ -258,7 +261,7 @@ class ProbesTest {
         }
     }
 
-    /** Whether half a second passes without a request: 25 intervals of quorum probes. */
+    /** Returns whether the client sends nothing for 500 ms, which is 25 probe intervals. */
     private boolean isQuiet() {
         int before = transport.sent().size();
         pass(Duration.ofMillis(500));

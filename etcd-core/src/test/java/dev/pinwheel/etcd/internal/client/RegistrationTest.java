@@ -17,7 +17,7 @@ import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
-/** Keys that the client keeps in etcd, when single requests fail. */
+/** Tests how a {@code Registration}, which keeps a key alive in etcd, handles a failed request. */
 class RegistrationTest {
     private static final Duration MAX_WAIT = Duration.ofSeconds(5);
     private static final Executor OWN_THREAD = VirtualTime::start;
@@ -44,7 +44,7 @@ class RegistrationTest {
                 .build()) {
             Registration registration = client.leases().register(Put.of("a", "1"), Duration.ofSeconds(60));
             CompletableFuture<Void> sent = new CompletableFuture<>();
-            // The registration also reads its key, at any time.
+            // Intercept only the first Txn, because the registration may also read its key at any time.
             etcd.transport()
                     .onAny(request -> FakeMember.is(request, "Txn") && sent.complete(null)
                             ? new Reaction.Held(Headers.of(), "not of etcd", answered, true)

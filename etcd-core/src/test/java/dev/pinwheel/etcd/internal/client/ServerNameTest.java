@@ -19,10 +19,10 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.junit.jupiter.api.Test;
 
-/** Rule T1.8, on the client's side. */
+/** Tests how the client handles a custom TLS server name (T1.8). */
 class ServerNameTest {
 
-    /** Throws the server name that it gets. */
+    /** A transport factory that reveals the configured server name by throwing it in an exception message. */
     private record ServerNameSpy(Set<Capability> capabilities) implements TransportFactory {
         @Override
         public String name() {

@@ -25,13 +25,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code setEndpoints} wins over everything else that chooses endpoints (C12). */
+/** Tests that {@code setEndpoints} overrides endpoints from syncs, SRV lookups and leader selection (C12). */
 class SetEndpointsTest {
     private final FakeCluster old = new FakeCluster("old", 0xa);
     private final FakeCluster next = new FakeCluster("next", 0xb);
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 3, 5}) // During the member list, the probes, and the leader lookup.
+    // These delays catch the sync while it lists the members, probes them, and looks up the leader, respectively.
+    @ValueSource(ints = {1, 3, 5})
     void syncInFlight_changesNothing(int millis) {
         try (EtcdClient client =
                 builder().endpointSelection(EndpointSelection.LEADER).build()) {

@@ -5,7 +5,7 @@ import dev.pinwheel.etcd.internal.runtime.Futures;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** An executor with one thread of a runtime, which starts with the first task. */
+/** A single-threaded executor that also works in virtual time. Its thread starts when the first task is submitted. */
 public final class SingleThreadExecutor implements Executor, AutoCloseable {
     private final Inbox<Runnable> tasks;
     private final Thread thread;
@@ -30,7 +30,7 @@ public final class SingleThreadExecutor implements Executor, AutoCloseable {
             try {
                 Futures.guard(tasks.take(), Futures::log);
             } catch (InterruptedException ofAnEarlierTask) {
-                // Only close() ends the thread.
+                // Ignore an interrupt left over from an earlier task. Only close() stops this thread.
             }
         }
     }

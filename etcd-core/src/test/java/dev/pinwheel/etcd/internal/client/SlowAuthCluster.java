@@ -21,24 +21,23 @@ import java.util.Random;
 import java.util.stream.Stream;
 
 /**
- * Members with the v2 API in {@link VirtualTime}. Each has one core, which hashes the password of each request, also
- * after the client has given that up. The store stays at index 7.
+ * A fake v2 cluster that simulates the cost of password hashing in {@link VirtualTime}. Each member hashes one
+ * request's password at a time, even if the client has abandoned the request. The store's index is always 7.
  */
 public final class SlowAuthCluster {
     private static final Duration HASH_TIME = Duration.ofMillis(70);
 
-    /** How a member reacts. */
     public enum State {
         HEALTHY,
-        /** It refuses connections. */
+        /** The member refuses connections. */
         DOWN,
-        /** It receives a request, and then resets the connection. */
+        /** The member receives each request and then resets the connection. */
         RESETTING,
-        /** It answers nothing. */
+        /** The member never responds. */
         STOPPED,
-        /** It answers only probes, as a proxy does that holds back the head of a poll. */
+        /** Only health probes get a response. This mimics a proxy that buffers a long poll's response headers. */
         WITHHOLDING,
-        /** It has no quorum, and so answers only the probes that show life. */
+        /** The member has lost quorum, and responds only to liveness probes ({@code /version}). */
         CUT_OFF
     }
 
@@ -51,7 +50,7 @@ public final class SlowAuthCluster {
     private final List<Sent> sent = new ArrayList<>();
     private int probes;
 
-    /** Returns a builder with the default timeouts and probes, which tries the hosts in their order. */
+    /** Returns a builder for a client that tries the hosts in order, with the default timeouts and probes. */
     public EtcdV2Client.Builder builder(String... hosts) {
         return new V2ClientBuilder(transport.runtime())
                 .transport(transport)
@@ -65,13 +64,13 @@ public final class SlowAuthCluster {
         Stream.of(hosts).forEach(host -> states.put(host, state));
     }
 
-    /** Returns the requests for keys so far. */
+    /** Returns all {@code /v2/keys} requests sent so far. */
     public List<Sent> sent() {
         transport.settle();
         return List.copyOf(sent);
     }
 
-    /** Returns when a host has got its requests for keys. */
+    /** Returns the times at which a host received {@code /v2/keys} requests, in milliseconds. */
     public List<Long> millisAt(String host) {
         return sent().stream()
                 .filter(request -> request.host().equals(host))
@@ -79,7 +78,7 @@ public final class SlowAuthCluster {
                 .toList();
     }
 
-    /** Returns how many other requests the members have got. */
+    /** Returns how many health probes the members have received. Any request outside {@code /v2/keys} is a probe. */
     public int probes() {
         transport.settle();
         return probes;

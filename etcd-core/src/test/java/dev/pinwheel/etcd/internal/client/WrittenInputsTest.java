@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /**
- * What the client makes of texts that people type, paste and save. {@code written-inputs.md} has the results; the test
- * writes those of this run to {@code target/written-inputs.md}.
+ * Tests the parsing of user-supplied endpoints and watch positions. The inputs and expected results are in
+ * {@code written-inputs.md}. The actual results are saved to {@code target/written-inputs.md}.
  */
 class WrittenInputsTest {
     private static final Path EXPECTED = Path.of("src/test/resources/written-inputs.md");

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** A client that was built with https endpoints does not step down to http (C9). */
+/** Tests that syncing the member list does not downgrade an HTTPS client to HTTP (C9). */
 class SyncOverHttpsTest {
     private static final URI SEED = URI.create("https://seed:2379");
 

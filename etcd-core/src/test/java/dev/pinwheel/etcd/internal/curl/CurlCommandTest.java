@@ -115,7 +115,7 @@ class CurlCommandTest {
                 .build();
     }
 
-    /** Runs the line in a shell where curl is a function that writes the body it is given. */
+    /** Runs the command in a shell, with curl replaced by a function that prints the request body. */
     private static byte[] bodyAsCurlSeesIt(String line) throws IOException, InterruptedException {
         String function = "curl() { for last; do :; done; if [ \"$last\" = @- ]; then " + Programs.require("cat") + ";"
                 + " else printf %s \"$last\"; fi; }\n";

@@ -72,7 +72,7 @@ class CallLimitTest {
         limit.permit().acquire(CallLimitTest::fail, CallLimitTest::fail);
         taken(limit, "4");
 
-        second.release(); // The call that ends here must not get the failure of another one.
+        second.release(); // This starts the failing third call, whose exception must not escape here.
 
         assertThat(started).containsExactly("2 now", "4 later");
     }

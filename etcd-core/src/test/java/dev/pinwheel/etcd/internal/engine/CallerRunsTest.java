@@ -26,7 +26,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Blocking calls over a transport that can run them on the caller's thread (T2.8). */
+/** Tests blocking calls on a transport that can run them on the caller's thread (T2.8). */
 class CallerRunsTest {
     private final ScriptedTransport script = new ScriptedTransport();
     private final CallerRunsTransport transport = new CallerRunsTransport(script);

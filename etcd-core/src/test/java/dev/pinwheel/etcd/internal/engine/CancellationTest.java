@@ -27,8 +27,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Any early end of a future, or of one derived from it, is a cancellation (TC6). */
-@SuppressWarnings("FutureReturnValueIgnored") // The tests watch the work, not its result.
+/** Tests that completing a call's future early, in any way, cancels the call. This includes derived futures (TC6). */
+@SuppressWarnings("FutureReturnValueIgnored") // These tests check side effects rather than results.
 class CancellationTest {
     private static final Duration SOON = Duration.ofSeconds(10);
     private static final String PUT = "/etcdserverpb.KV/Put";
@@ -52,7 +52,7 @@ class CancellationTest {
             this.action = action;
         }
 
-        @SuppressWarnings("unchecked") // Nobody reads the value.
+        @SuppressWarnings("unchecked") // The value is never read, so its type does not matter.
         void of(CompletableFuture<?> future) {
             action.accept((CompletableFuture<Object>) future);
             if (this == OR_TIMEOUT || this == COMPLETE_ON_TIMEOUT) {

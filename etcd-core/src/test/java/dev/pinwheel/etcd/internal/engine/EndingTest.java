@@ -34,7 +34,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** Deadlines, interrupts and close (F12, E1, E8). */
+/** Tests calls that are cut short by a deadline, an interrupt or closing the client (F12, E1, E8). */
 class EndingTest {
     private final ScriptedTransport transport = new ScriptedTransport();
 
@@ -213,7 +213,7 @@ class EndingTest {
         assertThat(otherThreads()).isEmpty();
     }
 
-    /** A thread that waits in a call. */
+    /** Makes a blocking call on a new thread, and records its exception and interrupt flag. */
     private static final class Waiter {
         private final AtomicReference<Throwable> failure = new AtomicReference<>();
         private final AtomicBoolean flag = new AtomicBoolean();

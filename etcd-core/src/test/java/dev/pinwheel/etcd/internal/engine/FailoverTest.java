@@ -256,7 +256,7 @@ class FailoverTest {
 
             client.health(URI.create("http://" + ScriptedTransport.WARM_UP));
 
-            // The usual timeout begins when the cold start ends.
+            // The normal 100 ms timeout starts once the client has received its first response from any host.
             assertTakes(100, () -> assertThat(join(first).endpoint()).isEqualTo(URI.create("http://b:2379")));
         }
     }

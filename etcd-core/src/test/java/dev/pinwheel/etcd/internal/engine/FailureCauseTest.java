@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The message of a failed call points to the real cause (E2, F12). */
+/** Tests that a failed call's message names the real cause (E2, F12). */
 class FailureCauseTest {
     @Test
     void deadlineBetweenRounds_reportsWhyTheLastEndpointFailed() {

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Passes the engine's real failure messages to the code that reads them, so that rewording cannot break it. */
+/** Feeds real failure messages to the code that consumes them, to catch any rewording that would break that code. */
 class FailureReadersTest {
     private final FakeMember member = new FakeMember();
 

@@ -90,7 +90,7 @@ class LateWriteTest {
                 etcd.builder().maxConcurrentCalls(1).deadline(TIMEOUT).build()) {
             etcd.then(request -> new Reaction.Late(Duration.ofMillis(700), etcd.answer(request)));
             AsyncKv kv = client.async().kv().joined();
-            // The client only joins puts if many are open.
+            // Start ten puts first, because the client only batches puts when many are pending.
             var earlier =
                     IntStream.range(0, 10).mapToObj(i -> kv.put("k" + i, "")).toList();
             var late = client.withDeadline(Duration.ofMillis(600))

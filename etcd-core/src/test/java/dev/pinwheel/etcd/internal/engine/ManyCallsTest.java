@@ -33,7 +33,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** More calls than may be in flight, over a transport with threads of its own, and over one that runs on callers'. */
+/**
+ * Tests calls that queue because {@code maxConcurrentCalls} has been reached. Covers both a transport with its own
+ * threads and one that runs on the caller's thread.
+ */
 class ManyCallsTest {
     private static final URI A = URI.create("http://a:2379");
 

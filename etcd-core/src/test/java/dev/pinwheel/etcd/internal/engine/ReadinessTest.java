@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which failures {@code waitForReady} waits out. */
+/** Tests which failures {@code waitForReady} retries, and which ones fail the call. */
 class ReadinessTest {
     private final ScriptedEtcd etcd = new ScriptedEtcd();
 

@@ -6,11 +6,14 @@ import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What counts as the time of a response in an overload (F22.2). */
+/** Tests the latency estimate that the client uses under overload (F22.2). */
 class ResponseTimeTest {
     private static final long PAUSE = Duration.ofMillis(1_001).toNanos();
 
-    /** Commas end a second. The clock overflows meanwhile. */
+    /**
+     * The middle column lists response times, with commas separating one-second periods. The clock starts near
+     * Long.MAX_VALUE, so that it overflows during the test.
+     */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
                     no second period yet   | 7 7               | 0

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class StepsTest {
 
-    @SuppressWarnings("NullAway") // These steps make no calls, and only pass the context on.
+    @SuppressWarnings("NullAway") // A null context is safe, because these steps never use it.
     private static <T> CompletableFuture<T> start(Steps<T> steps) {
         return steps.start(null);
     }
@@ -25,7 +25,7 @@ class StepsTest {
         return left == 0 ? Steps.done(before) : step.then(value -> sum(before + value, left - 1));
     }
 
-    @Test // As the pages of a large range.
+    @Test // Reading a large range page by page produces a long chain of steps like this one.
     void hundredThousandSteps_doNotOverflowTheStack() {
         CompletableFuture<Integer> result = start(sum(0, 100_000));
         while (!running.isEmpty()) {

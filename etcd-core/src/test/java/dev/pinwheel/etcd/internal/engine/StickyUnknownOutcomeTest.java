@@ -39,7 +39,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Once an attempt of a write is in doubt, no way of ending its call forgets that (F3.3). */
+/**
+ * Tests that once any attempt may have applied a write, the call reports {@code UNKNOWN} no matter how the later
+ * attempts fail (F3.3).
+ */
 class StickyUnknownOutcomeTest {
     private static final Duration DEADLINE = Duration.ofSeconds(5);
     private static final Reaction NOT_ETCD = text(404, "text/plain", "404 page not found\n");
@@ -53,7 +56,7 @@ class StickyUnknownOutcomeTest {
         V3
     }
 
-    /** What meets all attempts after the earlier ones, and the result that it gives a call without those. */
+    /** How the final attempts fail, along with the result type that this failure would normally produce. */
     enum Ending {
         REFUSED(Response.class),
         TOKEN_REFUSED(Response.class),
@@ -75,7 +78,7 @@ class StickyUnknownOutcomeTest {
         }
     }
 
-    /** The attempts before the ending. One of them is in doubt. */
+    /** How the first attempts fail. In each sequence, one attempt may have applied the write. */
     enum Doubt {
         FIRST_IS_LOST,
         FIRST_IS_LOST_SECOND_UNSENT,

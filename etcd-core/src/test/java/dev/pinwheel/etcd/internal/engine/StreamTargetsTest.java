@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Where streams begin after others have failed (C3, F14). */
+/** Tests which endpoint a new stream uses after earlier streams have failed (C3, F14). */
 class StreamTargetsTest {
     private static final URI A = URI.create("http://a:1");
     private static final URI B = URI.create("http://b:1");

@@ -22,7 +22,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A write that waits for a connection fails over only if the transport withdraws it (F14.6). */
+/**
+ * Tests writes that are stuck waiting for a connection. They fail over early only if the transport can withdraw the
+ * request, which guarantees that it is never sent (F14.6).
+ */
 class UnsentWriteTest {
     private final ScriptedTransport transport =
             new ScriptedTransport().on("a", silenceWhileConnecting()).on("b", bar("set"));

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the thread of a blocking v3 call runs, and what it learns if its wait is cancelled. */
+/** Tests which thread runs a blocking v3 call, and which outcome the call reports if it is interrupted. */
 class WaitingThreadTest {
 
     private final ScriptedEtcd etcd = new ScriptedEtcd();
@@ -75,7 +75,8 @@ class WaitingThreadTest {
             assertThat(Thread.interrupted()).isTrue();
             assertThat(cancelled.outcome()).isEqualTo(Outcome.UNKNOWN);
             assertThat(join(cancelled.wasApplied())).isTrue();
-            if (!isJoined) { // The thread that has ended a joined put may also send the next one.
+            // Skip this check for batched puts, which may be sent by the thread that completed the previous put.
+            if (!isJoined) {
                 assertThat(transport.callers().size() > before).isEqualTo(callerRuns);
             }
             assertThat(client.kv().get("a").orElseThrow().version()).isEqualTo(1);

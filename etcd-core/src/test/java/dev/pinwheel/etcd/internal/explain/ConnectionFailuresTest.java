@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Rule E11. AddressMistakesTest (module etcd-tests) checks the same against servers. */
+/** Tests the messages for connection failures (E11). {@code AddressMistakesTest} in etcd-tests uses real servers. */
 class ConnectionFailuresTest {
     private static final URI PLAIN = URI.create("http://etcd-1:2379/v2/keys/foo");
     private static final URI SECURE = URI.create("https://etcd-1:2379/v2/keys/foo");
@@ -70,7 +70,9 @@ class ConnectionFailuresTest {
                 .isEqualTo("cannot connect: ConnectException");
     }
 
-    /** These have the same type as a broken pipe, but no server has accepted a connection. */
+    /**
+     * Like a broken pipe, these errors are plain SocketExceptions. However, they occur before any connection exists.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"Network is unreachable", "Too many open files", "Das Netzwerk ist nicht erreichbar"})
     void localSocketError_isNoLostConnection(String message) {
@@ -103,7 +105,10 @@ class ConnectionFailuresTest {
                 .isEqualTo("the connection was lost before the response was complete");
     }
 
-    /** As Apache's client, Jetty and OkHttp report it when an HTTP/2 connection ends before the first response. */
+    /**
+     * Apache HttpClient, Jetty and OkHttp throw these exceptions if an HTTP/2 connection closes before the first
+     * response.
+     */
     @Test
     void endBeforeTheFirstResponse_isAlwaysExplainedInTheSameWay() {
         for (Throwable cause : List.of(

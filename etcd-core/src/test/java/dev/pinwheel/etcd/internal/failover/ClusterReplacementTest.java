@@ -6,13 +6,13 @@ import java.time.Duration;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** When a client follows another cluster (C10). */
+/** Tests when the client concludes that its cluster was replaced, and accepts the new cluster ID (C10). */
 class ClusterReplacementTest {
     private static final long OURS = 1;
     private static final long NEW = 2;
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
 
-    /** Returns the state after rounds of probes, one a second. */
+    /** Returns the state after one round of probes per second, from second {@code first} through {@code last}. */
     private static ClusterReplacement after(
             ClusterReplacement from, int first, int last, Set<Long> seen, boolean hasSilent) {
         ClusterReplacement state = from;

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** See also {@code WrittenInputsTest}, which has a table of endpoints. */
+/** Tests endpoint parsing. {@code WrittenInputsTest} covers many more inputs. */
 class EndpointsTest {
 
     @Test // F1

@@ -21,11 +21,11 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.Tag;
 
-/** Random ends of attempts against a simple model of the rules F3 to F8, F12 and F14. */
+/** Compares the failover logic with a simple model, using random sequences of attempt results (F3 to F8, F12, F14). */
 @Tag(Sampled.TAG)
 class FailoverCallProperties {
 
-    /** How an attempt of a script ends. */
+    /** The result of one scripted attempt. */
     enum Ends {
         RESPONSE,
         NOT_SENT,
@@ -41,7 +41,7 @@ class FailoverCallProperties {
             return this != NOT_SENT && this != UNREACHABLE;
         }
 
-        /** The cause of the call's cancellation, if there is one. */
+        /** Returns why the call was aborted, or empty if this result does not abort it. */
         Optional<Reason> reason() {
             return this == DEADLINE
                     ? Optional.of(Reason.DEADLINE)
@@ -59,7 +59,7 @@ class FailoverCallProperties {
         }
     }
 
-    /** A ring, a call and how its attempts end; the last one repeats. */
+    /** A test case: the endpoints, the kind of call, and the result of each attempt. The last result repeats. */
     record Script(EndpointRing ring, CallKind kind, List<Ends> attempts) {
         Ends attempt(int turn) {
             return attempts.get(Math.min(turn, attempts.size() - 1));
@@ -67,10 +67,10 @@ class FailoverCallProperties {
     }
 
     /**
-     * A call that has ended.
+     * The record of a finished call.
      *
-     * @param call its last state
-     * @param change what it changes in the ring
+     * @param call the call's final state
+     * @param change the update that the call applies to the endpoint ring
      */
     record Run(List<URI> tried, List<Ends> how, FailoverCall call, UnaryOperator<EndpointRing> change) {
         Ends last() {
@@ -166,7 +166,7 @@ class FailoverCallProperties {
         }
     }
 
-    // The model: plain lists.
+    // The reference model starts here. It computes the expected endpoint order with plain lists.
 
     private static List<URI> plainOrder(EndpointRing ring) {
         return plainOrder(ring.endpoints(), ring.pin(), List.copyOf(ring.suspects()));

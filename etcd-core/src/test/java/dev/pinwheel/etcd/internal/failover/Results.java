@@ -8,13 +8,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** Rings, and the ends of attempts without a response, for tests of the failover. */
+/** Creates endpoint rings and failed attempts for the failover tests. */
 final class Results {
     static final URI A = URI.create("http://a:2379");
     static final URI B = URI.create("http://b:2379");
     static final URI C = URI.create("http://c:2379");
 
-    /** An attempt without a response. */
     record Failed(EndpointFailure failure, boolean isSilent) {
         FailoverCall of(FailoverCall call) {
             return call.failed(failure, isSilent);

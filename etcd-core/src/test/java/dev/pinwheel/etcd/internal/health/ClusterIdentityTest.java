@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Endpoints that belong to another cluster, and clusters that were restored (C10, F16). */
+/** Tests how the client handles endpoints from a different cluster, and clusters restored from backup (C10, F16). */
 class ClusterIdentityTest {
     private static final String[] ABC = {"http://a:1", "http://b:1", "http://c:1"};
 
@@ -96,7 +96,8 @@ class ClusterIdentityTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"3, a", "2, f"}) // With the same member id, b and c are one member with two addresses.
+    // If "b" and "c" report the same member ID, they count as one member and do not form a majority.
+    @CsvSource({"3, a", "2, f"})
     void strayMemberStartsFirst_clientFollowsTheMajority(long idOfC, String cluster) {
         a.cluster = FakeMember.FOREIGN;
         b.id = 2;
@@ -274,7 +275,7 @@ class ClusterIdentityTest {
             client.kv().get("k");
             List.of(a, b).forEach(member -> member.cluster = FakeMember.FOREIGN);
             client.setEndpoints("http://a:1", "http://b:1");
-            VirtualTime.pass(Duration.ofSeconds(30)); // The probe of c ends.
+            VirtualTime.pass(Duration.ofSeconds(30)); // Wait for the probe of "c" to time out.
 
             assertThat(client.kv().put("k", "v").header().clusterId()).isEqualTo("f");
         }

@@ -17,7 +17,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
-/** Incoming data extends the wait for a quorum probe only while congestion can explain the delay (F13.13). */
+/**
+ * Tests quorum probes on a congested link. Incoming data makes the client wait longer for a probe, but only as long as
+ * congestion can explain the delay (F13.13).
+ */
 class CongestedProbeTest extends SlowScenarios {
     private static final Get LOCAL = Get.key("k").serializable();
 
@@ -86,7 +89,7 @@ class CongestedProbeTest extends SlowScenarios {
         }
     }
 
-    /** Returns a client that is due for a quorum probe. The arguments alter the responses of its member. */
+    /** Returns a client that is due for a quorum probe. The two functions alter the responses from host "a". */
     private EtcdClient client(UnaryOperator<Reaction> quorumRead, UnaryOperator<Reaction> congestionCheck) {
         EtcdClient client = warm(builder(ABC));
         pass(ofSeconds(5));
@@ -104,7 +107,10 @@ class CongestedProbeTest extends SlowScenarios {
         return client;
     }
 
-    /** Repeats a serializable get, which causes quorum probes, and a lookup, whose response may delay them. */
+    /**
+     * Sends two requests every 200 ms. The serializable get triggers quorum probes, and the member list provides
+     * incoming data that could be delaying them.
+     */
     private static void keepBusy(EtcdClient client, Duration time) {
         for (long millis = 0; millis < time.toMillis(); millis += 200) {
             client.members().list();

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Connections that die, or lead to a member that is of no use (F19). */
+/** Tests that the client replaces a connection that is dead or leads to an unusable member (F19). */
 class DeadConnectionTest {
     private final FakeMember member = new FakeMember();
 
@@ -182,7 +182,7 @@ class DeadConnectionTest {
                         : member.apply(request));
         try (EtcdClient client = network.client("http://balancer:1").build()) {
             client.kv().get("k");
-            isBlocked.set(true); // As during a defragmentation.
+            isBlocked.set(true); // Reads now hang, as they do during defragmentation.
 
             assertTakes(2_350, () -> client.kv().get("k"));
         }

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The vote of a new client's targets on its cluster (C10.1). */
+/** Tests how a new client decides which cluster ID to trust, by probing its endpoints and counting votes (C10.1). */
 class FirstProbesTest {
     private static final String[] ABC = {"http://a:1", "http://b:1", "http://c:1"};
 
@@ -66,7 +66,10 @@ class FirstProbesTest {
         };
     }
 
-    /** Only the vote meets the fault, so that the time of a call is that of the vote. */
+    /**
+     * Applies the fault only to the MemberList probe, so that a call's duration shows how long the cluster ID vote
+     * took.
+     */
     private Reaction onlyFirst(HttpRequest request, Reaction toVote) {
         return FakeMember.is(request, "MemberList") ? toVote : ours.apply(request);
     }
@@ -134,7 +137,7 @@ class FirstProbesTest {
         }
     }
 
-    /** Returns a network in which the first of three members is empty, and the others need a login. */
+    /** Returns a network in which the first member has lost its data, and the other two require a login. */
     private FakeNetwork secured() {
         return new FakeNetwork(at -> at.equals("a") || at.equals("10.0.0.1") ? this::withoutUsers : this::withUsers);
     }
@@ -158,7 +161,7 @@ class FirstProbesTest {
             return ours.apply(request);
         }
         if (token.isEmpty() && request.uri().getScheme().equals("https")) {
-            // etcd takes the user from the certificate, which names none.
+            // Without a token, etcd takes the user from the client certificate, which does not name one here.
             return ScriptedTransport.grpcError(7, "etcdserver: permission denied");
         }
         return ScriptedTransport.grpcError(3, "etcdserver: user name is empty");

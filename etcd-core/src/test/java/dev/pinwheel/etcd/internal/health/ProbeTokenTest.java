@@ -23,7 +23,10 @@ import java.util.function.Function;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Test;
 
-/** Regular quorum probes carry the token only where etcd would take the user from a certificate (F13). */
+/**
+ * Tests that routine quorum probes include the auth token only if the client may have a TLS certificate. Without the
+ * token, etcd would take the user name from that certificate (F13).
+ */
 class ProbeTokenTest {
     private static final byte[] TOKEN = {0, 0, 0, 0, 3, 2 << 3 | 2, 1, 't'};
 
@@ -73,7 +76,8 @@ class ProbeTokenTest {
 
     private EtcdClient withCertificate() throws NoSuchAlgorithmException {
         return network.client("https://a:1", "https://b:1")
-                .tls(Tls.of(SSLContext.getDefault())) // The client cannot look into it.
+                // The client can't inspect an SSLContext, so it assumes that there is a client certificate.
+                .tls(Tls.of(SSLContext.getDefault()))
                 .credentials("ann", "secret")
                 .build();
     }

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** One endpoint whose name has several addresses (F18). */
+/** Tests an endpoint whose hostname resolves to several IP addresses (F18). */
 class SeveralAddressesTest {
     private static final URI ENDPOINT = URI.create("http://etcd:1");
 

@@ -17,7 +17,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Writes that get no response from a member that is well (F20). */
+/** Tests writes that receive no response from an otherwise healthy member (F20). */
 class SlowWriteTest {
     private static final Duration DEADLINE = Duration.ofSeconds(3);
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The client leaves a partitioned member that responds from its stale users, roles and members (F13.14, K4.1). */
+/** Tests that the client fails over from a partitioned member whose auth or membership data is stale (F13.14, K4.1). */
 class StaleRejectionTest extends SlowScenarios {
     private static final byte[] TOKEN = {0, 0, 0, 0, 3, 2 << 3 | 2, 1, 't'};
 

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Queue;
 import org.junit.jupiter.api.Test;
 
-/** Listeners that come and go while events wait for the executor (O3.2). */
+/** Tests adding and removing listeners while events are still queued on the executor (O3.2). */
 class AddedListenersTest {
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     private final ClientEvents events = new ClientEvents(List.of(), tasks::add, List::of, new SystemRuntime());

@@ -82,7 +82,7 @@ class ClientEventsTest {
         return new EndpointFailure.NotSent(ENDPOINT, "at " + address + ": cannot connect", refused);
     }
 
-    /** Returns the lines about {@link #ENDPOINT}; other tests use the same log. */
+    /** Returns only the log lines that mention {@link #ENDPOINT}, because other tests share the logger. */
     private static List<String> linesOf(Consumer<ClientEvents> reports) {
         List<String> lines = new CopyOnWriteArrayList<>();
         Logger log = Logger.getLogger("dev.pinwheel.etcd");

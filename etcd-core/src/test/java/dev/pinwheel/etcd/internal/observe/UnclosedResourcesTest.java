@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
-/** Resources that the application forgets. */
+/** Tests the detection of resources that the application forgot to close. */
 class UnclosedResourcesTest {
     private final List<String> reports = new CopyOnWriteArrayList<>();
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** etcd 3.4 stores peer URLs that Java cannot parse. */
+/** Tests member lists with malformed URLs, because etcd 3.4 accepts peer URLs that Java cannot parse. */
 class MemberUrlsTest {
     private static final String MALFORMED = "http://u:secret@[127.0.0.1]:2";
     private static final URI CLIENT_URL = URI.create("http://a:1");

@@ -8,7 +8,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class DeadlineTest {
-    /** Each reading of the clock takes a nanosecond. */
+    /** The tolerance for comparisons. The virtual clock advances by 1 ns every time it is read. */
     private static final Duration TICKS = Duration.ofNanos(10);
 
     @Test // F12

@@ -8,7 +8,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** Real threads that race to add and cancel tasks. */
+/** Schedules and cancels tasks concurrently from real threads to expose races in the timer. */
 class TimerRaceTest {
 
     @Test

@@ -9,7 +9,7 @@ import java.util.concurrent.Flow;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A subscriber learns it if a step of its source throws, and the source is freed. */
+/** Tests that if an event source throws, the source is cancelled and the subscriber receives the exception. */
 class BrokenSourceTest {
     private final Error broken = new Error("scripted");
     private final List<Object> seen = new ArrayList<>();

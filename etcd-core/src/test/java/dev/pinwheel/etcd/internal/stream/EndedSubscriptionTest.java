@@ -27,7 +27,7 @@ class EndedSubscriptionTest {
         collectGarbage();
 
         assertThat(opened.get()).isNull();
-        subscription.request(1); // Both calls are still allowed.
+        subscription.request(1); // Neither request() nor cancel() may throw after the subscription ends.
         subscription.cancel();
     }
 

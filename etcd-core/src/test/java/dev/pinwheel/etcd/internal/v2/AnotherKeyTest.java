@@ -17,7 +17,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Responses about another key than the one that was asked for (E12), as after a surplus response on a connection. */
+/**
+ * Tests that the client rejects a response for the wrong key (E12). This can happen if a server sends an extra response
+ * on a reused connection.
+ */
 class AnotherKeyTest {
     private final ScriptedTransport transport = new ScriptedTransport();
     private final EtcdV2Client client = clientOf(transport, "a").build();

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Users and roles as etcd 3.4.23 answered when the reference was recorded. */
+/** Tests the v2 user and role API, using responses recorded from etcd 3.4.23. */
 class AuthTest {
     private static final String R1 =
             "{\"role\":\"r1\",\"permissions\":{\"kv\":{\"read\":[\"/r1/*\"],\"write\":[\"/w\"]}}}";

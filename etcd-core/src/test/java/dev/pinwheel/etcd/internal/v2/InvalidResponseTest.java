@@ -37,7 +37,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Servers that are not etcd, or not as it should be (E3, E7, C8, TC5). */
+/** Tests responses from servers that are not etcd, or that violate its protocol (E3, E7, C8, TC5). */
 class InvalidResponseTest {
     private static final Headers JSON = Headers.of("Content-Type", "application/json", "X-Etcd-Index", "7");
 

@@ -33,7 +33,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** With a password, calls take retry permits when they repeat their requests (F23). */
+/**
+ * Tests that a client with a password limits its concurrent retries, because each one costs etcd a password hash. A
+ * retry must first acquire one of eight permits (F23).
+ */
 @Tag("slow")
 class PasswordRetryLimitTest {
     private final SlowAuthCluster cluster = new SlowAuthCluster();
@@ -67,7 +70,8 @@ class PasswordRetryLimitTest {
     @ValueSource(strings = {"a", "b"})
     void burstWithOneStoppedMember_succeeds(String stopped) {
         try (EtcdV2Client etcd = warm(withPassword())) {
-            cluster.set(WITHHOLDING, "a"); // It shares its core among all reads, and so ends none in time.
+            // Simulate a member that is so busy hashing passwords that no read finishes in time.
+            cluster.set(WITHHOLDING, "a");
             cluster.set(STOPPED, stopped);
             List<CompletableFuture<KeysResponse>> reads = read(etcd, 64);
 
@@ -107,7 +111,7 @@ class PasswordRetryLimitTest {
     @Test
     void membersAnswerOnlyProbes_readsFailOneHoldTimeLater() {
         try (EtcdV2Client etcd = warm(withPassword())) {
-            cluster.set(WITHHOLDING, "a", "b", "c"); // As for quorum reads without a quorum.
+            cluster.set(WITHHOLDING, "a", "b", "c"); // Quorum reads hang like this when the cluster has lost quorum.
             List<CompletableFuture<KeysResponse>> reads = read(etcd, 256);
 
             assertTakes(8_000, () -> awaitEnd(reads));
@@ -128,7 +132,7 @@ class PasswordRetryLimitTest {
         }
     }
 
-    /** Without a quorum, the last member answers plain reads, but no write. */
+    /** Two members are down, so the survivor has no quorum. It still serves plain reads, but writes hang. */
     @Test
     void refusedConnections_needNoRetryPermit() {
         try (EtcdV2Client etcd = warm(withPassword())) {
@@ -228,7 +232,7 @@ class PasswordRetryLimitTest {
         return cluster.builder("a", "b", "c").credentials("ann", "secret");
     }
 
-    /** Lets eight reads fail at a, and then wait for b. */
+    /** Uses up all retry permits, by starting eight reads that fail on "a" and then hang on "b". */
     private List<CompletableFuture<KeysResponse>> occupyPermits(EtcdV2Client etcd) {
         cluster.set(RESETTING, "a");
         cluster.set(WITHHOLDING, "b");

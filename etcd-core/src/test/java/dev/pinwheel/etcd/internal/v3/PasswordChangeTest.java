@@ -47,7 +47,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A v3 client whose password or token changes (K4.5, K4.6, K4.8). */
+/** Tests how a v3 client handles a changed password or token (K4.5, K4.6, K4.8). */
 class PasswordChangeTest {
     private static final String LOGIN = "/etcdserverpb.Auth/Authenticate";
     private static final Reaction WRONG_PASSWORD =
@@ -64,7 +64,7 @@ class PasswordChangeTest {
         etcd.transport().onAny(this::react);
     }
 
-    /** The token is the password, so that a change ends it. */
+    /** This fake server uses the password as the token, so changing the password invalidates the token. */
     private Reaction react(HttpRequest request) {
         if (request.uri().getPath().equals(LOGIN)) {
             loginMillis.add(elapsed().toMillis());
@@ -329,7 +329,10 @@ class PasswordChangeTest {
         }
     }
 
-    /** The first refusal has no back-off, and the third call is within that of the second. */
+    /**
+     * Makes three calls with a wrong password. The login backoff starts after the second failure, so the third call
+     * fails without attempting a login.
+     */
     private void beginBackOff(EtcdClient client) {
         for (int i = 0; i < 3; i++) {
             assertWrongPassword(client);

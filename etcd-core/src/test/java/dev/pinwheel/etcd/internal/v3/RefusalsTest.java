@@ -8,7 +8,7 @@ import dev.pinwheel.etcd.internal.client.ScriptedEtcd;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import org.junit.jupiter.api.Test;
 
-/** The advice in the message of a refusal. */
+/** Tests the advice that the client adds to etcd's error messages. */
 class RefusalsTest {
     private final ScriptedEtcd etcd = new ScriptedEtcd();
 

@@ -29,7 +29,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
-/** What follows from a refusal of HTTP/2, and from code of the client that throws (F3, T5.2, E14). */
+/** Tests how calls handle HTTP/2 REFUSED_STREAM and GOAWAY, and exceptions inside the client (F3, T5.2, E14). */
 class RefusedStreamTest {
     private static final Reaction REFUSED = new Reaction.Fail(Kind.UNPROCESSED, true);
 
@@ -126,7 +126,7 @@ class RefusedStreamTest {
         }
     }
 
-    /** Fails each request for which the function has a failure, and passes the others on. */
+    /** Returns a transport that fails each request with the function's exception, or forwards it if that is null. */
     private TransportFactory failing(Function<HttpRequest, TransportException> failureOf) {
         OpenExchanges open = new OpenExchanges();
         Transport transport = new Transport() {

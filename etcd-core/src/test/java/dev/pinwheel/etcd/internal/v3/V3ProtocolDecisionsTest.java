@@ -32,11 +32,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What {@link V3Protocol} tells the failover engine about requests and responses. */
+/** Tests how {@link V3Protocol} classifies requests and responses for the failover engine. */
 class V3ProtocolDecisionsTest {
     private static final URI ENDPOINT = URI.create("http://a:1");
 
-    // Fields of a MemberListResponse.
+    // Protobuf-encoded members for a MemberListResponse.
     private static final String VOTER_1 = "\22\2\10\1";
     private static final String VOTER_2 = "\22\2\10\2";
     private static final String LEARNER = "\22\4\10\3\50\1";
@@ -130,7 +130,8 @@ class V3ProtocolDecisionsTest {
 
     @Test
     void status_givesTheLeaderAndTheAlarms() throws UnreadableResponseException {
-        String status = "\12\0" + "\40\52" + "\102\16alarm:NOSPACE " + "\102\5other"; // Header, leader, two errors.
+        // A StatusResponse with an empty header, a leader ID and two errors.
+        String status = "\12\0" + "\40\52" + "\102\16alarm:NOSPACE " + "\102\5other";
 
         assertThat(read(protocol.leaderId(), status)).isEqualTo("2a");
         assertThat(read(protocol.alarms().orElseThrow(), status)).containsExactly("alarm:NOSPACE");

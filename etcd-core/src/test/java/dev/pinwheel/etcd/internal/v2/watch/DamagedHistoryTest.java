@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What a follower's history looks like after a snapshot was read over it, seen on etcd 3.4.23. */
+/** Tests corrupt events in a follower's history, as observed on etcd 3.4.23 after the follower loaded a snapshot. */
 class DamagedHistoryTest {
 
     static Stream<PollEnd.Event> damaged() {

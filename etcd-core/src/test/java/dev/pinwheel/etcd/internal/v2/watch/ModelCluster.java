@@ -7,7 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Members that follow one log, each at its own distance, with short histories, and at most one poll. */
+/**
+ * A model of a v2 cluster. All members apply the same log, but each can lag behind and keeps only a short event
+ * history. At most one long poll is open at a time.
+ */
 final class ModelCluster {
     private final int history;
     private final List<Member> members = new ArrayList<>();
@@ -20,7 +23,7 @@ final class ModelCluster {
         long forgotten;
     }
 
-    /** A poll that the member has registered; an event, once there is one, is on its way to the client. */
+    /** A long poll registered on a member. {@code onItsWay} holds the event in flight to the client, if any. */
     private record OpenPoll(
             int member, long wanted, Scope scope, long registeredAt, Optional<PollEnd.Event> onItsWay) {}
 
@@ -41,7 +44,7 @@ final class ModelCluster {
         return id;
     }
 
-    /** The member applies the next entries of the log one by one, and wakes who waits. */
+    /** Applies up to {@code count} log entries on a member. A matching entry wakes that member's open poll. */
     void apply(int number, long count) {
         Member member = members.get(number % members.size());
         for (long i = 0; i < count && member.applied < store.index(); i++) {
@@ -67,12 +70,15 @@ final class ModelCluster {
         }
     }
 
-    /** The member catches up in one step, and its waiting polls notice nothing. */
+    /** Catches a member up from a snapshot. The skipped changes do not wake its open poll. */
     void applySnapshot(int number) {
         members.get(number % members.size()).applied = store.index();
     }
 
-    /** The member restarts; polls there are cut, and it may remember less than before. Tells whether one was cut. */
+    /**
+     * Restarts a member, keeping at most {@code remembered} entries of its history. Returns whether the restart broke
+     * the open poll.
+     */
     boolean restart(int number, long remembered) {
         Member member = members.get(number % members.size());
         member.forgotten = Math.max(member.forgotten, member.applied - remembered);
@@ -83,7 +89,7 @@ final class ModelCluster {
         return false;
     }
 
-    /** All members restart from a backup that ends at an index. */
+    /** Restores all members from a backup taken at the given index. */
     void restore(long index, String newId) {
         store = store.restoredTo(index);
         id = newId;
@@ -102,7 +108,7 @@ final class ModelCluster {
         return URI.create("http://m" + number % members.size() + ":2379");
     }
 
-    /** The head, or the refusal, that a poll is answered with. */
+    /** Opens a long poll. Returns its response headers, or an error if the index is no longer in the history. */
     Object open(int number, long wanted, Scope scope, Duration now) {
         int index = number % members.size();
         Member member = members.get(index);
@@ -123,7 +129,7 @@ final class ModelCluster {
         return new PollHead(endpoint(number), id, member.applied, true, false, now);
     }
 
-    /** The event that has arrived at the client, if there is one. */
+    /** Returns the event in flight, if there is one. Receiving an event closes the poll. */
     Optional<PollEnd.Event> take() {
         Optional<PollEnd.Event> event = poll.flatMap(OpenPoll::onItsWay);
         if (event.isPresent()) {
@@ -132,7 +138,10 @@ final class ModelCluster {
         return event;
     }
 
-    /** Whether the client can see silence: what a history gives comes right behind the head. */
+    /**
+     * Returns whether the open poll found no event in the history. Such an event would immediately follow the response
+     * headers.
+     */
     boolean isSilent() {
         return poll.filter(open -> open.onItsWay()
                         .filter(event -> event.node().modifiedIndex() <= open.registeredAt())
@@ -140,7 +149,7 @@ final class ModelCluster {
                 .isPresent();
     }
 
-    /** Linearizable, so at the end of the log. */
+    /** Performs a quorum read, which always sees the latest state. */
     ReadEnd.Found read(int number, String key) {
         return new ReadEnd.Found(endpoint(number), id, store.index(), store.get(key));
     }

@@ -8,16 +8,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The committed log of a cluster and the tree that it makes: plain maps, as the protocol reference has it. */
+/** A model of the v2 store, based on the protocol reference. It holds the committed log and the resulting key tree. */
 final class ModelStore {
     private final List<Entry> log;
     private final TreeMap<String, Node> tree = new TreeMap<>();
 
     /**
-     * One index of the log.
+     * One log entry.
      *
-     * @param event what a watcher may hear of; empty for a refresh and for an internal change
-     * @param keysBefore what existed before
+     * @param event the watch event, or empty for a TTL refresh or an internal change
+     * @param keysBefore the keys that existed before this entry
      */
     record Entry(long index, Optional<PollEnd.Event> event, List<String> keysBefore) {}
 
@@ -25,7 +25,7 @@ final class ModelStore {
         this(List.of());
     }
 
-    /** A store restored from the beginning of another's log. */
+    /** Creates a store by replaying the given log entries. */
     ModelStore(List<Entry> log) {
         this.log = new ArrayList<>();
         log.forEach(this::replay);
@@ -47,7 +47,7 @@ final class ModelStore {
         return Optional.ofNullable(tree.get(key));
     }
 
-    /** Everything at and below a key that a listing shows. */
+    /** Returns the nodes that a recursive read of the key would show. */
     Map<String, Node> listing(String key) {
         Map<String, Node> shown = new TreeMap<>();
         tree.forEach((path, node) -> {
@@ -86,7 +86,7 @@ final class ModelStore {
                         Action.COMPARE_AND_SWAP, key, node(key, value, false, node.createdIndex(), index() + 1)));
     }
 
-    /** Changes a directory's time to live: an event with an index that the directory does not keep. */
+    /** Updates a directory's TTL. The event gets a new index, but the stored directory keeps its old one. */
     void updateDir(String key) {
         get(key).filter(Node::dir).ifPresent(old -> {
             Node told = node(key, "", true, old.createdIndex(), index() + 1);
@@ -111,13 +111,16 @@ final class ModelStore {
                 });
     }
 
-    /** Whether a watch has to hand out what happened at an index. */
+    /** Returns whether a watch with this scope must deliver the change at the given index. */
     boolean isVisible(long index, Scope scope) {
         return isInHistoryFor(index, scope)
                 && at(index).event().filter(e -> isShown(e, scope)).isPresent();
     }
 
-    /** Whether a search of the history finds it: hidden nodes and prefix strangers, too. */
+    /**
+     * Returns whether etcd's history search would return the change at this index. The search also matches hidden
+     * nodes, and the deletion of directory /a for a watch on /ab.
+     */
     boolean isInHistoryFor(long index, Scope scope) {
         return at(index)
                 .event()
@@ -131,8 +134,8 @@ final class ModelStore {
     }
 
     /**
-     * Says whether a change ends waiting polls. Changes of hidden nodes do not, and neither does the removal of a
-     * directory without the watched key.
+     * Returns whether a change wakes an open poll. Changes to hidden nodes do not. Deleting a parent directory does so
+     * only if the watched key existed.
      */
     boolean wakes(long index, Scope scope) {
         return isVisible(index, scope)
@@ -210,7 +213,7 @@ final class ModelStore {
         log.add(entry);
     }
 
-    // A restored tree need only hold what later writes stand on; a refresh's index may be forgotten.
+    // Rebuilds just enough of the tree for later writes. Index changes from TTL refreshes are not restored.
     private void replay(Entry entry) {
         entry.event().ifPresent(event -> {
             String key = event.node().key();

@@ -29,11 +29,14 @@ import net.jqwik.api.Tag;
 import net.jqwik.api.Tuple;
 import net.jqwik.api.statistics.Statistics;
 
-/** Random histories, faults and members against a model of what etcd does, the log being the judge (W1). */
+/**
+ * Runs a v2 watch against a model cluster with random writes and faults, and checks the delivered events against the
+ * cluster's log (W1).
+ */
 @Tag("slow")
 class PollingStateProperties {
 
-    /** A cluster, a watch, and what happens to them. */
+    /** A test case: the cluster's settings, the watch's options, and the steps to run before and after it starts. */
     record Script(
             int members,
             int history,
@@ -43,7 +46,7 @@ class PollingStateProperties {
             List<ScriptStep> before,
             List<ScriptStep> acts) {
 
-        /** The run, begun after what was before. A start below zero is the present. */
+        /** Applies the initial writes and starts the watch. A negative {@code start} means "watch from now". */
         WatchRun begin() {
             ModelCluster cluster = new ModelCluster(members, history);
             before.forEach(act -> WatchRun.write(cluster.store(), act));

@@ -36,14 +36,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** How long a poll waits for its head, and when a watch polls again after a failure (F11.11 to F11.15). */
+/** Tests how long a poll waits for response headers, and when a failed poll is retried (F11.11 to F11.15). */
 class RepeatedPollsTest {
     private static final WatchOptions FROM_7 = WatchOptions.from(new WatchPosition(ApiVersion.V2, "", 7));
 
     private final SlowAuthCluster cluster = new SlowAuthCluster();
     private final List<CompletableFuture<WatchEvent>> firstEvents = new ArrayList<>();
 
-    /** Each test closes its client, which has to end all waits. */
+    /** Every test closes its client, which must unblock all threads that are waiting for an event. */
     @AfterEach
     void assertWatchesHaveEnded() {
         settle();
@@ -196,7 +196,8 @@ class RepeatedPollsTest {
 
             pass(Duration.ofMinutes(3));
 
-            // Each poll follows the timeout of the one before, which is at least 250 ms for each watch that waits.
+            // Each poll is sent when the previous one times out. The timeout is at least 250 ms per open watch, or 25 s
+            // for 100 watches.
             assertThat(timesBetweenPolls()).startsWith(2_000L, 25_000L, 25_000L, 25_000L, 32_000L, 55_000L);
             assertThat(differences(millisOf("/99"))).startsWith(25_000L, 25_000L, 25_000L, 25_000L, 32_000L);
         }
@@ -245,7 +246,8 @@ class RepeatedPollsTest {
 
     @Test
     void repeatedReadsOfWatches_needRetryPermits() {
-        WatchOptions ahead = WatchOptions.from(new WatchPosition(ApiVersion.V2, "", 100)); // Each poll leads to a read.
+        // This position is ahead of the store's index, so each poll triggers a quorum read.
+        WatchOptions ahead = WatchOptions.from(new WatchPosition(ApiVersion.V2, "", 100));
         try (EtcdV2Client etcd = warm(withPassword("a"))) {
             for (int i = 0; i < 20; i++) {
                 firstEvents.add(inBackground(etcd.keys().watcher("/foo", ahead)::next));
@@ -293,7 +295,10 @@ class RepeatedPollsTest {
         assertThat(pollsWithoutHead()).isEqualTo(20 + 8);
     }
 
-    /** Returns 20 watches whose heads have timed out, while another poll has its head. Eight have polled again. */
+    /**
+     * Opens one healthy watch, then opens and returns 20 watches whose polls time out. Eight of them have retried and
+     * hold all the retry permits, so the other twelve are queued.
+     */
     private List<Watcher> watchWithRetryPermits(EtcdV2Client etcd) {
         int before = pollsWithoutHead();
         firstEvents.add(inBackground(etcd.keys().watcher("/withHead", FROM_7)::next));
@@ -359,7 +364,7 @@ class RepeatedPollsTest {
         return cluster.builder(hosts).credentials("ann", "secret");
     }
 
-    /** Opens watches of the keys /0, /1 and so on. A thread waits for the first event of each. */
+    /** Opens watches on /0, /1 and so on. For each watch, a background thread waits for the first event. */
     private List<Watcher> watch(EtcdV2Client etcd, int count) {
         List<Watcher> watchers = IntStream.range(0, count)
                 .mapToObj(number -> etcd.keys().watcher("/" + number, FROM_7))
@@ -368,7 +373,7 @@ class RepeatedPollsTest {
         return watchers;
     }
 
-    /** Holds back the head of the next poll, and returns how long the watch waits for it. */
+    /** Withholds the next poll's response headers, and returns how long the watch waits for them. */
     private long nextHeadTimeout() {
         int before = cluster.sent().size();
         cluster.set(WITHHOLDING, "a");

@@ -16,7 +16,10 @@ import dev.pinwheel.etcd.internal.v2.watch.Phase.Target;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** What a watch concludes when nothing follows the head of a poll (W4); it has decided all up to index 5. */
+/**
+ * Tests how a watch handles a long poll that receives headers but no event (W4). The watch has already processed all
+ * changes up to index 5.
+ */
 class SilentPollTest {
     private static final PollEnd SILENCE = new PollEnd.TimeUp(Duration.ofSeconds(50));
 
@@ -84,7 +87,7 @@ class SilentPollTest {
     @Test
     void silenceOverHttp2_nextPollGoesToAnotherEndpoint() {
         assertPolls(afterHttp2Poll(6), 6, Target.ANOTHER_ENDPOINT, 0);
-        // Nothing has happened that could be missing.
+        // The store is still at index 5, so the watch cannot have missed an event and stays on this endpoint.
         assertPolls(afterHttp2Poll(5), 6, Target.SAME_ENDPOINT, 0);
     }
 

@@ -10,7 +10,7 @@ import dev.pinwheel.etcd.v2.keys.WatchOptions;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The smallest histories by which a watch that is a little simpler loses an event; found by the properties. */
+/** Minimal scenarios, found by property tests, in which a simpler watch implementation would lose an event. */
 class WatchCounterexamplesTest {
     private final ModelCluster cluster = new ModelCluster(2, 20);
     private final ModelStore store = cluster.store();
@@ -97,7 +97,7 @@ class WatchCounterexamplesTest {
         assertHandedOut(run, "/a", "/a/x");
     }
 
-    /** A watch with a poll open at the first member, which has applied everything. */
+    /** Brings all members up to date, and returns a watch with an open poll on the first member. */
     private WatchRun waiting(String key, WatchOptions options) {
         cluster.applyAll();
         WatchRun run = new WatchRun(cluster, key, options);
@@ -107,7 +107,7 @@ class WatchCounterexamplesTest {
         return run;
     }
 
-    /** Checks the first events. The last changes of a run, which end it, are not compared. */
+    /** Checks only the first events, because {@code settle()} appends changes of its own. */
     private static void assertHandedOut(WatchRun run, String... keys) {
         assertThat(run.events().stream()
                         .limit(keys.length)

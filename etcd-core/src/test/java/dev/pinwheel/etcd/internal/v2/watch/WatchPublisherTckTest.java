@@ -14,11 +14,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.testng.annotations.AfterClass;
 
-/** The publisher of watches by the rules of reactive streams, as their own kit tells them. */
-@Tag("slow") // The publisher of range watches, which has the same base, is always tried.
+/** Runs the Reactive Streams TCK against the v2 watch publisher. */
+@Tag("slow") // RangeWatchPublisherTckTest covers the same underlying publisher.
 class WatchPublisherTckTest {
 
-    /** What the kit tries. */
     public static final class Verification extends ReactiveStreamsKit.Rules<WatchEvent> {
         private final ScriptedTransport transport =
                 ScriptedTransport.inRealTime().onAny(WatchScripts::endless);

@@ -43,7 +43,8 @@ class WatchPublisherTest {
         CompletableFuture<Boolean> hold = new CompletableFuture<>();
         Subscriber slow = new Subscriber(subscriber -> {
             join(hold);
-            pass(Duration.ofMillis(1)); // Otherwise the endless events would stop the clock.
+            // Without this delay, the endless events would keep virtual time from advancing.
+            pass(Duration.ofMillis(1));
         });
 
         publisher.subscribe(slow);
@@ -143,7 +144,7 @@ class WatchPublisherTest {
                 : new Reaction.Late(Duration.ofSeconds(1), response));
     }
 
-    /** Keeps the indexes, and then does something. */
+    /** Records each event's index, then runs the given action. */
     private static final class Subscriber implements Flow.Subscriber<WatchEvent> {
         private final Consumer<Subscriber> then;
         private final List<Long> indexes = new CopyOnWriteArrayList<>();

@@ -18,15 +18,14 @@ import java.util.Set;
 import java.util.stream.LongStream;
 
 /**
- * A watch on a model cluster, through a script of writes and faults. After each step it is compared with the log: what
- * the watch has newly decided must be just what it has handed out (W1).
+ * Drives a watch through a script of writes and faults on a model cluster. Whenever the watch's position advances,
+ * checks that it has delivered exactly the matching log entries (W1).
  */
 final class WatchRun {
     static final List<String> KEYS =
             List.of("/a", "/a/x", "/a/y", "/a/_h", "/a/_h/z", "/a/d", "/a/d/k", "/ab", "/ab/x", "/b", "/_r");
     private static final Duration LONG = Duration.ofSeconds(2);
 
-    /** What can happen. */
     enum Kind {
         WRITE,
         APPLY,
@@ -42,10 +41,10 @@ final class WatchRun {
         STRANGER
     }
 
-    /** One thing that happens; the numbers choose the key, the member and the like. */
+    /** One step of a script. The two numbers select details, such as the key or the member. */
     record ScriptStep(Kind kind, int one, int two) {}
 
-    /** The situations that a run has met. Shows that a property tests all of them. */
+    /** Situations that a run can encounter. The property test checks that each one is covered. */
     enum Seen {
         FROM_HISTORY,
         WOKEN_AND_TRUSTED,
@@ -121,7 +120,7 @@ final class WatchRun {
         }
     }
 
-    /** Faults stop, members catch up; then nothing may be left undecided, and the next change must come. */
+    /** Stops injecting faults, then checks that the watch catches up and delivers one final change. */
     void settle() {
         losesNextHead = false;
         losesNextRead = false;
@@ -132,7 +131,7 @@ final class WatchRun {
             return;
         }
         if (watch.scope().equals(new Scope("/", false))) {
-            return; // The root itself is never changed.
+            return; // A non-recursive watch on the root has no events, because the root never changes.
         }
         int before = events.size();
         String key = watch.scope().key().equals("/") ? "/b" : watch.scope().key();
@@ -184,8 +183,8 @@ final class WatchRun {
         }
     }
 
-    // A cluster restored under its own id can only be told by its low index: nothing is written there before the watch
-    // has seen that. Before its first answer a watch knows no cluster at all.
+    // If a restored cluster keeps its ID, the watch can detect the restore only from the lower index. Writes are
+    // therefore suspended until it has done so. The restore is skipped if the watch has not yet learned a cluster ID.
     private void restore(int where, int how) {
         if (watch.clusterId().isEmpty() || isFrozen) {
             return;
@@ -195,7 +194,7 @@ final class WatchRun {
         restores++;
         cluster.restore(index, isNew ? "c" + Integer.toHexString(restores + 1) : cluster.id());
         isRestored = true;
-        wasLate = true; // The last poll says nothing about the restored cluster.
+        wasLate = true; // Treat the previous poll as delayed, because it predates the restore.
         isFrozen = !isNew
                 && !watch.clusterId().isEmpty()
                 && index < watch.next() - 1
@@ -213,8 +212,8 @@ final class WatchRun {
     }
 
     /**
-     * The client stops waiting. An event may still be on its way, as a connection can be late by any time. But the next
-     * connection on which the client waits in vain is not late, too.
+     * Times out the open poll, possibly while a delayed event is still in flight. The model assumes that two
+     * consecutive timeouts never both hide a delayed event.
      */
     private void timeUp() {
         boolean isLate = !cluster.isSilent();
@@ -227,7 +226,7 @@ final class WatchRun {
         }
     }
 
-    /** The member says that nothing has happened. */
+    /** Simulates the member ending the poll with an empty response. */
     private void cleanEnd() {
         if (watch.phase() instanceof Phase.Waiting && cluster.isSilent()) {
             cluster.abandonPoll();
@@ -236,7 +235,7 @@ final class WatchRun {
         }
     }
 
-    /** Does what the watch has to do; tells whether anything could be done. */
+    /** Performs the watch's next action. Returns false if there was nothing to do. */
     private boolean client() {
         now = now.plusMillis(100);
         Phase phase = watch.phase();

@@ -165,7 +165,7 @@ class WatcherTest {
     void slowEvent_isAwaited_onABusyStore() {
         transport.onPath("a", "/v2/keys/foo", slow(8)).onPath("a", "/v2/keys/busy", manyOpen());
 
-        // The first watch looks how far the store has changed.
+        // The first watch's polls show the client that the store's index is rising quickly.
         try (Watcher busy = client.keys().watcher("/busy", WatchOptions.after(7));
                 Watcher watcher = after(7)) {
             assertThat(watcher.next().index()).isEqualTo(8);
@@ -263,7 +263,8 @@ class WatcherTest {
         try (Watcher first = after(7)) {
             first.next();
             stored = first.position().toString();
-            await().until(() -> transport.sent().size() >= 2); // Else its second poll comes between those below.
+            // Wait for this watcher's second poll, so that it can't interleave with the next watcher's polls.
+            await().until(() -> transport.sent().size() >= 2);
         }
 
         try (Watcher second = client.keys().watcher("/foo", WatchOptions.from(WatchPosition.parse(stored)))) {
@@ -323,7 +324,7 @@ class WatcherTest {
         transport.on("a", open(7));
         List<Watcher> watchers = IntStream.range(0, 50).mapToObj(i -> after(7)).toList();
 
-        // The first does within a second, and then the others know what it has seen.
+        // The first watch polls again within a second. The others reuse the store index that it sees.
         pass(Duration.ofSeconds(3));
         assertThat(transport.count("a", "/v2/keys/foo")).isStrictlyBetween(50L, 70L);
         watchers.forEach(Watcher::close);
@@ -365,7 +366,7 @@ class WatcherTest {
 
     @Test
     void closedClient_endsWaitingWatches() {
-        Watcher between = after(7); // No member responds, so it backs off.
+        Watcher between = after(7); // Every member refuses connections, so the watch backs off.
         await().until(() -> transport.sent().size() > 4);
 
         client.close();

@@ -18,19 +18,19 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Watches and news for tests of the pure machine; the clock begins at zero. */
+/** Creates states and inputs for testing the v2 watch state machine. Time starts at zero. */
 final class Watches {
     static final URI A = URI.create("http://a:2379");
     static final String ID = "c1";
 
     private Watches() {}
 
-    /** A watch that has not done anything yet. */
+    /** Returns the initial state of a watch. */
     static PollingState begin(String key, WatchOptions options) {
         return PollingState.of(new Scope(key, options.isRecursive()), options);
     }
 
-    /** A watch of one key in cluster {@link #ID} that has decided everything up to an index. */
+    /** Returns a single-key watch in cluster {@link #ID} that has processed all changes up to {@code decided}. */
     static PollingState watch(String key, long decided) {
         return begin(key, WatchOptions.from(new WatchPosition(ApiVersion.V2, ID, decided)));
     }
@@ -47,7 +47,7 @@ final class Watches {
                         .withOnGap(OnGap.RESYNC));
     }
 
-    /** The watch with a poll open at a member of that index. */
+    /** Returns the watch's state after it opens a poll on a member whose store is at the given index. */
     static PollingState open(PollingState watch, long index) {
         PollingState open = watch.after(head(index)).state();
         assertThat(open.phase()).isInstanceOf(Phase.Waiting.class);
@@ -98,7 +98,7 @@ final class Watches {
         return new Node(key, "v" + modified, false, List.of(), modified, modified, Optional.empty(), Optional.empty());
     }
 
-    /** Returns the node in the event of a deleted file. */
+    /** Returns a node as it appears in a delete event. */
     static Node removed(String key, long modified) {
         return new Node(key, "", false, List.of(), 1, modified, Optional.empty(), Optional.empty());
     }

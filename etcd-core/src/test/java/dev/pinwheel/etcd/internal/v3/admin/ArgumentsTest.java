@@ -25,7 +25,7 @@ class ArgumentsTest {
         assertThat(Arguments.peerUrls(url)).containsExactly(url);
     }
 
-    @ParameterizedTest // E6: etcd accepts some of them, and then the other members crash at each start.
+    @ParameterizedTest // E6: etcd accepts some of these URLs, which then crash the other members on every startup.
     @ValueSource(
             strings = {
                 "", "10.0.0.4:2380", "http://10.0.0.4", "http://10.0.0.4:2380/", "http://a:0", "http://a:65536",
@@ -38,7 +38,7 @@ class ArgumentsTest {
                 .withMessageContaining("http://10.0.0.4:2380");
     }
 
-    @ParameterizedTest // E6: types.NewURLs of etcd 3.7 rejects each of these.
+    @ParameterizedTest // E6: In etcd 3.7, types.NewURLs rejects all of these hosts.
     @ValueSource(
             strings = {
                 "127.0.0.1",

@@ -32,12 +32,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The hosts a, b and c are the client's endpoints, and the cluster advertises its leader at the host "leader". */
+/**
+ * Tests {@code moveLeader}. The client's endpoints are "a", "b" and "c", but the member list advertises the leader on a
+ * different host, named "leader".
+ */
 class LeaderTransferTest {
     private static final String MOVE = "/etcdserverpb.Maintenance/MoveLeader";
     private static final Reaction NOT_LEADER = grpcError(9, "etcdserver: not leader");
     private static final Reaction DONE = success("");
-    private static final Reaction STATUS = success("\12\0\40\1"); // Member 1 leads.
+    private static final Reaction STATUS = success("\12\0\40\1"); // Member 1 is the leader.
     private static final Reaction MEMBERS = success("\22\23\10\1\42\17http://leader:1");
 
     private final ScriptedEtcd etcd = new ScriptedEtcd();

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Members that also advertise a URL of loopback or of a balancer. */
+/** Tests members that advertise the same client URL, such as a loopback or load balancer address. */
 class SharedUrlsTest {
 
     @Test
@@ -37,7 +37,7 @@ class SharedUrlsTest {
         return field(2, Stream.of(clientUrls).map(url -> field(4, url)).collect(Collectors.joining()));
     }
 
-    /** Returns a field of protobuf, which has fewer than 128 bytes. */
+    /** Encodes a length-delimited protobuf field. The content must be shorter than 128 bytes. */
     private static String field(int number, String content) {
         return "" + (char) (number << 3 | 2) + (char) content.length() + content;
     }

@@ -19,7 +19,7 @@ class SnapshotCheckTest {
         check.add(part(3, "abc"));
         assertThat(check.total()).isEqualTo(6);
         check.add(part(0, "def"));
-        check.add(part(0, "")); // etcd sends this if the database fills its last message.
+        check.add(part(0, "")); // etcd sends an empty chunk if the database exactly fills the previous one.
         assertThat(check.isComplete()).isFalse();
         check.add(new SnapshotPart(0, sha256("abcdef")));
         assertThat(check.isComplete()).isTrue();

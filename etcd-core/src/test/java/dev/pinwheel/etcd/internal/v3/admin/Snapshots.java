@@ -7,7 +7,7 @@ import dev.pinwheel.etcd.spi.Headers;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
-/** Makes the responses of members that send a snapshot. */
+/** Builds responses for the {@code Snapshot} RPC. */
 final class Snapshots {
     private Snapshots() {}
 
@@ -15,7 +15,7 @@ final class Snapshots {
         return new Reaction.Grpc(String.join("", messages).getBytes(ISO_8859_1), Headers.of("grpc-status", "0"));
     }
 
-    /** A message of gRPC: after its length, the fields remaining_bytes and blob. Lengths stay below 128. */
+    /** Encodes a gRPC message with the remaining_bytes and blob fields. All lengths must be below 128. */
     static String part(int remaining, String content) {
         return "\0\0\0\0" + (char) (content.length() + 4) + "\020" + (char) remaining + "\032" + (char) content.length()
                 + content;

@@ -13,7 +13,7 @@ import dev.pinwheel.etcd.spi.Headers;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import org.junit.jupiter.api.Test;
 
-/** Calls on members of the v3 API that only the leader accepts. */
+/** Tests v3 membership calls that need to find the leader. */
 class V3MembersTest {
     private static final Reaction DONE =
             new Reaction.Grpc("\0\0\0\0\0".getBytes(ISO_8859_1), Headers.of("grpc-status", "0"));

@@ -16,7 +16,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
-/** Which calls share a transaction, and when (K8). */
+/** Tests how calls are batched into shared transactions (K8). */
 class JoinerProperties {
     private static final JoinRules RULES = new JoinRules(2, 1, 3, Duration.ofNanos(2), Duration.ofNanos(5), 4);
     private static final int BODY_LIMIT = Integer.MAX_VALUE;
@@ -27,7 +27,7 @@ class JoinerProperties {
         }
     }
 
-    /** The owner of a joiner, which checks each request. */
+    /** Drives a {@code Joiner}, and checks the ordering and size limits of every batch that it produces. */
     private static final class Owner {
         final Joiner<Call> joiner = new Joiner<>(RULES, BODY_LIMIT);
         final List<Call> open = new ArrayList<>();

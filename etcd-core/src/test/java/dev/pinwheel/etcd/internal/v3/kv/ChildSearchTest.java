@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The search for the names below a prefix, against a sorted list that counts its work as etcd does (K5.1). */
+/**
+ * Tests listing the direct children of a prefix (K5.1). A sorted list stands in for etcd, and tracks how many keys etcd
+ * would have to count and send.
+ */
 class ChildSearchTest {
     private static final Header HEADER = Header.of(1, 1, 1, 1);
 
@@ -105,7 +108,10 @@ class ChildSearchTest {
         assertThat(large.requests()).isEqualTo(small.requests());
     }
 
-    /** Reading on to the end for each name would count each key 1,000 times, in 2,000 requests. */
+    /**
+     * A naive search would query the whole remaining range for each child. That would take 2,000 requests, and etcd
+     * would count each key about 1,000 times.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"numbers", "padded", "random"})
     void manyChildren_areCountedFewTimesInFewRequests(String kind) {

@@ -16,13 +16,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** How long transactions wait after a conflict, with writers of the same key in simulated time. */
+/** Tests the backoff after a transaction conflict, by simulating writers that compete for one key. */
 class ConflictPausesTest {
     private static final long MILLISECOND = 1_000_000;
     private static final long DEADLINE = 3_000 * MILLISECOND;
     private static final long END = 20 * DEADLINE;
 
-    /** One writer, which commits at a time if the key still has the revision that it has read. */
+    /** One writer's attempt. It succeeds if the key is still at {@code revision} at the time {@code commitsAt}. */
     private record Attempt(long began, long commitsAt, int conflicts, long revision) {}
 
     @ParameterizedTest
@@ -35,7 +35,8 @@ class ConflictPausesTest {
         }
         long revision = 0;
         int late = 0;
-        // An attempt reads when the pause before it ends, so it is here twice: before its read, and before its commit.
+        // Each retry goes through the queue twice: first to read the key after its backoff (marked by revision -1), and
+        // then to commit.
         while (attempts.element().commitsAt() < END) {
             Attempt next = attempts.remove();
             long now = next.commitsAt();
@@ -97,17 +98,17 @@ class ConflictPausesTest {
 
             @Override
             public void park(long nanos) {
-                now.addAndGet(MILLISECOND); // As after an unpark that was meant for an earlier wait.
+                now.addAndGet(MILLISECOND); // Return early, as if woken by a stale unpark().
             }
         });
         try (ConflictPauses pauses = new ConflictPauses(Optional::empty, turns)) {
-            pauses.pauseAfter(Bytes.utf8("a")); // Takes the turn.
+            pauses.pauseAfter(Bytes.utf8("a")); // The first call only joins the queue, without a backoff.
             pauses.pauseAfter(Bytes.utf8("a"));
         }
         assertThat(now).hasValue(5 * MILLISECOND);
     }
 
-    /** From the read to the commit. */
+    /** Returns a random delay between a transaction's read and its commit. */
     private static long duration(Random random) {
         return (long) ((1 + 3 * random.nextDouble()) * MILLISECOND);
     }

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The API for keys and values, on a cluster that works. */
+/** Tests the key-value API on a healthy cluster. */
 class KvTest {
     private final ScriptedEtcd etcd = new ScriptedEtcd();
     private final EtcdClient client = etcd.client();

@@ -17,7 +17,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What the pages of a scan cost a server that counts each range (K5.3). */
+/**
+ * Tests the server-side cost of a paged scan. etcd counts every key in the requested range, even if it returns only one
+ * page (K5.3).
+ */
 class PageWidthTest {
     private static final int KEYS = 20_000;
     private static final int SIZE = 100;
@@ -42,7 +45,8 @@ class PageWidthTest {
     void keysWithAPattern_areCountedAFewTimes(IntFunction<Bytes> name) {
         Cost cost = scan(KEYS, name);
 
-        assertThat(cost.counted()).isLessThan(10L * KEYS); // Pages without an end count each key 100 times.
+        // If every page requested the whole remaining range, each key would be counted about 100 times.
+        assertThat(cost.counted()).isLessThan(10L * KEYS);
         assertThat(cost.requests()).isLessThan(4L * KEYS / SIZE);
     }
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The pages of a scan, if values are large or members lag (K5.2). */
+/** Tests paged scans with large values or lagging members (K5.2). */
 class ScanPagesTest {
     private static final Get ALL = Get.prefix("key");
     private static final String FUTURE = "etcdserver: mvcc: required revision is a future revision";
@@ -107,7 +107,8 @@ class ScanPagesTest {
 
         assertThat(scan.stream().count()).isEqualTo(300);
 
-        etcd.transport().onAny(request -> grpcError(11, FUTURE)); // As after a restore.
+        // Now even linearizable reads fail, as they would after a restore from backup.
+        etcd.transport().onAny(request -> grpcError(11, FUTURE));
         assertThatThrownBy(() -> scan.forEach(entry -> {})).isInstanceOf(RefusedException.class);
     }
 }

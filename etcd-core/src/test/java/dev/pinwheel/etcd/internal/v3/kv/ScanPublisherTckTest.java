@@ -15,12 +15,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.testng.annotations.AfterClass;
 
-/** The publisher of scans by the rules of reactive streams, as their own kit tells them. */
-@Tag("slow") // The publisher of range watches, which has the same base, is always tried.
+/** Runs the Reactive Streams TCK against the scan publisher. */
+@Tag("slow") // RangeWatchPublisherTckTest covers the same underlying publisher.
 class ScanPublisherTckTest {
-    private static final int ENTRIES = 600; // So there are several pages.
+    private static final int ENTRIES = 600; // Enough entries to fill several pages.
 
-    /** What the kit tries. */
     public static final class Verification extends ReactiveStreamsKit.Rules<KeyValue> {
         private final EtcdClient client = ScriptedEtcd.inRealTime().client();
         private final EtcdClient failing = failing();

@@ -9,13 +9,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** A step that throws leaves no lease that seems to be alive. */
+/** Tests that a lease is reported as lost if the renewal code throws an unexpected exception. */
 class BrokenStepsTest {
 
     @Test
-    @SuppressWarnings("NullAway") // A missing part is what makes the step throw.
+    @SuppressWarnings("NullAway") // The test passes null on purpose, to trigger an exception.
     void renewalThatThrows_losesEachLeaseAtOnce() throws Exception {
-        Renewals broken = new Renewals(null); // Throws when it sets its timer.
+        Renewals broken = new Renewals(null); // This instance throws when it tries to schedule a renewal.
         try (Timer timer = new Timer(new SystemRuntime())) {
             for (long id = 1; id <= 2; id++) {
                 LeaseTiming timing = LeaseTiming.startingAt(System.nanoTime(), Duration.ofHours(1));
@@ -23,7 +23,7 @@ class BrokenStepsTest {
                         new ManagedLease(id, timing, broken, timer, new LostLeases(), (which, reason) -> {});
                 CompletableFuture<String> loss = new CompletableFuture<>();
                 lease.addLossListener(loss::complete);
-                lease.onRenewalFailed(timing.sentAt()); // Sets the timer for the next renewal.
+                lease.onRenewalFailed(timing.sentAt()); // This schedules the next renewal.
                 assertThat(loss.get(10, TimeUnit.SECONDS)).contains("internal client error");
                 assertThat(lease.isAlive()).isFalse();
             }

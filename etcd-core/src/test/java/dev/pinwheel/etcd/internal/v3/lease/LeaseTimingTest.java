@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** When a lease is renewed, and when it is lost. Times are in milliseconds. */
+/** Tests when a lease is renewed and when it is considered lost. Times are in milliseconds. */
 class LeaseTimingTest {
 
     @ParameterizedTest // L1
@@ -54,7 +54,7 @@ class LeaseTimingTest {
         assertThat(toMs(next.lostAt())).isEqualTo(3400 + 4500);
     }
 
-    @Test // L1: a proxy can answer both with the response to the first one.
+    @Test // L1: A proxy may merge the two renewals, and reuse the first response for both.
     void answerToARepeatedRenewal_countsFromTheFirst() {
         LeaseTiming timing = five().sending(ms(1700)).sending(ms(2600));
         LeaseTiming second = timing.renewed(ms(2600), Duration.ofSeconds(5), ms(2700));
@@ -62,7 +62,7 @@ class LeaseTimingTest {
         assertThat(second.renewed(ms(1700), Duration.ofSeconds(5), ms(2700))).isEqualTo(second);
     }
 
-    @Test // L1: after a long pause of the process, the answer of before is too late.
+    @Test // L1: After a long process pause, the response to an earlier renewal arrives too late to save the lease.
     void lostLease_staysLost() {
         LeaseTiming lost = five().sending(ms(1700)).at(ms(4600));
         LeaseTiming answered = lost.renewed(ms(1700), Duration.ofSeconds(5), ms(4600));
@@ -88,8 +88,8 @@ class LeaseTimingTest {
     }
 
     /**
-     * A server that answers within a third of the TTL, or drops requests. The client never believes in a lease that the
-     * server has ended, and keeps every lease of which it gets at least each fourth answer.
+     * The simulated server either drops a renewal or responds within a third of the TTL. The client must never consider
+     * a lease alive after it has expired on the server. If no renewal is dropped, the client must keep the lease.
      */
     @Property
     void client_neverBelievesInAnEndedLease(
@@ -124,8 +124,8 @@ class LeaseTimingTest {
     }
 
     /**
-     * A proxy that merges renewals, on a connection that stalls: it answers all renewals that wait with the response to
-     * the first one.
+     * Simulates a proxy that merges renewals while its connection is stalled. Only the first renewal reaches etcd, and
+     * the proxy reuses that response for the others.
      */
     @Property
     void clientOfAProxy_neverBelievesInAnEndedLease(

@@ -19,7 +19,8 @@ class RenewalsTest {
     @Test // C12
     void leaseThatJoinsABatchAfterSetEndpoints_isRenewedAtTheNewEndpoint() throws InterruptedException {
         try (client) {
-            // The loss is noticed while the batch is being drained, so the listener stands in for a racing thread.
+            // The first lease's loss listener runs while the batch of renewals is being drained. This simulates another
+            // thread that changes the endpoints at that moment.
             queueRenewal(1, Duration.ofMillis(1)).addLossListener(reason -> {
                 client.setEndpoints("http://next:1");
                 queueRenewal(2, Duration.ofMinutes(1));

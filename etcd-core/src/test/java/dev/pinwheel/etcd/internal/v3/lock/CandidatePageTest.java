@@ -17,7 +17,7 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** The search for candidates skips data, but no candidate. */
+/** Tests that the search for election candidates skips unrelated keys, but never misses a candidate. */
 class CandidatePageTest {
     private static final LockQueue QUEUE = LockQueue.election("e");
     private static final String LETTERS = "-/0019:`aaffgé";
@@ -47,7 +47,7 @@ class CandidatePageTest {
         assertThat(search(keys, 32)).hasSize(32);
     }
 
-    /** Returns the keys that a search reads, if no response has more than some. */
+    /** Returns the keys that a search reads when each response is limited to {@code most} keys. */
     private static List<Bytes> search(NavigableSet<Bytes> keys, int most) {
         List<Bytes> read = new ArrayList<>();
         Optional<CandidatePage> page = Optional.of(CandidatePage.first(QUEUE));

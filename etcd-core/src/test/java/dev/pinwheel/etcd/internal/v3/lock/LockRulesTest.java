@@ -24,7 +24,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * What the responses of a lock or an election mean. The contender has the lease 0xff, and has entered at revision 7.
+ * Tests how locks and elections interpret transaction results. The contender under test has lease 0xff, and created its
+ * key at revision 7.
  */
 class LockRulesTest {
     private static final long REVISION = 9;
@@ -84,7 +85,7 @@ class LockRulesTest {
         assertThat(next(enter, false, found(OVERWRITTEN), found(OVERWRITTEN))).isInstanceOf(Send.class);
     }
 
-    @Test // L3: lower-case hexadecimal without leading zeros.
+    @Test // L3: The key ends with the lease ID, in lowercase hexadecimal without leading zeros.
     void keys_haveTheFormatOfGosConcurrencyPackage() {
         assertThat(LockQueue.lock("a").keyOf(0x0abcL)).isEqualTo("a/abc");
         assertThat(LockQueue.lock("a").isContender(HOLDER)).isTrue();

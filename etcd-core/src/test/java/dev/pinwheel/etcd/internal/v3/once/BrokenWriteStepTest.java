@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Exactly-once writes in which a step of the client itself throws. */
+/** Tests exactly-once writes when the client's own code throws an unexpected exception. */
 class BrokenWriteStepTest {
     private static final Duration SOON = Duration.ofSeconds(10);
 
@@ -41,7 +41,10 @@ class BrokenWriteStepTest {
     private final EtcdClient client = etcd.builder().transport(network).build();
     private final Throwable cause = new IOException("thrown by the test");
 
-    /** Throws when the client builds a copy of a write, or compares two locks. */
+    /**
+     * A lock that throws from {@code guardKey()} after {@code goodCopies} calls, which breaks the building of a
+     * request. Comparing two of these locks also throws.
+     */
     private final class BrokenLock implements Lock, Guard {
         private final AtomicInteger goodCopies;
 
@@ -64,7 +67,7 @@ class BrokenWriteStepTest {
 
         @Override
         public long fencingToken() {
-            return 0; // That of a missing key, so that the condition holds.
+            return 0; // A missing key has revision 0, so the lock check passes.
         }
 
         @Override
@@ -79,12 +82,12 @@ class BrokenWriteStepTest {
 
         @Override
         public void onLost(Runnable action) {
-            // It is never lost.
+            // This fake lock is never lost.
         }
 
         @Override
         public void close() {
-            // It has no key.
+            // There is no key to delete.
         }
 
         @Override

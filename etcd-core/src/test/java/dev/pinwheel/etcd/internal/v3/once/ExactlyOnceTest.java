@@ -43,7 +43,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Exactly-once writes on a cluster that loses requests and responses. */
+/** Tests exactly-once writes on a cluster that loses requests and responses. */
 class ExactlyOnceTest {
     private static final String FULL = "etcdserver: mvcc: database space exceeded";
 
@@ -53,14 +53,14 @@ class ExactlyOnceTest {
     private final Kv kv = client.kv();
     private final Kv once = kv.exactlyOnce();
 
-    /** What happens to the first copies of a write. */
+    /** A fault that affects a write's first attempts. */
     enum Fault {
         NONE,
         REQUEST_LOST,
         RESPONSE_LOST,
         ALL_MEMBERS_FAIL,
         NO_LEADER_AFTERWARDS,
-        /** The connection behind a proxy breaks after the member has received the write. */
+        /** A proxy loses its connection to the member after forwarding the write. */
         PROXY_ERROR;
 
         void inject(ScriptedEtcd etcd) {
@@ -77,7 +77,7 @@ class ExactlyOnceTest {
         }
     }
 
-    /** Applies the next request, and then says something else. */
+    /** Applies the next request, but responds with the given error. */
     private static void thenApplyAndFail(ScriptedEtcd etcd, int code, String text) {
         etcd.then(request -> {
             etcd.answer(request);
@@ -85,7 +85,7 @@ class ExactlyOnceTest {
         });
     }
 
-    /** Makes a guard, so that the next request is that of a write. */
+    /** The first exactly-once write creates a guard key. Do that now, so that faults hit the write under test. */
     @BeforeEach
     void begin() {
         once.put("before", "1");
@@ -175,7 +175,7 @@ class ExactlyOnceTest {
 
     @Test // K7
     void falseNotProcessed_doesNotLoseTheNextWrite() {
-        // A proxy has repeated the write after a broken connection, and passes only the second response on.
+        // Simulate a proxy that retries the write after a broken connection and forwards only the second response.
         thenApplyAndFail(etcd, 14, "etcdserver: no leader");
         etcd.then(request -> {
             etcd.transport().onAny(later -> ScriptedTransport.refuse());
@@ -232,7 +232,7 @@ class ExactlyOnceTest {
         assertThat(etcd.store().entries()).containsKey("b").doesNotContainKey("a");
     }
 
-    @Test // Of etcd before 3.4.20 and 3.5.7.
+    @Test // Before 3.4.20 and 3.5.7, etcd also rejects delete-only transactions when its database is full.
     void fullDiskThatRefusesDeletions_writeIsNotApplied() {
         etcd.transport()
                 .onAny(request -> request.uri().getPath().endsWith("/Txn") ? grpcError(8, FULL) : etcd.answer(request));
@@ -331,7 +331,10 @@ class ExactlyOnceTest {
         assertThat(join(unknown.wasApplied(), Duration.ofSeconds(2))).isFalse();
     }
 
-    /** Applies the first request if it is asked to, and then answers nothing until the silence ends. */
+    /**
+     * Returns a handler that ignores requests while {@code isSilent} is set. If {@code appliesFirst} is true, it still
+     * applies the first request.
+     */
     private Function<HttpRequest, ScriptedTransport.Reaction> scripted(AtomicBoolean isSilent, boolean appliesFirst) {
         AtomicBoolean isFirst = new AtomicBoolean(appliesFirst);
         return request -> {
@@ -382,7 +385,7 @@ class ExactlyOnceTest {
         assertThatThrownBy(() -> once.delete(Delete.prefix("pinwheel/"))).isInstanceOf(IllegalArgumentException.class);
     }
 
-    /** Lets the next request be under way until the test passes it to etcd. */
+    /** Captures the next request without responding, so that the test can deliver it to etcd later. */
     private CompletableFuture<HttpRequest> nextIsLate() {
         CompletableFuture<HttpRequest> late = new CompletableFuture<>();
         etcd.then(request -> {
@@ -403,7 +406,7 @@ class ExactlyOnceTest {
         assertThat(etcd.store().entries()).containsEntry("a", "2");
     }
 
-    @Test // Code that depends on a future runs inside of its cancel().
+    @Test // Dependent stages run inside cancel(), so the second write starts before cancel() returns.
     void writeStartedDuringCancellation_waitsForTheCancelledOne() {
         CompletableFuture<HttpRequest> late = nextIsLate();
         CompletableFuture<Put.Result> first = client.async().kv().exactlyOnce().put("a", "1");

@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.once;
 
-/** A hash of 64 bits, which tells millions of states apart. */
+/** A 64-bit hash of a model state, wide enough to distinguish millions of states. */
 final class Fingerprint {
     private long hash = 0x9e3779b97f4a7c15L;
 
@@ -15,7 +15,7 @@ final class Fingerprint {
         return hash;
     }
 
-    /** A set of hashes that takes 8 to 16 bytes for each. */
+    /** A compact set of hashes, stored in an open-addressing table. */
     static final class Seen {
         private long[] table = new long[1 << 16];
         private int size;

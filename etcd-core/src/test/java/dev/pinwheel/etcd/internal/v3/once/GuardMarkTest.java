@@ -8,7 +8,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class GuardMarkTest {
 
-    /** Clients of several versions use one cluster, so they must read each other's guards. */
+    /** These stored values must never change, because different client versions can share a cluster. */
     @ParameterizedTest
     @CsvSource({"c, MADE", "'', APPLIED", "0, APPLIED_OTHERWISE", "x, FENCED"})
     void value_isThatOfReleasedVersions(String value, GuardMark mark) {

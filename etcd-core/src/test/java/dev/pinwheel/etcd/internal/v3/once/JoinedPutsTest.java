@@ -31,15 +31,15 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Exactly-once puts that share transactions. */
-@SuppressWarnings("deprecation") // The other tests join puts with joined().
+/** Tests exactly-once puts that are batched into shared transactions. */
+@SuppressWarnings("deprecation") // This class covers the deprecated JOIN_PUTS option. Other tests use joined().
 class JoinedPutsTest {
     private final ScriptedEtcd etcd = new ScriptedEtcd();
     private final EtcdClient client =
             etcd.builder().responseTimeout(Duration.ofMillis(200)).build();
     private final AsyncKv joined = client.async().kv().exactlyOnce(OnceOption.JOIN_PUTS);
 
-    /** Begins three puts whose first requests get no answer. Further puts wait until one of them has ended. */
+    /** Starts three puts whose first attempts hang, so that later puts queue up until one of the three finishes. */
     @BeforeEach
     void keepBusy() {
         client.kv().exactlyOnce().put("before", "1");
@@ -59,7 +59,7 @@ class JoinedPutsTest {
         return join(put).header().revision();
     }
 
-    /** Reacts to transactions that write this value. */
+    /** Sets the reaction to every request whose body contains the given value. */
     private void onWrite(String value, Function<HttpRequest, Reaction> reaction) {
         etcd.transport()
                 .onAny(request -> new String(request.body().orElseThrow(), UTF_8).contains(value)
@@ -124,7 +124,8 @@ class JoinedPutsTest {
         CompletableFuture<Put.Result> patient = joined.put("a", "slow");
         AsyncKv hasty = client.withDeadline(Duration.ofMillis(900)).async().kv().exactlyOnce(OnceOption.JOIN_PUTS);
         CompletableFuture<Put.Result> late = hasty.put("b", "1");
-        // The transaction of both is settled in time for the second put. Then each put is sent by itself.
+        // The client resolves the shared transaction's outcome before the shorter deadline, and then retries each put
+        // separately.
         boolean wasInTime = join(late.handle((written, failure) -> failure == null));
         assertThat(etcd.store().entries().containsKey("b")).isEqualTo(wasInTime);
         settle();

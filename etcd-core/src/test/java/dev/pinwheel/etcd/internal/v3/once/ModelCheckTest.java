@@ -17,8 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Explores everything that can happen to two exactly-once writes in a row: requests that are late, lost or refused, in
- * every order, while conditions change, a guard is deleted, the history is compacted, and a backup is restored.
+ * Model-checks two consecutive exactly-once writes. It explores every ordering of delayed, lost and rejected requests,
+ * combined with changing conditions, a deleted guard key, compaction and a restore from backup.
  */
 @Tag("slow")
 class ModelCheckTest {

@@ -9,14 +9,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What the requests of exactly-once writes see of etcd. Immutable.
+ * An immutable model of the etcd state that matters to exactly-once writes. Each write also updates a guard key, which
+ * records whether the write was applied.
  *
- * @param guards the history of each guard
- * @param compacted the first revision that is left of the history
- * @param condition whether the conditions of the writes hold
- * @param effects what the writes have done
+ * @param guards the history of each guard key
+ * @param compacted the oldest revision that is still in the history
+ * @param condition whether the writes' own conditions currently hold
+ * @param effects the writes that have been applied
  */
-@SuppressWarnings("EnumOrdinal") // The numbers only tell states of one run apart.
+@SuppressWarnings("EnumOrdinal") // Ordinals are only used to hash states within one run.
 record ModelStore(int revision, List<List<Change>> guards, int compacted, boolean condition, List<Effect> effects) {
     static final ModelStore EMPTY = new ModelStore(1, List.of(), 0, true, List.of());
 
@@ -24,7 +25,6 @@ record ModelStore(int revision, List<List<Change>> guards, int compacted, boolea
 
     record Effect(int write, int revision, boolean isOtherwise) {}
 
-    /** How a write depends on conditions. */
     enum Kind {
         PLAIN,
         CONDITIONAL,
@@ -32,13 +32,13 @@ record ModelStore(int revision, List<List<Change>> guards, int compacted, boolea
     }
 
     /**
-     * One copy of a request.
+     * One attempt to send a request.
      *
-     * @param guard the revision that the request compares
+     * @param guard the revision that the request expects its guard key to have
      */
     record Copy(Request request, int name, long guard, int write, Kind kind) {}
 
-    /** What etcd answers, and its state afterwards. */
+    /** The store's state after a request, and the response that etcd sends. */
     record Processed(ModelStore store, GuardObservation answer) {}
 
     Processed process(Copy copy, ProtocolVariant rules) {
@@ -103,7 +103,7 @@ record ModelStore(int revision, List<List<Change>> guards, int compacted, boolea
                         number == 0 ? GuardMark.MISSING : last(history).mark()));
     }
 
-    /** Deletes a guard that has changed, if it exists. */
+    /** Handles a delete whose guard key is not at the expected revision. The key is still deleted if it exists. */
     private Processed deleted(Copy copy, ProtocolVariant rules) {
         List<Change> history = guards.get(copy.name());
         long number = number(history, rules);
@@ -136,7 +136,7 @@ record ModelStore(int revision, List<List<Change>> guards, int compacted, boolea
         return Plain.RESTORED;
     }
 
-    /** What a condition on the guard compares: the revision of its last change, or 0 if it is missing. */
+    /** Returns the value that transactions compare: normally the guard key's mod revision, or 0 if it is missing. */
     private static long number(List<Change> history, ProtocolVariant rules) {
         if (history.isEmpty() || last(history).mark() == GuardMark.MISSING) {
             return 0;
@@ -170,7 +170,7 @@ record ModelStore(int revision, List<List<Change>> guards, int compacted, boolea
         return new ModelStore(revision, guards, compacted, holds, effects);
     }
 
-    /** Other clients write other keys. */
+    /** Advances the revision, as if other clients had written unrelated keys. */
     ModelStore grow(int changes) {
         return new ModelStore(revision + changes, guards, compacted, condition, effects);
     }

@@ -17,17 +17,18 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 
 /**
- * A cluster, a client that writes twice in a row, and the requests that may still arrive. Immutable.
+ * One immutable state in the model checker: a cluster, a client that makes consecutive writes, and the requests in
+ * flight.
  *
- * @param late copies without an answer; each can be processed at any time, or never
- * @param client the state of the present write
- * @param name the guard that it uses
- * @param sent how many copies of its present request were sent
- * @param told what the client has told about the writes so far
- * @param vouched the first write whose result must agree with the history; after a restore, earlier ones may be lost
- * @param past what has happened once, and does not happen again
+ * @param late unanswered requests, each of which etcd may process at any time, or never
+ * @param client the state of the current write
+ * @param name identifies the guard key that the current write uses
+ * @param sent how many times the current request has been sent
+ * @param reported the results that the client has reported so far
+ * @param vouched the index of the first write whose result is checked, since a restore may undo earlier writes
+ * @param past the rare faults that have already occurred
  */
-@SuppressWarnings("EnumOrdinal") // The numbers only tell states of one run apart.
+@SuppressWarnings("EnumOrdinal") // Ordinals are only used to hash states within one run.
 record ModelWorld(
         ModelStore store,
         Optional<ModelStore> backup,
@@ -44,7 +45,7 @@ record ModelWorld(
             .thenComparing(Copy::guard)
             .thenComparing(Copy::write);
 
-    /** What can happen beside late, lost and refused requests, each once. */
+    /** Faults other than delayed, lost or rejected requests. Unless noted, each occurs at most once per run. */
     enum RareFault {
         GUARD_DELETED,
         COMPACTED,
@@ -52,18 +53,21 @@ record ModelWorld(
         RESTORED,
         WRITTEN_BY_OTHERS,
         FENCE_REFUSED,
-        /** A write is refused, and yet applied at any time. Only the result of that write may be wrong. */
+        /**
+         * The client receives a rejection, but etcd may still apply the write later. The client may then report a wrong
+         * result for this write, but not for later ones.
+         */
         FALSE_REFUSAL,
-        /** A proxy sends a write twice, and passes only the second response on. */
+        /** A proxy sends a write twice, and forwards only the second response. */
         REPEATED_BY_PROXY,
-        /** Happens as often as it can. */
+        /** etcd reports that its database is full. This fault can occur any number of times. */
         OUT_OF_SPACE
     }
 
     /**
-     * What to explore.
+     * The parameters of one model-checking run.
      *
-     * @param copies how many copies of each request the client sends; the last one is answered
+     * @param copies the maximum number of attempts per request. The last attempt always receives a response
      */
     record Setup(ProtocolVariant rules, List<Kind> writes, int copies, Set<RareFault> disasters) {
         boolean hasConditions() {
@@ -72,10 +76,10 @@ record ModelWorld(
     }
 
     /**
-     * One of the things that can happen.
+     * Describes a state transition in a counterexample trace.
      *
-     * @param what a request or a disaster
-     * @param result what became of the request
+     * @param what the request or fault
+     * @param result what happened to the request
      */
     record Step(Object what, Object result) {}
 
@@ -92,7 +96,7 @@ record ModelWorld(
                 EnumSet.noneOf(RareFault.class));
     }
 
-    /** Passes on everything that can happen next, with its name. */
+    /** Passes every possible next state to the consumer, along with the step that leads to it. */
     void next(Setup setup, BiConsumer<Step, ModelWorld> steps) {
         if (told.size() < setup.writes().size()) {
             request(setup, steps);
@@ -199,8 +203,8 @@ record ModelWorld(
         WriteState following = needsReset
                 ? WriteState.beginAfterRefusal(next.guardRevision())
                 : WriteState.begin(next.guardRevision());
-        boolean isLost =
-                next.guardRevision() == 0 && client.task() != Request.MAKE_GUARD; // An unfinished guard is passed on.
+        // If the guard key was still being created, it is not lost, and the next write reuses its name.
+        boolean isLost = next.guardRevision() == 0 && client.task() != Request.MAKE_GUARD;
         return with(following, isLost ? newName(setup) : name, 0, more);
     }
 
@@ -222,7 +226,8 @@ record ModelWorld(
             case COMPACTED, BACKED_UP -> true;
             case RESTORED -> backup.isPresent();
             case WRITTEN_BY_OTHERS -> past.contains(RareFault.RESTORED);
-            case FENCE_REFUSED, FALSE_REFUSAL, REPEATED_BY_PROXY, OUT_OF_SPACE -> false; // Are part of a request.
+            // These faults are injected by request() instead.
+            case FENCE_REFUSED, FALSE_REFUSAL, REPEATED_BY_PROXY, OUT_OF_SPACE -> false;
         };
     }
 
@@ -236,7 +241,8 @@ record ModelWorld(
             case WRITTEN_BY_OTHERS -> store.grow(OTHER_WRITES);
             case BACKED_UP, FENCE_REFUSED, FALSE_REFUSAL, REPEATED_BY_PROXY, OUT_OF_SPACE -> store;
         };
-        boolean isRestored = disaster == RareFault.RESTORED; // All members were stopped, so nothing is under way.
+        // A restore stops all members, which discards the requests in flight.
+        boolean isRestored = disaster == RareFault.RESTORED;
         int firstVouched = disaster == RareFault.FALSE_REFUSAL ? told.size() + 1 : vouched;
         return new ModelWorld(
                 next,
@@ -250,7 +256,7 @@ record ModelWorld(
                 more);
     }
 
-    /** Returns what is wrong; empty if every result agrees with the history. */
+    /** Describes a duplicated write or a wrongly reported result, or returns empty if there is none. */
     Optional<String> violation(ProtocolVariant rules) {
         for (int i = 0; i < told.size() + 1; i++) {
             List<Effect> effects = new ArrayList<>();

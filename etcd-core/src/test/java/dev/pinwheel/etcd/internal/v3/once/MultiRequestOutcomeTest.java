@@ -37,7 +37,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Calls of several requests, whose outcome speaks of all of them (E5, K3). */
+/** Tests calls that send several requests. The reported outcome must account for all of them (E5, K3). */
 class MultiRequestOutcomeTest {
     private static final Duration SOON = Duration.ofSeconds(30);
 

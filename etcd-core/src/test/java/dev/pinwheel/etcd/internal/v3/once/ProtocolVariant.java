@@ -4,7 +4,7 @@ import dev.pinwheel.etcd.internal.v3.once.GuardObservation.Found;
 import dev.pinwheel.etcd.internal.v3.once.GuardObservation.Plain;
 import dev.pinwheel.etcd.internal.v3.once.WriteTask.Request;
 
-/** The protocol, or the protocol without one of its rules. */
+/** The correct exactly-once protocol ({@code ALL}), and deliberately broken variants that each omit one rule. */
 enum ProtocolVariant {
     ALL,
     WRITE_ONLY_COMPARES,
@@ -18,7 +18,7 @@ enum ProtocolVariant {
     NEW_GUARD_LOOKS_LIKE_A_WRITE,
     NAME_OF_A_LOST_GUARD_IS_USED_AGAIN;
 
-    /** Returns what the client makes of an answer. */
+    /** Returns the client's next state after a response, under this variant of the protocol. */
     WriteState after(WriteState state, GuardObservation answer) {
         if (this == NO_FENCE_AFTER_A_REFUSAL && state.task() == Request.WRITE && isNegative(state, answer)) {
             return new WriteState(state.task(), state.guardRevision(), false, state.cause()).after(answer);

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Exactly-once writes that wait for each other (K7). */
+/** Tests the ordering of exactly-once writes that have to wait for each other (K7). */
 class WriteOrderTest {
     private static final Duration SOON = Duration.ofSeconds(30);
 

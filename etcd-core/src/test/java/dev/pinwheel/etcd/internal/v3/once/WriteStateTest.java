@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The decisions after single answers. {@link ModelCheckTest} shows that they are right together. */
+/** Tests individual state transitions. {@link ModelCheckTest} verifies the protocol as a whole. */
 class WriteStateTest {
     private static final WriteState SENT = WriteState.begin(5);
     private static final WriteState RESET = WriteState.beginAfterRefusal(5);

@@ -11,7 +11,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What a registration makes of its key. It has had the lease 1, and has written "new" on lease 2 at revision 10. */
+/**
+ * Tests how a registration reacts to the state of its key in etcd. In every test, it has lost lease 1, and then written
+ * "new" with lease 2 at revision 10.
+ */
 class KeyStateTest {
     private static final Bytes KEY = Bytes.utf8("me");
     private static final KeyState WRITTEN = KeyState.of(KEY, Bytes.utf8("old"))

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** How the events of several backlogs count against the limit of their client. */
+/** Tests how the events buffered by different watches count toward the client's shared memory limit. */
 class BacklogTest {
     private static final Bytes VALUE = Bytes.utf8("v".repeat(1_000_000));
     private static final WatchPosition POSITION = new WatchPosition(WatchPosition.ApiVersion.V3, "", 2);

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The changes that a listener gets, key by key (V5.3). Callbacks run only when a test lets them. */
+/** Tests the per-key changes that a mirror reports to listeners (V5.3). Each test runs queued callbacks explicitly. */
 class KeyListenerTest {
     private final MirrorStore store = new MirrorStore(reason -> {});
     private final Queue<Runnable> callbacks = new ArrayDeque<>();
@@ -145,7 +145,7 @@ class KeyListenerTest {
         delete("b");
         runCallbacks();
 
-        assertThat(heard).hasSizeBetween(20, 25); // Each update holds 200 kB.
+        assertThat(heard).hasSizeBetween(20, 25); // Each buffered update takes 200 kB (old and new value).
         assertThat(heard.get(heard.size() - 1).position()).isEqualTo(position());
         assertThat(applied()).containsExactlyInAnyOrderElementsOf(store.state().entries());
         put("c", "1");
@@ -173,7 +173,7 @@ class KeyListenerTest {
         assertThat(heard).anyMatch(call -> call.keys().size() > 100);
     }
 
-    /** Applies all calls, and checks that each change fits the entry before it. */
+    /** Replays all reported changes and returns the resulting entries. Also checks each change's previous value. */
     private List<KeyValue> applied() {
         Map<String, KeyValue> entries = new HashMap<>();
         heard.stream().flatMap(call -> call.keys().stream()).forEach(change -> {

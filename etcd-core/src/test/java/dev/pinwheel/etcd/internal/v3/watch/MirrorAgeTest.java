@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The age of a mirror when its reads reach another history than its stream. */
+/** Tests a mirror's age when its freshness checks reach a different or restored cluster. */
 class MirrorAgeTest {
     private static final long CLUSTER = 7;
 

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** How long a mirror lives, and what it does if its watch falls silent or ends. */
+/** Tests how long a mirror keeps running, and how it reacts when its watch stalls or fails. */
 class MirrorLifecycleTest {
     private static final KeyRange RANGE = KeyRange.key("a");
 
@@ -125,7 +125,8 @@ class MirrorLifecycleTest {
         assertThat(reports).isEmpty();
     }
 
-    @Test // V5.5: The first read that shows a change comes up to 5 s after it.
+    // The waits below include some slack, because the mirror's periodic read takes up to 5 s to notice a change.
+    @Test // V5.5
     void silentWatch_isReplacedWithGrowingPauses() {
         try (Mirror mirror = client.kv().mirror(RANGE)) {
             for (int seconds : List.of(30, 60, 120)) {

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The copy that a mirror shows, and the listeners of its changes. */
+/** Tests a mirror's local copy of the keys, and its change listeners. */
 class MirrorStoreTest {
     private final MirrorStore store = new MirrorStore(reason -> {});
     private final List<String> seen = new ArrayList<>();
@@ -65,7 +65,7 @@ class MirrorStoreTest {
         assertThat(shown()).isEqualTo("a6");
     }
 
-    @Test // V5: Memory measures the work, whatever else the machine does.
+    @Test // V5: Measure allocations rather than time, so that the result does not depend on machine load.
     @Tag("slow")
     void manyDeletionsAtOnce_costLittleForEachKey() {
         int keys = 200_000;

@@ -19,43 +19,43 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A model of etcd with one watch, which shares its streams with another. See {@link ModelStream} for the members.
- * Checks that the watch delivers every change once and in order, or reports a gap that has a reason.
+ * Runs one watch against a model of etcd. Checks that the watch delivers every change once and in order, and reports a
+ * gap only if there really is one. The watch shares its stream with an idle watch. {@link ModelStream} models the
+ * server side.
  */
 final class ModelCluster {
 
-    /** What can happen. */
     enum StepKind {
-        /** A transaction writes some keys of the range, hidden ones, or only keys outside of it. */
+        /** A transaction writes a mix of watched and hidden keys, or only keys outside the watched range. */
         WRITE,
         /** The member that the watch uses catches up by one revision. */
         APPLY,
-        /** The watch does its next task, or its member does. */
+        /** Either the watch or its member performs its next action. */
         STEP,
-        /** The stream ends, and the watch goes to a member that may be far behind. */
+        /** The stream breaks, and the watch reconnects to a member that may be lagging. */
         LOSE_STREAM,
-        /** The watch is cancelled at the member, because its listener is slow. */
+        /** The client cancels the server-side watch because its listener is too slow. */
         FALL_BEHIND,
-        /** The member's queue is full. */
+        /** The member's send queue overflows, so its watches must catch up from the history. */
         OVERFLOW,
-        /** The client asks for a progress notification, and the member handles the requests that it has. */
+        /** The client requests a progress notification, and the member handles some pending requests. */
         PROGRESS,
-        /** The member reports the progress of each watch by itself. */
+        /** The member sends its periodic progress notification for each watch. */
         NOTIFY,
         /** The member sends earlier changes again, as etcd 3.4.23 does after it has caught up. */
         REPEAT,
         COMPACT,
         /** A read returns an old revision, as some versions of etcd do. */
         OLD_READ,
-        /** The cluster goes back to a backup. */
+        /** The cluster is restored from a backup. */
         RESTORE,
-        /** Another cluster responds from now on. */
+        /** The cluster is replaced by one with a different ID. */
         OTHER_CLUSTER,
-        /** Another process continues from the position of the last event. */
+        /** A new process resumes the watch from the last event's position. */
         RESUME
     }
 
-    /** What a run has covered. */
+    /** Situations that a run can encounter. The property test checks that each one is covered. */
     enum Seen {
         GAP,
         SNAPSHOT_AFTER_GAP,
@@ -70,14 +70,17 @@ final class ModelCluster {
 
     private static final int NONE = -2;
 
-    /** What transactions write: c is deleted, and h is hidden. */
+    /**
+     * Each string lists the keys that one transaction changes. Key "c" is always deleted rather than put, and key "h"
+     * is hidden from the watch's listener.
+     */
     private static final List<String> WRITES = List.of("a", "ab", "abc", "c", "ach", "ha", "h", "", "");
 
     private final Set<Seen> seen = EnumSet.noneOf(Seen.class);
     private final WatchOptions options;
     private final Release release;
 
-    /** The keys that each revision has changed. Revision 1 is that of an empty store. */
+    /** The keys changed by each revision. An empty store is at revision 1. */
     private final List<List<String>> log = new ArrayList<>(List.of(List.of(), List.of()));
 
     private String id = "a1";
@@ -88,10 +91,10 @@ final class ModelCluster {
     private boolean isCreated;
     private ModelStream stream;
     private ProgressNotifications<Integer> reports = new ProgressNotifications<>();
-    private int current = NONE; // The id of the watch at the member.
+    private int current = NONE; // The server-side watch ID.
     private int lastId;
 
-    // What the watch has to deliver next, and why it may report a gap instead.
+    // The next change that the watch must deliver. If "loss" is set, the watch must report that gap instead.
     private int dueRevision;
     private int dueChange;
     private Optional<GapReason> loss = Optional.empty();
@@ -128,7 +131,7 @@ final class ModelCluster {
         }
     }
 
-    /** Lets everything arrive, and checks that nothing is missing. */
+    /** Runs the model until the watch has caught up, and checks that no change is missing. */
     void settle() {
         isNextReadOld = false;
         write("a");
@@ -153,7 +156,7 @@ final class ModelCluster {
         log.add(keys.chars().mapToObj(Character::toString).toList());
     }
 
-    /** The stream begins as those of the client do. Its other watch is created at once. */
+    /** Opens a stream the way the real client does, starting with a progress request. Also creates the idle watch. */
     private void openStream(int applied) {
         current = NONE;
         interrupt();
@@ -182,7 +185,9 @@ final class ModelCluster {
         int back = Math.max(1, revision() - 1 - number % 5);
         log.subList(back + 1, log.size()).clear();
         compacted = Math.min(compacted, back);
-        last = Optional.empty(); // Another process could not notice if the cluster has passed the position again.
+        // Don't resume from the old position. A new process could not detect the restore once the cluster has passed
+        // that revision again.
+        last = Optional.empty();
         beginAnew(GapReason.WENT_BACK);
     }
 
@@ -195,13 +200,15 @@ final class ModelCluster {
     }
 
     /**
-     * The watch cannot notice a restored cluster that has passed its revision again, so it asks before others write.
+     * Reconnects the watch before any more writes happen. In this model, a restore is undetectable once the cluster has
+     * passed the watch's revision again.
      */
     private void beginAnew(GapReason reason) {
         openStream(revision());
         boolean isLoss = reason == GapReason.OTHER_CLUSTER
-                ? !state.clusterId().isEmpty() // Otherwise the watch takes whichever cluster responds.
-                : (dueChange > 0 ? dueRevision : dueRevision - 1) > revision(); // Otherwise it has seen nothing of it.
+                ? !state.clusterId().isEmpty() // A watch with no cluster ID yet accepts any cluster.
+                // A restore is a gap only if it undoes a revision that the watch has seen.
+                : (dueChange > 0 ? dueRevision : dueRevision - 1) > revision();
         if (isLoss && loss.isEmpty()) {
             loss = Optional.of(reason);
         }

@@ -13,12 +13,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntFunction;
 
-/** A model of a member's side of one stream. Produces the orders of messages that the protocol reference lists. */
+/** Models the server side of a watch stream, including the message reorderings listed in the protocol reference. */
 final class ModelStream {
-    /** The id of a watch whose range never changes. */
+    /** The ID of an idle watch that shares the stream and never receives events. */
     static final int NEIGHBOR = 0;
 
-    /** Versions that order their messages differently. */
+    /** etcd versions that differ in how they order watch responses. */
     enum Release {
         UNORDERED("3.4.23"),
         DEFERRING("3.5.9"),
@@ -35,7 +35,7 @@ final class ModelStream {
         }
     }
 
-    /** What the member sends. The id of a notification for all watches is -1. */
+    /** A watch response. An ID of -1 marks a progress notification for the whole stream. */
     record Message(Kind kind, int id, int revision, List<WatchedChange> changes) {
         enum Kind {
             CREATED,
@@ -75,14 +75,17 @@ final class ModelStream {
     private int applied;
     private boolean isReportDeferred;
 
-    /** A new stream of a member whose store has this revision. */
+    /** Creates a stream on a member whose store is at revision {@code applied}. */
     ModelStream(Release release, IntFunction<List<WatchedChange>> history, int applied) {
         this.release = release;
         this.history = history;
         this.applied = applied;
     }
 
-    /** Older members read the revision for the response first, and others after they have the watch. */
+    /**
+     * Queues a create request. Older etcd versions read the response's revision before registering the watch, while
+     * recent versions read it afterwards.
+     */
     void create(int id, int start) {
         requests.add(() -> {
             int before = applied;
@@ -124,7 +127,7 @@ final class ModelStream {
         return watcher.isSynced && (release != Release.RECENT || watcher.start <= applied);
     }
 
-    /** Reports the progress of each watch by itself, as members do every ten minutes. */
+    /** Sends a progress notification to each up-to-date watch, as etcd does every ten minutes. */
     void notifyProgress() {
         watchers.forEach((id, watcher) -> {
             if (isCurrent(watcher)) {
@@ -133,12 +136,12 @@ final class ModelStream {
         });
     }
 
-    /** Handles the next request, or a part of it. */
+    /** Handles the next queued request. A create request takes two calls. */
     void handle() {
         Optional.ofNullable(requests.poll()).ifPresent(Runnable::run);
     }
 
-    /** The store catches up by one revision, unless it has this one. */
+    /** Applies one more revision, unless the member has already reached {@code newest}. */
     void apply(int newest) {
         applied = Math.min(applied + 1, newest);
         watchers.forEach((id, watcher) -> {
@@ -148,12 +151,12 @@ final class ModelStream {
         });
     }
 
-    /** The queue was full, so the watches have to read the history. */
+    /** Simulates a full send queue, which forces the watches to catch up from the history. */
     void overflow() {
         watchers.values().forEach(watcher -> watcher.isSynced = watcher.isSynced && watcher.next > applied + 1);
     }
 
-    /** Lets the watches that are behind read some revisions of the history. */
+    /** Advances each unsynced watch through the history by up to the given number of revisions. */
     void sync(int revisions, int compaction) {
         int compacted = Math.min(compaction, applied);
         watchers.forEach((id, watcher) -> {
@@ -165,7 +168,8 @@ final class ModelStream {
                 data.add(new Message(Message.Kind.COMPACTED, id, compacted));
                 return;
             }
-            // Real members also lose the deletions of a watch that has sent changes before. No client can notice that.
+            // Older etcd versions drop deletions at the compaction revision. The model does this only at a watch's
+            // start revision. Real servers can also do it later in a watch, but no client can detect that.
             boolean losesDeletions =
                     release != Release.RECENT && watcher.next == compacted && compacted == watcher.start;
             int to = id == NEIGHBOR ? applied : Math.min(applied, watcher.next + revisions - 1);
@@ -197,12 +201,12 @@ final class ModelStream {
         });
     }
 
-    /** Returns whether a notification for all watches waits in the queue of the changes. */
+    /** Returns whether the data queue contains a progress notification for the whole stream. */
     boolean hasQueuedReport() {
         return data.stream().anyMatch(message -> message.id() == -1);
     }
 
-    /** Sends the next message of one of the two queues, or the next part of a message that has begun. */
+    /** Sends the next message from the control or data queue. A fragmented message is always finished first. */
     Optional<Message> send(boolean isControl, int mostChanges) {
         if (sending.isEmpty()) {
             Optional.ofNullable((isControl ? control : data).poll()).ifPresent(this::take);

@@ -29,7 +29,7 @@ import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
-/** Changes that are longer than the client's body limit, or than a proxy allows. */
+/** Tests watch events that exceed the client's body limit or a proxy's message size limit. */
 class OversizedChangeTest {
     private static final Duration SOON = Duration.ofSeconds(10);
     private static final KeyRange KEY = KeyRange.key("a");
@@ -68,7 +68,7 @@ class OversizedChangeTest {
             try (Watcher second = client.kv().watch(KEY, WatchOptions.after(2))) {
                 next(server);
                 var unused = busy.thenRun(
-                        () -> { // The first watch cannot end meanwhile.
+                        () -> { // This runs inside the first watch's onNext, so that watch cannot end yet.
                             byte[] large = puts(FIRST, "a", 1_000, List.of(3L));
                             server.send(large, created(FIRST + 1, 4), put(FIRST, 4));
                             server.send(puts(FIRST + 1, "a", 1_000, List.of(3L)));
@@ -98,7 +98,7 @@ class OversizedChangeTest {
         }
     }
 
-    /** Completes a future within its first event, and so keeps its watch busy for what depends on that future. */
+    /** Completes {@code inEvent} from {@code onNext}, so the watch is blocked while that future's stages run. */
     private record Busy(AtomicReference<Flow.Subscription> subscription, CompletableFuture<Void> inEvent)
             implements Flow.Subscriber<WatchEvent> {
         @Override

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class PingTimeoutTest {
     private final PingTimeout pingTimeout = new PingTimeout();
 
-    /** Plays a stream that answers once, and then no more. Returns how many checks the ping has had. */
+    /** Simulates a stream that stops responding. Returns the ping timeout, measured in periodic checks. */
     private int checksUntilReplaced() {
         int silent = 0;
         while (!pingTimeout.isOver(silent)) {

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** When notifications count again. {@link WatchRecoveryProperties} checks that they never count too early. */
+/**
+ * Tests when a progress notification applies to a newly created watch. {@link WatchRecoveryProperties} checks that one
+ * is never applied too early.
+ */
 class ProgressNotificationsTest {
     private final ProgressNotifications<String> notifications = new ProgressNotifications<>();
 
@@ -55,7 +58,9 @@ class ProgressNotificationsTest {
         assertThat(notifications.onNotification(10, MemberVersion.of("3.5.12"))).containsExactly("old");
     }
 
-    @Test // Its report could overtake the first created, which is the sign of an old member.
+    // The notification could overtake the first "created" response, and the client would then mistake the member for an
+    // old, buggy etcd version.
+    @Test
     void requestBeforeTheFirstCreated_isNotSent() {
         notifications.onCreating("first", 5);
         assertThat(notifications.request()).isFalse();

@@ -21,11 +21,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.testng.annotations.AfterClass;
 
-/** The publisher of watches of the v3 API by the rules of reactive streams, as their own kit tells them. */
+/** Runs the Reactive Streams TCK against the v3 watch publisher. */
 @Tag("slow")
 class RangeWatchPublisherTckTest {
 
-    /** What the kit tries. */
     public static final class Verification extends ReactiveStreamsKit.Rules<WatchEvent> {
         private final ScriptedEtcd etcd = ScriptedEtcd.inRealTime();
         private final EtcdClient client = etcd.client();
@@ -42,27 +41,29 @@ class RangeWatchPublisherTckTest {
             return etcd.client();
         }
 
-        /** The client closes a stream whose watches were all cancelled, and opens another for the next one. */
+        /**
+         * Accepts streams in a loop, because the client closes an idle stream and opens a new one for the next watch.
+         */
         private void accept() {
             while (true) {
                 try {
                     ScriptedStream stream = etcd.transport().stream();
                     member.execute(() -> serve(stream));
                 } catch (AssertionError noStreamYet) {
-                    // The last stream is still in use.
+                    // The client is still using its previous stream, so keep waiting.
                 } catch (InterruptedException | RejectedExecutionException over) {
                     return;
                 }
             }
         }
 
-        /** Sends many events to each watch of a stream. */
+        /** Sends 5,000 events to every watch that is created on the stream. */
         private static void serve(ScriptedStream stream) {
             try {
                 while (true) {
                     byte[] message = stream.receivedAtAnyTime();
                     Request request = FakeWatches.request(message);
-                    if (FakeWatches.isPing(message)) { // The stream has been silent for some seconds.
+                    if (FakeWatches.isPing(message)) { // The client pings after a few seconds of silence.
                         stream.send(FakeWatches.refused("mvcc: watcher range is empty"));
                     } else if (request.kind() == Request.Kind.CREATE) {
                         long id = FakeWatches.idOf(message);
@@ -77,7 +78,7 @@ class RangeWatchPublisherTckTest {
                     }
                 }
             } catch (InterruptedException over) {
-                // The kit has ended.
+                // The TCK run is over.
             }
         }
 

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Watches of the v3 API on members that a test plays: which streams they use, and when they leave them. */
+/** Tests how v3 watches share and replace their gRPC streams. Each test acts as the server. */
 class RangeWatchTest {
     private static final byte[] TOKEN = "\0\0\0\0\7\022\005token".getBytes(ISO_8859_1);
     private static final KeyRange ALL = KeyRange.all();
@@ -78,7 +78,7 @@ class RangeWatchTest {
         }
     }
 
-    @Test // V1: A proxy chooses other ids, and may respond to two requests in any order.
+    @Test // V1: A proxy assigns its own watch IDs, and may respond to concurrent create requests out of order.
     void proxy_getsOneRequestAtATime() throws InterruptedException {
         try (Watcher first = watch(4);
                 Watcher second = watch(5);
@@ -135,7 +135,7 @@ class RangeWatchTest {
             for (long revision = from; revision < from + 20; revision++) {
                 own.send(FakeWatches.puts(FIRST + 2, "a", 1_000_000, List.of(revision)));
             }
-            // The watcher has one event, and 1 MiB waits for it.
+            // The client reads only 3 of the 20 events. The watcher holds one, and two more fill its 1 MiB buffer.
             await().until(() -> own.waiting() == 17);
             while (last < from + 19) {
                 assertThat(revision(slow.next())).isEqualTo(++last);
@@ -222,7 +222,7 @@ class RangeWatchTest {
         }
     }
 
-    @Test // A response before there is any watch is the sign of such a member.
+    @Test // The client recognizes an old etcd version because it sends a progress notification before any watch exists.
     void progressOfAnOldMember_isIgnored() throws InterruptedException {
         try (Watcher watcher = watch(1)) {
             ScriptedStream server = requested(etcd);

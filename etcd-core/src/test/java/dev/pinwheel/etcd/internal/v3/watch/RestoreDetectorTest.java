@@ -11,8 +11,11 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Which entry the client reads after a reconnection, and what follows from the response (V4.4). */
-@SuppressWarnings("NullAway") // The history only passes the reader on, so these tests have none.
+/**
+ * Tests how the client detects a restore from backup. After reconnecting, it checks that a recently seen entry is still
+ * in etcd's history (V4.4).
+ */
+@SuppressWarnings("NullAway") // The tests pass a null reader, which the detector stores but never calls.
 class RestoreDetectorTest {
     private int notices;
     private final RestoreDetector restoreDetector = new RestoreDetector(() -> notices++);

@@ -21,9 +21,9 @@ class ServerWatchesTest {
     private final ServerWatches serverWatches = new ServerWatches(notifications, new WatchGroups(notifications));
     private long steps;
 
-    /** Counts how often it is looked at. Each third one is cancelled. */
+    /** Counts calls to {@code isCancelled()}, as a measure of work. Every third watch is cancelled. */
     private final class CountedWatch extends ServerWatch {
-        @SuppressWarnings("NullAway") // Nothing here uses the watch.
+        @SuppressWarnings("NullAway") // The null constructor argument is never used in this test.
         CountedWatch(long number) {
             super(null, WatchOptions.fromNow(), FakeWatches.FIRST + number, 1, RequestMode.NORMAL, false);
         }

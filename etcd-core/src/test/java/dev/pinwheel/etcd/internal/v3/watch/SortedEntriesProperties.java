@@ -19,7 +19,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 
-/** The entries of a mirror, against a sorted map. */
+/** Checks that {@code SortedEntries} behaves like a {@code TreeMap} under random puts and deletes. */
 @Tag(Sampled.TAG)
 class SortedEntriesProperties {
     private static final WatchPosition POSITION = new WatchPosition(WatchPosition.ApiVersion.V3, "", 1);

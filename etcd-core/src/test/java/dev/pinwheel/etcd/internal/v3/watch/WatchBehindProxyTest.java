@@ -27,7 +27,10 @@ import java.util.logging.StreamHandler;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Watches behind an {@code etcd grpc-proxy} that a test plays. It must never get a watch of a compacted revision. */
+/**
+ * Tests watches behind a simulated {@code etcd grpc-proxy}. The client must never ask the proxy to watch from a
+ * compacted revision.
+ */
 class WatchBehindProxyTest {
     private static final Duration SOON = Duration.ofSeconds(10);
 
@@ -45,7 +48,7 @@ class WatchBehindProxyTest {
 
     private ScriptedStream answerPing() throws InterruptedException {
         ScriptedStream proxy = etcd.transport().stream();
-        proxy.received(); // Asks for progress.
+        proxy.received(); // Skip the initial progress request.
         assertThat(FakeWatches.isPing(proxy.received())).isTrue();
         return proxy.send(FakeWatches.refusedWithoutHeader());
     }
@@ -71,7 +74,10 @@ class WatchBehindProxyTest {
         }
     }
 
-    /** The proxy has merged the watch with another client's. A resumed watch would join that one, and stay silent. */
+    /**
+     * The proxy has merged this watch with another client's compacted watch. The client must report a gap, because a
+     * resumed watch would be merged again and never receive events.
+     */
     @Test // V4.3
     void compactionOfAMergedWatch_isAGap() throws InterruptedException {
         try (Watcher watcher = client.kv().watch(KeyRange.all())) {

@@ -26,7 +26,7 @@ import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Callbacks and steps of watches that throw a checked exception, as code in Kotlin can. */
+/** Tests undeclared checked exceptions, as thrown by Kotlin code, in watch callbacks and in the watch's internals. */
 class WatchFailuresTest {
     private static final Duration SOON = Duration.ofSeconds(10);
 
@@ -50,7 +50,7 @@ class WatchFailuresTest {
         client.close();
     }
 
-    /** The steps that decide about a pause use it. */
+    /** The backoff code calls this generator, which gives tests a way to throw an exception inside the client. */
     private RandomGenerator breakableRandom() {
         return () -> {
             if (isRandomBroken) {
@@ -90,8 +90,8 @@ class WatchFailuresTest {
                 client.kv().watch(KeyRange.all(), WatchOptions.after(1).snapshotAfterGap())) {
             ScriptedStream server = requested(etcd).send(created(FIRST, 9), compacted(FIRST, 5));
             watcher.next();
-            ScriptedWatches.next(server); // Cancels.
-            ScriptedWatches.next(server); // Creates.
+            ScriptedWatches.next(server); // Skip the cancel request.
+            ScriptedWatches.next(server); // Skip the new create request.
             isRandomBroken = true;
             server.send(created(FIRST + 1, 9), compacted(FIRST + 1, 5));
             assertThatThrownBy(() -> watcher.next(SOON)).hasCause(thrown);

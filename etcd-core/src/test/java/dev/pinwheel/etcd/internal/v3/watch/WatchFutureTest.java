@@ -9,7 +9,7 @@ import dev.pinwheel.etcd.v3.watch.WatchOptions;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** The future of a watch with a consumer. */
+/** Tests the future returned by a callback-based watch. */
 class WatchFutureTest {
     @Test // TC6
     void derivedFutureIsCancelledBeforeTheSubscription_endsTheWatch() {

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Progress notifications and compactions on members that a test plays. */
+/** Tests how watches handle progress notifications and compaction. Each test acts as the server. */
 class WatchProgressTest {
     private static final long SECOND = FIRST + 1;
     private static final Duration SOON = Duration.ofSeconds(10);
@@ -128,7 +128,7 @@ class WatchProgressTest {
 
     @Test // W11
     void watchThatKeepsReportsAway_isReopenedEarlier() throws InterruptedException {
-        // The first has another range, or the two would share one watch at the member.
+        // Use different ranges, so that the client does not merge the two watches into one server-side watch.
         try (Watcher behind = client.kv().watch(KeyRange.key("quiet"), WatchOptions.after(4));
                 Watcher atPresent = watch(9)) {
             ScriptedStream server = requested(etcd).send(created(FIRST, 9));
@@ -142,7 +142,8 @@ class WatchProgressTest {
         }
     }
 
-    @Test // V1, V3: The probes succeed, as they do on another connection.
+    // Health probes keep succeeding here, as they would if they used a different connection from the stream.
+    @Test // V1, V3
     void silentStream_staysOnlyWhileItAnswersPings() throws InterruptedException {
         try (Watcher watcher = watch(4)) {
             ScriptedStream server = requested(etcd).send(created(FIRST, 4));
@@ -203,7 +204,7 @@ class WatchProgressTest {
         }
     }
 
-    @Test // Only recent versions ask who wants their status.
+    @Test // Only recent etcd versions require authentication for the Status call.
     void memberThatWantsAUserForItsStatus_isRecent() throws InterruptedException {
         etcd.transport().onAny(request -> ScriptedTransport.grpcError(3, "etcdserver: user name is empty"));
         try (Watcher watcher = watch(4)) {

@@ -15,10 +15,10 @@ import net.jqwik.api.RandomDistribution;
 import net.jqwik.api.Tuple;
 import net.jqwik.api.statistics.Statistics;
 
-/** A watch and a cluster to which anything can happen in any order, against a model of etcd. */
+/** Runs a v3 watch against a model of etcd, with random sequences of writes and faults. */
 class WatchRecoveryProperties {
 
-    /** Something that happens, with a number that decides the details. */
+    /** One step of a script. The number selects details, such as which keys to write. */
     record ScriptStep(StepKind act, int number) {}
 
     @Property(tries = 3_000) // V1, V4

@@ -31,7 +31,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** V2.5: when watches share one watch at a member that the test plays. The first one is open after revision 4. */
+/**
+ * Tests when several client watches share one server-side watch (V2.5). Each test acts as the server, and starts with
+ * one watch that is open after revision 4.
+ */
 class WatchSharingTest {
     private static final long SECOND = FIRST + 1;
     private static final KeyRange KEY = KeyRange.key("a");
@@ -53,7 +56,7 @@ class WatchSharingTest {
         client.close();
     }
 
-    /** Opens another watch, and lets the member create it. */
+    /** Opens another watch, and sends the server's "created" response for it. */
     private Watcher open(EtcdClient view, KeyRange range, WatchOptions options) throws InterruptedException {
         Watcher watcher = view.kv().watch(range, options);
         others.add(watcher);
@@ -138,7 +141,7 @@ class WatchSharingTest {
         open(client, KEY, same.withoutPuts());
         open(client, KEY, same.withoutDeletes());
         open(client, KEY, same.withPrevious());
-        open(client, KEY, same.snapshotAfterGap()); // The member knows nothing of this option.
+        open(client, KEY, same.snapshotAfterGap()); // This option is client-side only, so this last watch is shared.
 
         assertCancelled(FIRST + 6);
     }

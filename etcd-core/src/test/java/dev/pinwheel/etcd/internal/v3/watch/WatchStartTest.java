@@ -19,7 +19,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Watches from now on that start in the background, while the client writes. Their first read gets no response. */
+/** Tests writes that are issued while an asynchronous watch is still starting. The watch's initial read hangs. */
 class WatchStartTest {
     private static final Duration SOON = Duration.ofSeconds(10);
 
@@ -27,7 +27,7 @@ class WatchStartTest {
 
     private EtcdClient client(Duration responseTimeout) {
         EtcdClient client = etcd.builder().responseTimeout(responseTimeout).build();
-        client.kv().get("a"); // The response timeout is longer during the cold start.
+        client.kv().get("a"); // Warm up the client, because its first call has a longer timeout.
         etcd.then(read -> ScriptedTransport.silence());
         return client;
     }
@@ -83,7 +83,7 @@ class WatchStartTest {
         join(write.handle((result, failure) -> true), SOON);
     }
 
-    @Test // A snapshot has the write, or an event after it.
+    @Test // The write does not have to wait, because it will appear either in the snapshot or as a later event.
     void watchFromSnapshot_delaysNoWrite() {
         try (EtcdClient client = client(Duration.ofMinutes(1))) {
             var unused = watch(client, WatchOptions.fromSnapshot());

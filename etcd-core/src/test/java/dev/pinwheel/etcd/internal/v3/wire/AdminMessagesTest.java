@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Compares messages of administration with those of protobuf-java. */
+/** Checks our auth, membership and maintenance messages against protobuf-java. */
 class AdminMessagesTest {
     private static final String HEADER = "header { cluster_id: 1 member_id: 2 revision: 3 raft_term: 4 } ";
 
@@ -108,7 +108,7 @@ class AdminMessagesTest {
                                 new Permission(PermissionType.WRITE, KeyRange.prefix("a/")),
                                 new Permission(
                                         PermissionType.READ_WRITE, new KeyRange(Bytes.utf8("b"), Bytes.utf8(""))))),
-                response( // The role "root".
+                response( // etcd reports this permission for the root role.
                         "AuthRoleGetResponse",
                         "perm { permType: READWRITE range_end: '\\000' }",
                         AuthMessages::permissions,

@@ -22,7 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The results that we expect for responses, taken from what protobuf-java has read. */
+/** Derives the results that our decoders should return from a message parsed by protobuf-java. */
 record Expected(DynamicMessage message) {
 
     Header header() {

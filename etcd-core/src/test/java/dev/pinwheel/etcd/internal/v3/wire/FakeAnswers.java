@@ -3,10 +3,10 @@ package dev.pinwheel.etcd.internal.v3.wire;
 import java.net.URI;
 import java.util.List;
 
-/** The v3 responses of one member whose store is empty, with gRPC's prefix. Member IDs start at 1. */
+/** Builds length-prefixed gRPC responses for a member with an empty store. Member IDs start at 1. */
 public record FakeAnswers(long cluster, long member) {
 
-    /** Returns a numeric field of a request without gRPC's prefix. */
+    /** Reads a numeric field from a request. The request must not include the gRPC length prefix. */
     public static long number(byte[] request, int field) {
         try {
             ProtoReader reader = new ProtoReader(request);

@@ -10,8 +10,8 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * A store that answers the requests of etcd's services {@code KV} and {@code Lease}, as far as tests need it. Keeps
- * every revision. No lease ends by itself.
+ * A minimal in-memory implementation of etcd's {@code KV} and {@code Lease} services. It keeps every revision, and its
+ * leases never expire.
  */
 public final class FakeStore {
     private static final Bytes NONE = Bytes.utf8("");
@@ -20,7 +20,7 @@ public final class FakeStore {
     private final TreeMap<Long, NavigableMap<Bytes, KeyValue>> states = new TreeMap<>(Map.of(1L, new TreeMap<>()));
     private NavigableMap<Bytes, KeyValue> changing = new TreeMap<>();
 
-    /** Answers a request with gRPC's prefix. */
+    /** Handles a request and returns the response. Both include the gRPC length prefix. */
     public synchronized byte[] answer(String path, byte[] request) {
         ProtoReader reader = new ProtoReader(Arrays.copyOfRange(request, 5, request.length));
         changing = new TreeMap<>(now());
@@ -44,12 +44,11 @@ public final class FakeStore {
         }
     }
 
-    /** The revision of the store. */
     public synchronized long revision() {
         return states.lastKey();
     }
 
-    /** The present keys and values as text. */
+    /** Returns the current keys and values as strings. */
     public synchronized Map<String, String> entries() {
         Map<String, String> entries = new TreeMap<>();
         now().values().forEach(entry -> entries.put(entry.key(), entry.value()));
@@ -154,7 +153,7 @@ public final class FakeStore {
     private static ProtoWriter grant(ProtoReader reader) throws MalformedMessageException {
         ProtoWriter answer = new ProtoWriter();
         while (reader.next()) {
-            answer.number(reader.field() == 1 ? 3 : 2, reader.number()); // The time to live, and the id.
+            answer.number(reader.field() == 1 ? 3 : 2, reader.number()); // Echo the requested TTL and lease ID.
         }
         return answer;
     }
@@ -195,7 +194,7 @@ public final class FakeStore {
         return answer;
     }
 
-    /** Knows only whether the revision or the lease of one key is a number, or is not. */
+    /** Supports only "equal" and "not equal" comparisons on a single key's create revision, mod revision or lease. */
     private boolean holds(ProtoReader reader) throws MalformedMessageException {
         Bytes key = NONE;
         boolean isNegated = false;

@@ -4,18 +4,20 @@ import dev.pinwheel.etcd.Bytes;
 import java.util.Arrays;
 import java.util.List;
 
-/** What a member says on a stream of watches, for tests that play the member. Without gRPC's prefix. */
+/**
+ * Builds watch responses and parses watch requests, for tests that act as the server. Unless noted, messages do not
+ * include the gRPC length prefix.
+ */
 public final class FakeWatches {
-    /** What a client calls its first watch; the next one has the next number. */
+    /** The ID that a client assigns to its first watch. Later watches count up from here. */
     public static final long FIRST = (1L << 32) + 1;
 
     private static final int CLUSTER = 7;
 
     private FakeWatches() {}
 
-    /** What the client asks for. */
+    /** A parsed watch request. {@code number} is the start revision for a create, or the watch ID for a cancel. */
     public record Request(Kind kind, long number) {
-        /** The number is the first revision of a watch that is created, or the id of one that is cancelled. */
         public enum Kind {
             CREATE,
             CANCEL,
@@ -23,7 +25,6 @@ public final class FakeWatches {
         }
     }
 
-    /** Reads a request. */
     public static Request request(byte[] message) {
         try {
             ProtoReader reader = new ProtoReader(message);
@@ -45,12 +46,12 @@ public final class FakeWatches {
         }
     }
 
-    /** Returns whether a request to create a watch lets the member cut long responses. */
+    /** Returns whether a create request allows the server to fragment large responses. */
     public static boolean isCut(byte[] create) {
         return numberOf(create, 8) != 0;
     }
 
-    /** Returns the id that a request to create a watch asks for. */
+    /** Returns the watch ID in a create request. */
     public static long idOf(byte[] create) {
         return numberOf(create, 7);
     }
@@ -66,55 +67,55 @@ public final class FakeWatches {
         }
     }
 
-    /** A watch was created at a member whose store has this revision. */
+    /** Returns a "created" response from a member whose store is at the given revision. */
     public static byte[] created(long id, long revision) {
         return message(response(id, revision).flag(3, true));
     }
 
-    /** A watch was not created. */
+    /** Returns a response that rejects a create request. */
     public static byte[] refused(String reason) {
         return message(response(-1, 1).flag(3, true).flag(4, true).text(6, reason));
     }
 
-    /** How {@code etcd grpc-proxy} refuses a range without keys. */
+    /** Returns the response with which {@code etcd grpc-proxy} rejects a watch on an empty range. */
     public static byte[] refusedWithoutHeader() {
         return message(new ProtoWriter().number(2, -1).flag(3, true).flag(4, true));
     }
 
-    /** Returns whether a request is a ping, which asks for a range without keys. */
+    /** Returns whether a request is a ping. The client pings by trying to watch an empty range. */
     public static boolean isPing(byte[] request) {
         byte[] ping = WatchRequests.ping();
         return Arrays.equals(request, Arrays.copyOfRange(ping, GrpcMessageReader.PREFIX_LENGTH, ping.length));
     }
 
-    /** All watches of the stream, or one with this id, have come so far. */
+    /** Returns a progress notification for one watch, or for the whole stream if the ID is -1. */
     public static byte[] progress(long id, long revision) {
         return message(response(id, revision));
     }
 
-    /** The history that a watch needs was compacted at this revision. */
+    /** Returns a response that cancels a watch because the history was compacted at the given revision. */
     public static byte[] compacted(long id, long revision) {
         return message(response(id, 0).flag(4, true).number(5, revision));
     }
 
-    /** The status of a member of this version, with gRPC's prefix. */
+    /** Returns a {@code Status} response with the given etcd version, including the gRPC length prefix. */
     public static byte[] status(String version) {
         ProtoWriter header = new ProtoWriter().number(1, CLUSTER).number(2, 8).number(3, 1);
         return new ProtoWriter().message(1, header).text(2, version).toGrpcMessage();
     }
 
-    /** The response to a read that finds nothing, with gRPC's prefix. */
+    /** Returns an empty {@code Range} response, including the gRPC length prefix. */
     public static byte[] nothingFound(long cluster, long revision) {
         ProtoWriter header = new ProtoWriter().number(1, cluster).number(2, 8).number(3, revision);
         return new ProtoWriter().message(1, header).toGrpcMessage();
     }
 
-    /** One key was written at each of the revisions. */
+    /** Returns a response with one put event for each of the given revisions. */
     public static byte[] puts(long id, String key, int valueLength, List<Long> revisions) {
         return puts(id, key, valueLength, revisions, revisions.get(revisions.size() - 1));
     }
 
-    /** One key was written at each of the revisions, and the store has come further. */
+    /** Returns a response with one put event per revision, and {@code present} as the header's revision. */
     public static byte[] puts(long id, String key, int valueLength, List<Long> revisions, long present) {
         ProtoWriter response = response(id, present);
         for (long revision : revisions) {

@@ -18,14 +18,14 @@ import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The messages of a stream do not depend on its chunks, and cutting a response of watches loses no change. The first
- * byte of an input is the size of the chunks.
+ * Checks that a stream yields the same messages however it is chunked, and that splitting a watch response loses no
+ * events. The first byte of each fuzz input selects the chunk size.
  */
 class GrpcFramingFuzzTest {
     private static final int LIMIT = 100;
     private static final int PREFIX = GrpcMessageReader.PREFIX_LENGTH;
 
-    /** The messages up to the first error, if there is one. */
+    /** The messages that were read before any error. {@code isWhole} is true if there was no error. */
     private record Read(List<ByteBuffer> messages, boolean isWhole) {}
 
     static Stream<byte[]> inputs() {
@@ -72,7 +72,7 @@ class GrpcFramingFuzzTest {
         Read expected = cut(stream, LIMIT);
         Read read = read(new GrpcMessageReader(LIMIT), stream, chunk);
         assertThat(read.isWhole()).isEqualTo(expected.isWhole());
-        // An error also drops the earlier messages of its chunk.
+        // After an error, compare only a prefix, because the reader also drops earlier messages from the same chunk.
         int count = (read.isWhole() ? expected : read).messages().size();
         assertThat(read.messages()).isEqualTo(expected.messages().subList(0, count));
 

@@ -74,7 +74,7 @@ class GrpcMessageReaderTest {
                 .hasMessageContaining(reason);
     }
 
-    /** Fails if the reader is inside of a message: it then does not read the next one as it was sent. */
+    /** Fails unless the reader is at a message boundary, by checking that it reads one more message correctly. */
     static void requireEnd(GrpcMessageReader reader) throws MalformedMessageException {
         byte[] next = message(16);
         List<byte[]> read = reader.read(ByteBuffer.wrap(stream(List.of(next))));

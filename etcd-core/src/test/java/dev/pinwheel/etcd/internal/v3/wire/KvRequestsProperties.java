@@ -21,7 +21,7 @@ import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
-/** Compares our requests with those that protobuf-java makes of the same values. */
+/** Checks that protobuf-java decodes our KV requests to the expected messages. */
 class KvRequestsProperties {
     private static final KvRequests REQUESTS = new KvRequests(Namespace.NONE);
 
@@ -144,7 +144,7 @@ class KvRequestsProperties {
                         target.equals("value") ? condition.valueBytes() : condition.number()));
     }
 
-    /** etcd's names of enum constants are the start of ours. */
+    /** Converts one of our enum constants to etcd's name by removing a suffix: ASCENDING becomes ASCEND. */
     private static String start(Enum<?> constant, String end) {
         return constant.name().replace(end, "");
     }

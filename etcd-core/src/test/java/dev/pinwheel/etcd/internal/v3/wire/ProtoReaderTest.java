@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Responses that are not etcd's, and the small requests. */
+/** Tests the decoding of malformed responses, and the encoding of a few simple requests. */
 class ProtoReaderTest {
     private static final KvResponses RESPONSES = new KvResponses(Namespace.NONE);
 

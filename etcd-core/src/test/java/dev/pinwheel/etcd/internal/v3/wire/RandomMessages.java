@@ -7,7 +7,7 @@ import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.UnknownFieldSet;
 import java.util.Random;
 
-/** Responses with random content, as a server could send them. */
+/** Generates valid etcd responses with random content. */
 final class RandomMessages {
     private static final int FIRST_UNKNOWN_FIELD = 100;
 
@@ -21,7 +21,7 @@ final class RandomMessages {
         DynamicMessage.Builder message = DynamicMessage.newBuilder(type);
         for (FieldDescriptor field : type.getFields()) {
             if (field.getName().equals("responses")) {
-                continue; // They follow the request, and could contain each other without end.
+                continue; // Skip transaction results, which must match the request and could nest endlessly.
             }
             if (field.isRepeated()) {
                 for (int i = random.nextInt(4); i > 0; i--) {
@@ -34,7 +34,7 @@ final class RandomMessages {
         return message.setUnknownFields(unknownFields(random));
     }
 
-    /** Whether etcd always sends it. */
+    /** Returns whether etcd always sets this field. */
     private static boolean isRequired(FieldDescriptor field) {
         return switch (field.getFullName()) {
             case "mvccpb.KeyValue.key", "etcdserverpb.AuthenticateResponse.token" -> true;

@@ -11,7 +11,7 @@ import dev.pinwheel.etcd.v3.kv.Txn;
 import java.util.Random;
 import java.util.stream.Stream;
 
-/** Requests with random options. */
+/** Generates KV requests with random options. */
 final class RandomRequests {
     private static final int MAX_DEPTH = 3;
 
@@ -69,7 +69,7 @@ final class RandomRequests {
     private static Operation operation(Random random, int depth) {
         return switch (random.nextInt(depth < MAX_DEPTH ? 4 : 3)) {
             case 0 -> get(random);
-            // Keys and ranges that do not overlap, as etcd demands.
+            // Use distinct keys, because etcd rejects a transaction whose writes overlap.
             case 1 -> Put.of("put/" + random.nextLong(), "value").withLease(random.nextLong());
             case 2 -> Delete.key("deleted/" + random.nextLong());
             default -> txn(random, depth + 1);

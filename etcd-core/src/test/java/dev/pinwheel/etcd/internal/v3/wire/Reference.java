@@ -16,7 +16,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** etcd's messages, read and written by protobuf-java. */
+/** Loads etcd's message types into protobuf-java, which serves as the reference for our own codec. */
 final class Reference {
     private static final Map<String, Descriptor> TYPES = types();
 
@@ -26,7 +26,7 @@ final class Reference {
         return Optional.ofNullable(TYPES.get(name)).orElseThrow(() -> new IllegalArgumentException(name));
     }
 
-    /** Reads a request, whose prefix must be right. */
+    /** Checks a request's gRPC length prefix, and parses the message that follows it. */
     static DynamicMessage request(String type, byte[] bytes) throws InvalidProtocolBufferException {
         int length = bytes.length - GrpcMessageReader.PREFIX_LENGTH;
         byte[] prefix = {0, (byte) (length >>> 24), (byte) (length >>> 16), (byte) (length >>> 8), (byte) length};
@@ -40,7 +40,7 @@ final class Reference {
         try (InputStream file = Files.newInputStream(Project.PROTOSET)) {
             FileDescriptorSet set = FileDescriptorSet.parseFrom(file);
             Map<String, FileDescriptor> files = new HashMap<>();
-            for (FileDescriptorProto proto : set.getFileList()) { // Each file comes after those that it imports.
+            for (FileDescriptorProto proto : set.getFileList()) { // The set lists each file after its imports.
                 FileDescriptor[] imports =
                         proto.getDependencyList().stream().map(files::get).toArray(FileDescriptor[]::new);
                 files.put(proto.getName(), FileDescriptor.buildFrom(proto, imports));

@@ -23,8 +23,8 @@ import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Any bytes are read or refused as malformed, and what is read is what protobuf-java reads. The first byte of an input
- * chooses the kind of response.
+ * Fuzzes the response decoders. Each input must either be rejected as malformed or decode to the same result as in
+ * protobuf-java. The first byte selects the response type.
  */
 class ResponsesFuzzTest {
     private static final KvResponses KV = new KvResponses(Namespace.NONE);
@@ -37,7 +37,7 @@ class ResponsesFuzzTest {
         Object decode(byte[] message) throws MalformedMessageException;
     }
 
-    /** A kind of response. Without an expectation, only the exceptions of its decoder are checked. */
+    /** A response type. If {@code expected} is null, the test only checks for unexpected exceptions. */
     private record Kind(
             String type, Decoder decoder, @Nullable Function<Expected, Object> expected) {}
 
@@ -130,9 +130,10 @@ class ResponsesFuzzTest {
         try {
             reference = DynamicMessage.parseFrom(Reference.type(kind.type()), message);
         } catch (InvalidProtocolBufferException refused) {
-            return; // We do not look into the fields that we skip, and replace what is not UTF-8.
+            return; // Our decoder is more lenient: it does not validate skipped fields, and it replaces invalid UTF-8.
         }
-        // Written again, because protobuf merges a message that comes twice, and we take the last. No server does that.
+        // Re-encode the message to remove duplicate fields, which no real server sends. protobuf-java merges duplicate
+        // submessages, whereas our decoder keeps the last one.
         Object result = decode(kind, reference.toByteArray());
         if (result != null) {
             assertThat(result).as(kind.type()).isEqualTo(expected.apply(new Expected(reference)));

@@ -26,15 +26,15 @@ import net.jqwik.api.Tag;
 import org.junit.platform.commons.support.ReflectionSupport;
 
 /**
- * Reads random responses, with fields that we do not know, and compares the results with what protobuf-java reads. Does
- * the same with every start of each response.
+ * Checks that our decoders agree with protobuf-java on random responses, including ones with unknown fields. Each
+ * response is also truncated at every possible length.
  */
 @Tag(Sampled.TAG)
 class ResponsesProperties {
     private static final int TRIES = 50;
     private static final KvResponses RESPONSES = new KvResponses(Namespace.NONE);
 
-    /** A complete response has all of this; its start can be valid protobuf and lack it. */
+    /** The errors that we allow for a truncated response that is valid protobuf but lacks a required field. */
     private static final String INCOMPLETE = ".*(no header|no token|without a key|results for|no result).*";
 
     private interface Decoder {
@@ -101,7 +101,10 @@ class ResponsesProperties {
                 expected -> values(expected.status()));
     }
 
-    /** Returns all fields by their names, so that a new one is compared, too. A status has no {@code equals}. */
+    /**
+     * Converts a {@code Status} to a map, because it has no {@code equals}. Reflection ensures that fields added later
+     * are also compared.
+     */
     static Map<String, Object> values(Status status) {
         Map<String, Object> values = new TreeMap<>();
         for (Field field : Status.class.getDeclaredFields()) {
@@ -163,7 +166,7 @@ class ResponsesProperties {
         }
     }
 
-    /** A response that has one result for each operation. */
+    /** Returns a random response with one result for each operation in the executed branch. */
     static DynamicMessage response(Txn txn, Random random) {
         DynamicMessage.Builder response = RandomMessages.of("TxnResponse", random);
         Descriptor type = response.getDescriptorForType();

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The messages of watches, compared with protobuf-java. */
+/** Checks our watch messages against protobuf-java. */
 class WatchMessagesTest {
     private static final Namespace TEAM = Namespace.of("team/");
 

@@ -14,11 +14,11 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 
-/** Long responses of watches, which the client takes in parts. */
+/** Tests how the client splits a large watch response into smaller parts while reading it. */
 class WatchPartProperties {
     private static final int LIMIT = 1_000_000;
 
-    /** The third change arrives when half of the limit is reached, and the reader has found no part yet. */
+    /** With these sizes, the third event arrives when the buffer is half full and no part has been split off yet. */
     @Example // V1
     void changesThatNearlyFillTheLimit_areCut() throws MalformedMessageException {
         parts_haveTheChangesOfTheResponse(List.of(300_000, 299_999, 874, 464, 826, 8_569, 293_465, 138_433), 1_490);
