@@ -143,7 +143,7 @@ class CredentialsTest {
     }
 
     @Test // K4.6, E9
-    void supplierThatFailsInBuild_isAnOutageAndMakesNoGuest() {
+    void supplierThatFailsInBuild_failsCallsWithoutFallingBackToGuest() {
         transport.on("a", UNAUTHORIZED, UNAUTHORIZED, bar("get"));
         try (EtcdV2Client client =
                 supplied(null, new Credentials("root:secret", ""), ROOT).build()) {

@@ -52,7 +52,7 @@ class ProbesTest {
 
             assertThat(transport.count("a", "/version")).isEqualTo(1);
             assertThat(client.endpoints()).containsExactly(uri("b"), uri("a"));
-            await().untilAsserted(() -> assertThat(events.told)
+            await().untilAsserted(() -> assertThat(events.reported)
                     .containsExactly("a suspect: no response to GET /version for 500 ms. It may be down or hung"));
         }
     }
@@ -66,7 +66,7 @@ class ProbesTest {
             await().until(() -> transport.count("a", "/version") == 3);
             assertThat(waiting).isNotDone();
             assertThat(transport.hosts()).doesNotContain("b");
-            assertThat(events.told).isEmpty();
+            assertThat(events.reported).isEmpty();
         }
     }
 
@@ -83,7 +83,7 @@ class ProbesTest {
                 client.keys().get("/other");
                 pass(SOON);
             }
-            assertThat(events.told).isEmpty();
+            assertThat(events.reported).isEmpty();
             assertThat(waiting).isNotDone();
 
             assertThat(join(waiting).endpoint())
@@ -99,7 +99,7 @@ class ProbesTest {
             CompletableFuture<KeysResponse> waiting = client.async().keys().get("/foo");
 
             pass(Duration.ofSeconds(3));
-            assertThat(events.told).isEmpty();
+            assertThat(events.reported).isEmpty();
             assertThat(waiting).isNotDone();
 
             transport.on("b", bar("get"));
@@ -144,7 +144,7 @@ class ProbesTest {
         try (EtcdV2Client client = livenessProbing("b", "a")) {
             CompletableFuture<KeysResponse> call = client.async().keys().get("/foo");
 
-            await().until(() -> events.told.size() == 1);
+            await().until(() -> events.reported.size() == 1);
             assertThat(call).isNotDone();
         }
     }
@@ -161,9 +161,9 @@ class ProbesTest {
 
             await().until(() -> {
                 client.keys().get("/foo");
-                return events.told.size() == 2;
+                return events.reported.size() == 2;
             });
-            assertThat(events.told.get(1)).isEqualTo("a recovered");
+            assertThat(events.reported.get(1)).isEqualTo("a recovered");
             assertThat(client.endpoints()).as("the pin stays").containsExactly(uri("b"), uri("c"), uri("a"));
         }
     }
@@ -187,7 +187,7 @@ class ProbesTest {
 
             pass(Duration.ofSeconds(3));
             assertThat(client.endpoints()).containsExactly(uri("a"), uri("b"));
-            await().untilAsserted(() -> assertThat(events.told)
+            await().untilAsserted(() -> assertThat(events.reported)
                     .containsExactly(
                             "a suspect: timed out after 100 ms waiting for response headers; the request may have been received (see responseTimeout)",
                             "a recovered"));
@@ -206,7 +206,7 @@ class ProbesTest {
             await().until(() -> client.keys().get("/foo").endpoint().equals(uri("c")));
 
             await().untilAsserted(
-                            () -> assertThat(events.told)
+                            () -> assertThat(events.reported)
                                     .containsExactly(
                                             "a suspect: no successful quorum probe for 1 s. It may be hung, overloaded or partitioned"));
         }
@@ -240,7 +240,7 @@ class ProbesTest {
             });
 
             assertThat(client.endpoints()).containsExactly(uri("a"), uri("b"));
-            assertThat(events.told).isEmpty();
+            assertThat(events.reported).isEmpty();
         }
     }
 
@@ -257,7 +257,7 @@ class ProbesTest {
                 return transport.count("a", "/health") >= 2;
             });
 
-            assertThat(events.told).isEmpty();
+            assertThat(events.reported).isEmpty();
         }
     }
 
@@ -331,16 +331,16 @@ class ProbesTest {
     }
 
     private static final class Events implements ClientListener {
-        private final List<String> told = new CopyOnWriteArrayList<>();
+        private final List<String> reported = new CopyOnWriteArrayList<>();
 
         @Override
         public void endpointSuspected(EndpointEvent event) {
-            told.add(event.endpoint().getHost() + " suspect: " + event.reason());
+            reported.add(event.endpoint().getHost() + " suspect: " + event.reason());
         }
 
         @Override
         public void endpointRecovered(EndpointEvent event) {
-            told.add(event.endpoint().getHost() + " recovered");
+            reported.add(event.endpoint().getHost() + " recovered");
         }
     }
 }

@@ -26,7 +26,7 @@ class ServerNameTest {
     private record ServerNameSpy(Set<Capability> capabilities) implements TransportFactory {
         @Override
         public String name() {
-            return "telling";
+            return "spy";
         }
 
         @Override
@@ -54,7 +54,7 @@ class ServerNameTest {
     void transportWithoutTheCapability_isRefused() {
         assertThatThrownBy(() -> build(Capability.GRPC))
                 .isInstanceOf(UnsupportedOptionException.class)
-                .hasMessageContaining("\"telling\" does not support Tls.withServerName");
+                .hasMessageContaining("\"spy\" does not support Tls.withServerName");
     }
 
     @Test

@@ -25,7 +25,7 @@ class ResponseTimeTest {
                     etcd has become slow   | 2,2,90,90         | 90
                     etcd is quick again    | 90,90,90,2,2      | 2
                     """)
-    void estimate_isWhatTwoOfThreeSecondsHaveReached(String situation, String seconds, long estimate) {
+    void estimate_isTheCappedMedianOfThreeSeconds(String situation, String seconds, long estimate) {
         long now = Long.MAX_VALUE - 2 * PAUSE;
         ResponseTime time = new ResponseTime(now);
 

@@ -282,7 +282,7 @@ class ClusterIdentityTest {
     }
 
     @Test
-    void idZero_saysNothing() {
+    void clusterIdZero_isIgnored() {
         try (EtcdClient client = network.client("http://a:1").build()) {
             client.kv().get("k");
             a.cluster = 0;

@@ -96,7 +96,7 @@ class ClientEventsTest {
     }
 
     @Test
-    void floodOfFailedAttempts_displacesNoLoss() {
+    void floodOfFailedAttempts_doesNotDropLockLostEvents() {
         List<String> lost = new ArrayList<>();
         List<Runnable> later = new ArrayList<>();
         ClientListener listener = new ClientListener() {

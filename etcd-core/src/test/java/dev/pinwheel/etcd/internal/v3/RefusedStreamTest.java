@@ -126,7 +126,7 @@ class RefusedStreamTest {
         }
     }
 
-    /** Returns a transport that fails each request with the function's exception, or forwards it if that is null. */
+    /** Fails each request with the exception from {@code failureOf}. A null result lets the request through. */
     private TransportFactory failing(Function<HttpRequest, TransportException> failureOf) {
         OpenExchanges open = new OpenExchanges();
         Transport transport = new Transport() {

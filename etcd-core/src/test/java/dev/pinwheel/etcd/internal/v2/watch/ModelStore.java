@@ -89,8 +89,8 @@ final class ModelStore {
     /** Updates a directory's TTL. The event gets a new index, but the stored directory keeps its old one. */
     void updateDir(String key) {
         get(key).filter(Node::dir).ifPresent(old -> {
-            Node told = node(key, "", true, old.createdIndex(), index() + 1);
-            add(Optional.of(new PollEnd.Event(Action.UPDATE, told, Optional.of(old))));
+            Node sent = node(key, "", true, old.createdIndex(), index() + 1);
+            add(Optional.of(new PollEnd.Event(Action.UPDATE, sent, Optional.of(old))));
         });
     }
 
@@ -104,10 +104,10 @@ final class ModelStore {
     void remove(Action action, String key) {
         get(key).filter(node -> !node.dir() || action != Action.COMPARE_AND_DELETE)
                 .ifPresent(old -> {
-                    Node told = node(key, "", old.dir(), old.createdIndex(), index() + 1);
+                    Node sent = node(key, "", old.dir(), old.createdIndex(), index() + 1);
                     List<String> before = List.copyOf(tree.keySet());
                     tree.keySet().removeIf(path -> path.equals(key) || path.startsWith(key + "/"));
-                    add(new Entry(index() + 1, Optional.of(new PollEnd.Event(action, told, Optional.of(old))), before));
+                    add(new Entry(index() + 1, Optional.of(new PollEnd.Event(action, sent, Optional.of(old))), before));
                 });
     }
 
@@ -119,7 +119,7 @@ final class ModelStore {
 
     /**
      * Returns whether etcd's history search would return the change at this index. The search also matches hidden
-     * nodes, and the deletion of directory /a for a watch on /ab.
+     * nodes. It compares plain prefixes too, so deleting directory /a matches a watch on /ab.
      */
     boolean isInHistoryFor(long index, Scope scope) {
         return at(index)

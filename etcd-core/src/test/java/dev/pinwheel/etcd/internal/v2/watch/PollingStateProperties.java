@@ -44,12 +44,12 @@ class PollingStateProperties {
             WatchOptions options,
             int start,
             List<ScriptStep> before,
-            List<ScriptStep> acts) {
+            List<ScriptStep> steps) {
 
         /** Applies the initial writes and starts the watch. A negative {@code start} means "watch from now". */
         WatchRun begin() {
             ModelCluster cluster = new ModelCluster(members, history);
-            before.forEach(act -> WatchRun.write(cluster.store(), act));
+            before.forEach(step -> WatchRun.write(cluster.store(), step));
             long index = Math.min(start, cluster.store().index());
             return new WatchRun(cluster, key, start < 0 ? options : options.withAfter(index));
         }
@@ -59,7 +59,7 @@ class PollingStateProperties {
     void everyChange_isDeliveredOnceInOrder_orInAGap(@ForAll("scripts") Script script) {
         WatchRun run = script.begin();
 
-        run.play(script.acts());
+        run.play(script.steps());
         run.settle();
 
         for (Seen what : Seen.values()) {
@@ -78,8 +78,8 @@ class PollingStateProperties {
                         keys,
                         options(),
                         Arbitraries.integers().between(-5, 10),
-                        acts(Arbitraries.just(WRITE)).list().ofMaxSize(15),
-                        acts(kinds()).list().ofMinSize(1).ofMaxSize(120))
+                        steps(Arbitraries.just(WRITE)).list().ofMaxSize(15),
+                        steps(kinds()).list().ofMinSize(1).ofMaxSize(120))
                 .as(Script::new);
     }
 
@@ -105,7 +105,7 @@ class PollingStateProperties {
                 Tuple.of(1, RESTORE));
     }
 
-    private static Arbitrary<ScriptStep> acts(Arbitrary<Kind> kinds) {
+    private static Arbitrary<ScriptStep> steps(Arbitrary<Kind> kinds) {
         return Combinators.combine(
                         kinds,
                         Arbitraries.integers().between(0, 100),

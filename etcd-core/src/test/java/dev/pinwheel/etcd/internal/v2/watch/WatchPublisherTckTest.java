@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.testng.annotations.AfterClass;
 
 /** Runs the Reactive Streams TCK against the v2 watch publisher. */
-@Tag("slow") // RangeWatchPublisherTckTest covers the same underlying publisher.
+@Tag("slow")
 class WatchPublisherTckTest {
 
     public static final class Verification extends ReactiveStreamsKit.Rules<WatchEvent> {

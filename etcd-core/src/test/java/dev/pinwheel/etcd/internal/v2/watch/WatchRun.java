@@ -95,21 +95,21 @@ final class WatchRun {
         script.forEach(this::play);
     }
 
-    void play(ScriptStep act) {
-        switch (act.kind()) {
+    void play(ScriptStep step) {
+        switch (step.kind()) {
             case WRITE -> {
                 if (!isFrozen) {
-                    write(cluster.store(), act);
+                    write(cluster.store(), step);
                 }
             }
-            case APPLY -> cluster.apply(act.one(), 1 + act.two() % 5);
-            case SNAPSHOT -> cluster.applySnapshot(act.one());
+            case APPLY -> cluster.apply(step.one(), 1 + step.two() % 5);
+            case SNAPSHOT -> cluster.applySnapshot(step.one());
             case RESTART -> {
-                if (cluster.restart(act.one(), act.two() % 20)) {
+                if (cluster.restart(step.one(), step.two() % 20)) {
                     reset();
                 }
             }
-            case RESTORE -> restore(act.one(), act.two());
+            case RESTORE -> restore(step.one(), step.two());
             case CLIENT -> client();
             case RESET -> reset();
             case TIME_UP -> timeUp();
@@ -166,9 +166,9 @@ final class WatchRun {
                 .isEqualTo(cluster.store().index() + 1);
     }
 
-    static void write(ModelStore store, ScriptStep act) {
-        int what = act.one();
-        String key = KEYS.get(act.two() % KEYS.size());
+    static void write(ModelStore store, ScriptStep step) {
+        int what = step.one();
+        String key = KEYS.get(step.two() % KEYS.size());
         switch (what % 11) {
             case 0, 1 -> store.set(key, "v" + what);
             case 2 -> store.create(key, "v" + what);

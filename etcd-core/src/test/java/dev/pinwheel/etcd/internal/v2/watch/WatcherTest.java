@@ -348,7 +348,7 @@ class WatcherTest {
     }
 
     @Test // E1
-    void interrupt_keepsTheFlag_andLosesNoEvent() throws InterruptedException {
+    void interrupt_keepsTheFlag_andLeavesTheWatcherOpen() throws InterruptedException {
         transport.on("a", open(7));
         try (Watcher watcher = after(7)) {
             CompletableFuture<Boolean> flag = new CompletableFuture<>();

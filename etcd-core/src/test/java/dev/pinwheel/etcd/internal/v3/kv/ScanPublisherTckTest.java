@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.testng.annotations.AfterClass;
 
 /** Runs the Reactive Streams TCK against the scan publisher. */
-@Tag("slow") // RangeWatchPublisherTckTest covers the same underlying publisher.
+@Tag("slow")
 class ScanPublisherTckTest {
     private static final int ENTRIES = 600; // Enough entries to fill several pages.
 

@@ -51,7 +51,7 @@ class LockRulesTest {
     }
 
     @Test
-    void look_readsThePlace() {
+    void recheck_findsThePositionInTheQueue() {
         Send recheck = (Send) next(ENTER, false, found(OWN), found(HOLDER));
 
         assertThat(next(recheck, true, found(), found(OWN))).isEqualTo(FIRST);

@@ -60,8 +60,8 @@ class ModelCheckTest {
     void twoWritesOfEachKind(Kind first) {
         long states = 0;
         for (Kind second : Kind.values()) {
-            for (Set<RareFault> disasters : List.of(LOSS, RESTORE, REFUSED_FENCE, FULL, PROXY)) {
-                states += explore(new Setup(ProtocolVariant.ALL, List.of(first, second), 2, disasters));
+            for (Set<RareFault> faults : List.of(LOSS, RESTORE, REFUSED_FENCE, FULL, PROXY)) {
+                states += explore(new Setup(ProtocolVariant.ALL, List.of(first, second), 2, faults));
             }
         }
         states += explore(new Setup(ProtocolVariant.ALL, List.of(first), 3, LOSS));
@@ -70,10 +70,10 @@ class ModelCheckTest {
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "ALL")
-    void protocolWithoutOneRule_isFoundWrong(ProtocolVariant rules) {
+    void protocolWithoutOneRule_isFoundWrong(ProtocolVariant variant) {
         assertThat(Stream.of(PROXY, LOSS, RESTORE, FULL)
-                        .flatMap(disasters ->
-                                violation(new Setup(rules, List.of(Kind.CONDITIONAL, Kind.PLAIN), 2, disasters)))
+                        .flatMap(faults ->
+                                violation(new Setup(variant, List.of(Kind.CONDITIONAL, Kind.PLAIN), 2, faults)))
                         .findFirst())
                 .isPresent();
     }
@@ -97,7 +97,7 @@ class ModelCheckTest {
         if (!seen.add(world.fingerprint())) {
             return;
         }
-        world.violation(setup.rules()).ifPresent(wrong -> {
+        world.violation(setup.variant()).ifPresent(wrong -> {
             throw new ViolationException(wrong + ", after " + path);
         });
         world.next(setup, (step, next) -> {

@@ -41,60 +41,60 @@ record ModelStore(int revision, List<List<Change>> guards, int compacted, boolea
     /** The store's state after a request, and the response that etcd sends. */
     record Processed(ModelStore store, GuardObservation answer) {}
 
-    Processed process(Copy copy, ProtocolVariant rules) {
+    Processed process(Copy copy, ProtocolVariant variant) {
         ModelStore store = this;
         while (store.guards.size() <= copy.name()) {
             store = store.with(store.guards.size(), List.of());
         }
-        return store.answer(copy, rules);
+        return store.answer(copy, variant);
     }
 
-    private Processed answer(Copy copy, ProtocolVariant rules) {
-        long guard = number(guards.get(copy.name()), rules);
+    private Processed answer(Copy copy, ProtocolVariant variant) {
+        long guard = number(guards.get(copy.name()), variant);
         boolean isSame = guard == copy.guard();
         return switch (copy.request()) {
             case MAKE_GUARD -> {
                 GuardMark made =
-                        rules == ProtocolVariant.NEW_GUARD_LOOKS_LIKE_A_WRITE ? GuardMark.APPLIED : GuardMark.MADE;
-                yield guard == 0 ? change(copy, made, rules) : found(copy, rules);
+                        variant == ProtocolVariant.NEW_GUARD_LOOKS_LIKE_A_WRITE ? GuardMark.APPLIED : GuardMark.MADE;
+                yield guard == 0 ? change(copy, made, variant) : found(copy, variant);
             }
-            case WRITE -> write(copy, isSame, rules);
+            case WRITE -> write(copy, isSame, variant);
             case RESET_GUARD, FENCE -> {
-                if (rules == ProtocolVariant.FENCE_ONLY_READS && isSame) {
+                if (variant == ProtocolVariant.FENCE_ONLY_READS && isSame) {
                     yield new Processed(this, new Changed(guard, GuardMark.FENCED));
                 }
-                yield isSame ? change(copy, GuardMark.FENCED, rules) : found(copy, rules);
+                yield isSame ? change(copy, GuardMark.FENCED, variant) : found(copy, variant);
             }
-            case DELETE_GUARD -> isSame ? change(copy, GuardMark.MISSING, rules) : deleted(copy, rules);
-            case READ_HISTORY -> new Processed(this, firstChange(copy, rules));
+            case DELETE_GUARD -> isSame ? change(copy, GuardMark.MISSING, variant) : deleted(copy, variant);
+            case READ_HISTORY -> new Processed(this, firstChange(copy, variant));
         };
     }
 
-    private Processed write(Copy copy, boolean isSame, ProtocolVariant rules) {
+    private Processed write(Copy copy, boolean isSame, ProtocolVariant variant) {
         boolean writes = condition || copy.kind() != Kind.CONDITIONAL;
         if (!isSame || !writes) {
-            return found(copy, rules);
+            return found(copy, variant);
         }
         boolean isOtherwise = copy.kind() == Kind.BOTH_BRANCHES_WRITE && !condition;
         List<Effect> more = new ArrayList<>(effects);
         more.add(new Effect(copy.write(), revision + 1, isOtherwise));
         ModelStore written = new ModelStore(revision, guards, compacted, condition, List.copyOf(more));
-        return rules == ProtocolVariant.WRITE_ONLY_COMPARES
+        return variant == ProtocolVariant.WRITE_ONLY_COMPARES
                 ? new Processed(
                         new ModelStore(revision + 1, guards, compacted, condition, written.effects),
                         new Changed(revision + 1, GuardMark.APPLIED))
-                : written.change(copy, isOtherwise ? GuardMark.APPLIED_OTHERWISE : GuardMark.APPLIED, rules);
+                : written.change(copy, isOtherwise ? GuardMark.APPLIED_OTHERWISE : GuardMark.APPLIED, variant);
     }
 
-    private Processed change(Copy copy, GuardMark mark, ProtocolVariant rules) {
+    private Processed change(Copy copy, GuardMark mark, ProtocolVariant variant) {
         ModelStore changed = changed(copy.name(), mark);
-        long number = mark == GuardMark.MISSING ? changed.revision : number(changed.guards.get(copy.name()), rules);
+        long number = mark == GuardMark.MISSING ? changed.revision : number(changed.guards.get(copy.name()), variant);
         return new Processed(changed, new Changed(number, mark));
     }
 
-    private Processed found(Copy copy, ProtocolVariant rules) {
+    private Processed found(Copy copy, ProtocolVariant variant) {
         List<Change> history = guards.get(copy.name());
-        long number = number(history, rules);
+        long number = number(history, variant);
         return new Processed(
                 this,
                 new Found(
@@ -104,11 +104,11 @@ record ModelStore(int revision, List<List<Change>> guards, int compacted, boolea
     }
 
     /** Handles a delete whose guard key is not at the expected revision. The key is still deleted if it exists. */
-    private Processed deleted(Copy copy, ProtocolVariant rules) {
+    private Processed deleted(Copy copy, ProtocolVariant variant) {
         List<Change> history = guards.get(copy.name());
-        long number = number(history, rules);
+        long number = number(history, variant);
         if (number == 0) {
-            return found(copy, rules);
+            return found(copy, variant);
         }
         ModelStore changed = changed(copy.name(), GuardMark.MISSING);
         GuardMark mark = last(history).mark();
@@ -119,13 +119,13 @@ record ModelStore(int revision, List<List<Change>> guards, int compacted, boolea
                         : new Found(changed.revision, number, mark));
     }
 
-    private GuardObservation firstChange(Copy copy, ProtocolVariant rules) {
+    private GuardObservation firstChange(Copy copy, ProtocolVariant variant) {
         if (copy.guard() < compacted) {
             return Plain.COMPACTED;
         }
         List<Change> history = guards.get(copy.name());
         for (int i = 0; i < history.size(); i++) {
-            if (number(history.subList(0, i + 1), rules) == copy.guard()) {
+            if (number(history.subList(0, i + 1), variant) == copy.guard()) {
                 return i + 1 == history.size()
                         ? Plain.UNANSWERED
                         : new FirstChange(
@@ -137,10 +137,10 @@ record ModelStore(int revision, List<List<Change>> guards, int compacted, boolea
     }
 
     /** Returns the value that transactions compare: normally the guard key's mod revision, or 0 if it is missing. */
-    private static long number(List<Change> history, ProtocolVariant rules) {
+    private static long number(List<Change> history, ProtocolVariant variant) {
         if (history.isEmpty() || last(history).mark() == GuardMark.MISSING) {
             return 0;
-        } else if (rules != ProtocolVariant.VERSIONS_INSTEAD_OF_REVISIONS) {
+        } else if (variant != ProtocolVariant.VERSIONS_INSTEAD_OF_REVISIONS) {
             return last(history).revision();
         }
         int version = 0;

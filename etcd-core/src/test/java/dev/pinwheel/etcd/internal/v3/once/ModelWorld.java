@@ -36,7 +36,7 @@ record ModelWorld(
         WriteState client,
         int name,
         int sent,
-        List<WriteTask> told,
+        List<WriteTask> reported,
         int vouched,
         Set<RareFault> past) {
     private static final int OTHER_WRITES = 4;
@@ -69,7 +69,7 @@ record ModelWorld(
      *
      * @param copies the maximum number of attempts per request. The last attempt always receives a response
      */
-    record Setup(ProtocolVariant rules, List<Kind> writes, int copies, Set<RareFault> disasters) {
+    record Setup(ProtocolVariant variant, List<Kind> writes, int copies, Set<RareFault> faults) {
         boolean hasConditions() {
             return writes.contains(Kind.CONDITIONAL) || writes.contains(Kind.BOTH_BRANCHES_WRITE);
         }
@@ -98,7 +98,7 @@ record ModelWorld(
 
     /** Passes every possible next state to the consumer, along with the step that leads to it. */
     void next(Setup setup, BiConsumer<Step, ModelWorld> steps) {
-        if (told.size() < setup.writes().size()) {
+        if (reported.size() < setup.writes().size()) {
             request(setup, steps);
         }
         for (int i = 0; i < late.size(); i++) {
@@ -108,25 +108,25 @@ record ModelWorld(
                 rest.remove(i);
                 steps.accept(
                         new Step(copy, "late"),
-                        with(store.process(copy, setup.rules()).store(), rest));
+                        with(store.process(copy, setup.variant()).store(), rest));
             }
         }
         if (setup.hasConditions()) {
             steps.accept(new Step("condition", "changed"), with(store.withCondition(!store.condition()), late));
         }
-        for (RareFault disaster : setup.disasters()) {
-            if (!past.contains(disaster) && isPossible(disaster)) {
-                steps.accept(new Step(disaster, ""), after(disaster));
+        for (RareFault fault : setup.faults()) {
+            if (!past.contains(fault) && isPossible(fault)) {
+                steps.accept(new Step(fault, ""), after(fault));
             }
         }
     }
 
     private void request(Setup setup, BiConsumer<Step, ModelWorld> steps) {
         Request request = (Request) client.task();
-        int write = told.size();
+        int write = reported.size();
         Copy copy = new Copy(
                 request, name, client.guardRevision(), write, setup.writes().get(write));
-        ModelStore.Processed processed = store.process(copy, setup.rules());
+        ModelStore.Processed processed = store.process(copy, setup.variant());
         steps.accept(
                 new Step(copy, processed.answer()),
                 with(processed.store(), late).answered(processed.answer(), setup));
@@ -137,16 +137,16 @@ record ModelWorld(
         if (request == Request.WRITE) {
             steps.accept(new Step(copy, Plain.REFUSED), answered(Plain.REFUSED, setup));
             behindProxy(copy, setup, steps);
-        } else if (request == Request.RESET_GUARD && setup.disasters().contains(RareFault.FALSE_REFUSAL)) {
+        } else if (request == Request.RESET_GUARD && setup.faults().contains(RareFault.FALSE_REFUSAL)) {
             steps.accept(new Step(copy, Plain.REFUSED), answered(Plain.REFUSED, setup));
         } else if (request == Request.FENCE
-                && setup.disasters().contains(RareFault.FENCE_REFUSED)
+                && setup.faults().contains(RareFault.FENCE_REFUSED)
                 && !past.contains(RareFault.FENCE_REFUSED)) {
             steps.accept(
                     new Step(copy, Plain.REFUSED),
                     after(RareFault.FENCE_REFUSED).answered(Plain.REFUSED, setup));
         }
-        if (setup.disasters().contains(RareFault.OUT_OF_SPACE)
+        if (setup.faults().contains(RareFault.OUT_OF_SPACE)
                 && request != Request.DELETE_GUARD
                 && request != Request.READ_HISTORY) {
             ModelWorld full = after(RareFault.OUT_OF_SPACE);
@@ -162,14 +162,14 @@ record ModelWorld(
     }
 
     private void behindProxy(Copy copy, Setup setup, BiConsumer<Step, ModelWorld> steps) {
-        if (setup.disasters().contains(RareFault.FALSE_REFUSAL) && !past.contains(RareFault.FALSE_REFUSAL)) {
+        if (setup.faults().contains(RareFault.FALSE_REFUSAL) && !past.contains(RareFault.FALSE_REFUSAL)) {
             steps.accept(
                     new Step(copy, RareFault.FALSE_REFUSAL),
                     after(RareFault.FALSE_REFUSAL).with(store, lateWith(copy)).answered(Plain.REFUSED, setup));
         }
-        if (setup.disasters().contains(RareFault.REPEATED_BY_PROXY) && !past.contains(RareFault.REPEATED_BY_PROXY)) {
+        if (setup.faults().contains(RareFault.REPEATED_BY_PROXY) && !past.contains(RareFault.REPEATED_BY_PROXY)) {
             ModelStore.Processed second =
-                    store.process(copy, setup.rules()).store().process(copy, setup.rules());
+                    store.process(copy, setup.variant()).store().process(copy, setup.variant());
             steps.accept(
                     new Step(copy, RareFault.REPEATED_BY_PROXY),
                     after(RareFault.REPEATED_BY_PROXY)
@@ -186,20 +186,20 @@ record ModelWorld(
     }
 
     private ModelWorld answered(GuardObservation answer, Setup setup) {
-        return moved(setup.rules().after(client, answer), setup);
+        return moved(setup.variant().after(client, answer), setup);
     }
 
     private ModelWorld moved(WriteState next, Setup setup) {
         int copies = next.task().equals(client.task()) && next.guardRevision() == client.guardRevision() ? sent + 1 : 0;
         if (next.task() instanceof Request request) {
             boolean isNewGuard = request == Request.MAKE_GUARD && client.task() != Request.MAKE_GUARD;
-            return with(next, isNewGuard ? newName(setup) : name, copies, told);
+            return with(next, isNewGuard ? newName(setup) : name, copies, reported);
         }
-        List<WriteTask> more = new ArrayList<>(told);
+        List<WriteTask> more = new ArrayList<>(reported);
         more.add(next.task());
         boolean needsReset = next.task() instanceof NotApplied end
                 && end.needsReset()
-                && setup.rules() != ProtocolVariant.NO_RESET_AFTER_A_REFUSAL;
+                && setup.variant() != ProtocolVariant.NO_RESET_AFTER_A_REFUSAL;
         WriteState following = needsReset
                 ? WriteState.beginAfterRefusal(next.guardRevision())
                 : WriteState.begin(next.guardRevision());
@@ -209,7 +209,7 @@ record ModelWorld(
     }
 
     private int newName(Setup setup) {
-        return setup.rules() == ProtocolVariant.NAME_OF_A_LOST_GUARD_IS_USED_AGAIN ? name : name + 1;
+        return setup.variant() == ProtocolVariant.NAME_OF_A_LOST_GUARD_IS_USED_AGAIN ? name : name + 1;
     }
 
     private ModelWorld with(WriteState state, int guard, int copies, List<WriteTask> results) {
@@ -217,11 +217,11 @@ record ModelWorld(
     }
 
     private ModelWorld with(ModelStore next, List<Copy> copies) {
-        return new ModelWorld(next, backup, List.copyOf(copies), client, name, sent, told, vouched, past);
+        return new ModelWorld(next, backup, List.copyOf(copies), client, name, sent, reported, vouched, past);
     }
 
-    private boolean isPossible(RareFault disaster) {
-        return switch (disaster) {
+    private boolean isPossible(RareFault fault) {
+        return switch (fault) {
             case GUARD_DELETED -> store.hasGuard(name);
             case COMPACTED, BACKED_UP -> true;
             case RESTORED -> backup.isPresent();
@@ -231,10 +231,10 @@ record ModelWorld(
         };
     }
 
-    private ModelWorld after(RareFault disaster) {
-        Set<RareFault> more = EnumSet.of(disaster);
+    private ModelWorld after(RareFault fault) {
+        Set<RareFault> more = EnumSet.of(fault);
         more.addAll(past);
-        ModelStore next = switch (disaster) {
+        ModelStore next = switch (fault) {
             case GUARD_DELETED -> store.delete(name);
             case COMPACTED -> store.compact();
             case RESTORED -> backup.orElseThrow();
@@ -242,23 +242,23 @@ record ModelWorld(
             case BACKED_UP, FENCE_REFUSED, FALSE_REFUSAL, REPEATED_BY_PROXY, OUT_OF_SPACE -> store;
         };
         // A restore stops all members, which discards the requests in flight.
-        boolean isRestored = disaster == RareFault.RESTORED;
-        int firstVouched = disaster == RareFault.FALSE_REFUSAL ? told.size() + 1 : vouched;
+        boolean isRestored = fault == RareFault.RESTORED;
+        int firstVouched = fault == RareFault.FALSE_REFUSAL ? reported.size() + 1 : vouched;
         return new ModelWorld(
                 next,
-                disaster == RareFault.BACKED_UP ? Optional.of(store) : backup,
+                fault == RareFault.BACKED_UP ? Optional.of(store) : backup,
                 isRestored ? List.of() : late,
                 client,
                 name,
                 sent,
-                told,
-                isRestored ? told.size() : firstVouched,
+                reported,
+                isRestored ? reported.size() : firstVouched,
                 more);
     }
 
     /** Describes a duplicated write or a wrongly reported result, or returns empty if there is none. */
-    Optional<String> violation(ProtocolVariant rules) {
-        for (int i = 0; i < told.size() + 1; i++) {
+    Optional<String> violation(ProtocolVariant variant) {
+        for (int i = 0; i < reported.size() + 1; i++) {
             List<Effect> effects = new ArrayList<>();
             for (Effect effect : store.effects()) {
                 if (effect.write() == i) {
@@ -268,14 +268,15 @@ record ModelWorld(
             if (effects.size() > 1) {
                 return Optional.of("write " + i + " was applied twice");
             }
-            if (i >= vouched && i < told.size() && !isRight(told.get(i), effects, rules)) {
-                return Optional.of("write " + i + " ended with " + told.get(i) + ", but the history has " + effects);
+            if (i >= vouched && i < reported.size() && !isRight(reported.get(i), effects, variant)) {
+                return Optional.of(
+                        "write " + i + " ended with " + reported.get(i) + ", but the history has " + effects);
             }
         }
         return Optional.empty();
     }
 
-    private boolean isRight(WriteTask result, List<Effect> effects, ProtocolVariant rules) {
+    private boolean isRight(WriteTask result, List<Effect> effects, ProtocolVariant variant) {
         if (result instanceof Unknown) {
             boolean isDeleted = past.contains(RareFault.GUARD_DELETED)
                     || past.contains(RareFault.FENCE_REFUSED)
@@ -284,7 +285,7 @@ record ModelWorld(
         } else if (result instanceof Applied applied) {
             return effects.size() == 1
                     && effects.get(0).isOtherwise() == applied.isOtherwise()
-                    && (rules == ProtocolVariant.VERSIONS_INSTEAD_OF_REVISIONS
+                    && (variant == ProtocolVariant.VERSIONS_INSTEAD_OF_REVISIONS
                             || effects.get(0).revision() == applied.revision());
         }
         return effects.isEmpty();
@@ -308,8 +309,8 @@ record ModelWorld(
                 .add(name)
                 .add(sent)
                 .add(vouched);
-        told.forEach(task -> add(task, fingerprint));
-        past.forEach(disaster -> fingerprint.add(disaster.ordinal()));
+        reported.forEach(task -> add(task, fingerprint));
+        past.forEach(fault -> fingerprint.add(fault.ordinal()));
         return fingerprint.hash();
     }
 

@@ -129,7 +129,7 @@ class WriteOrderTest {
     }
 
     @Test
-    void wasApplied_afterOneWaitHasTimedOut_stillTells() {
+    void wasApplied_afterAnEarlierFutureIsCancelled_stillCompletes() {
         etcd.transport().onAny(request -> silence());
         Kv hasty = client.withDeadline(Duration.ofSeconds(1)).kv().exactlyOnce();
         EtcdException unknown = catchThrowableOfType(EtcdException.class, () -> hasty.put("a", "1"));

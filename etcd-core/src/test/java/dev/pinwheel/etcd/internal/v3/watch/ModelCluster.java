@@ -112,8 +112,8 @@ final class ModelCluster {
         return seen;
     }
 
-    void play(StepKind act, int number) {
-        switch (act) {
+    void play(StepKind kind, int number) {
+        switch (kind) {
             case WRITE -> write(WRITES.get(number % WRITES.size()));
             case APPLY -> stream.apply(revision());
             case STEP -> step(number);

@@ -58,8 +58,8 @@ class ProgressNotificationsTest {
         assertThat(notifications.onNotification(10, MemberVersion.of("3.5.12"))).containsExactly("old");
     }
 
-    // The notification could overtake the first "created" response, and the client would then mistake the member for an
-    // old, buggy etcd version.
+    // An early progress request could be answered before the first "created" response. The client would then mistake
+    // the member for an old, buggy etcd version.
     @Test
     void requestBeforeTheFirstCreated_isNotSent() {
         notifications.onCreating("first", 5);

@@ -222,7 +222,7 @@ class RangeWatchTest {
         }
     }
 
-    @Test // The client recognizes an old etcd version because it sends a progress notification before any watch exists.
+    @Test // Only old etcd versions send a progress notification before any watch exists.
     void progressOfAnOldMember_isIgnored() throws InterruptedException {
         try (Watcher watcher = watch(1)) {
             ScriptedStream server = requested(etcd);

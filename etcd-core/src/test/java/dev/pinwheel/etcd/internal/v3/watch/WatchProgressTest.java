@@ -64,7 +64,7 @@ class WatchProgressTest {
     }
 
     @Test // V1
-    void reportThatCreatedOvertakes_skipsNoChange() throws InterruptedException {
+    void progressNotificationOvertakenByCreated_skipsNoChange() throws InterruptedException {
         try (Mirror mirror = client.kv().mirror(KeyRange.all())) {
             ScriptedStream server = requested(etcd).send(created(FIRST, 9));
             CompletableFuture<Void> awaited = CompletableFuture.runAsync(() -> mirror.await(at(9)), VirtualTime::start);
@@ -127,7 +127,7 @@ class WatchProgressTest {
     }
 
     @Test // W11
-    void watchThatKeepsReportsAway_isReopenedEarlier() throws InterruptedException {
+    void watchThatBlocksProgressNotifications_isReopenedOneRevisionEarlier() throws InterruptedException {
         // Use different ranges, so that the client does not merge the two watches into one server-side watch.
         try (Watcher behind = client.kv().watch(KeyRange.key("quiet"), WatchOptions.after(4));
                 Watcher atPresent = watch(9)) {

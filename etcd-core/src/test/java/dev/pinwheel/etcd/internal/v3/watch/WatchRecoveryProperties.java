@@ -19,15 +19,15 @@ import net.jqwik.api.statistics.Statistics;
 class WatchRecoveryProperties {
 
     /** One step of a script. The number selects details, such as which keys to write. */
-    record ScriptStep(StepKind act, int number) {}
+    record ScriptStep(StepKind kind, int number) {}
 
     @Property(tries = 3_000) // V1, V4
     void everyChange_isDeliveredOnceInOrder_orInAGap(
             @ForAll("options") WatchOptions options,
             @ForAll Release release,
-            @ForAll("happenings") List<ScriptStep> happenings) {
+            @ForAll("steps") List<ScriptStep> steps) {
         ModelCluster cluster = new ModelCluster(options, release);
-        happenings.forEach(one -> cluster.play(one.act(), one.number()));
+        steps.forEach(step -> cluster.play(step.kind(), step.number()));
         cluster.settle();
         for (Seen what : Seen.values()) {
             Statistics.label(what.name()).collect(cluster.seen().contains(what));
@@ -47,8 +47,8 @@ class WatchRecoveryProperties {
     }
 
     @Provide
-    Arbitrary<List<ScriptStep>> happenings() {
-        Arbitrary<StepKind> acts = Arbitraries.frequency(
+    Arbitrary<List<ScriptStep>> steps() {
+        Arbitrary<StepKind> kinds = Arbitraries.frequency(
                 Tuple.of(30, StepKind.WRITE),
                 Tuple.of(35, StepKind.APPLY),
                 Tuple.of(150, StepKind.STEP),
@@ -64,7 +64,7 @@ class WatchRecoveryProperties {
                 Tuple.of(1, StepKind.OTHER_CLUSTER),
                 Tuple.of(2, StepKind.RESUME));
         return Combinators.combine(
-                        acts, Arbitraries.integers().between(0, 314).withDistribution(RandomDistribution.uniform()))
+                        kinds, Arbitraries.integers().between(0, 314).withDistribution(RandomDistribution.uniform()))
                 .as(ScriptStep::new)
                 .list()
                 .ofMinSize(1)

@@ -136,7 +136,7 @@ class AdminMessagesTest {
 
     @ParameterizedTest
     @MethodSource("responses")
-    void response_isWhatProtobufWrites(String type, String content, Decoder decoder, Object expected)
+    void responseFromProtobufJava_isDecoded(String type, String content, Decoder decoder, Object expected)
             throws ParseException, MalformedMessageException {
         byte[] message = message(type, HEADER + content).toByteArray();
         assertThat(decoder.decode(message)).isEqualTo(expected);

@@ -19,7 +19,7 @@ class GrpcMessageReaderTest {
     private static final int LIMIT = 100_000;
 
     @Test
-    void read_streamCutAtEveryTwoBytes_yieldsTheSameMessages() throws MalformedMessageException {
+    void read_streamSplitAtAnyTwoOffsets_yieldsTheSameMessages() throws MalformedMessageException {
         List<byte[]> messages = List.of(message(3), message(0), message(20), message(1));
         byte[] stream = stream(messages);
 

@@ -101,7 +101,7 @@ class ResponsesFuzzTest {
     }
 
     @Test
-    void changedResponses_areReadAsByProtobuf() {
+    void mutatedResponses_matchProtobufJava() {
         Random random = new Random(2);
         inputs().forEach(input -> {
             for (int i = 0; i < 30; i++) {

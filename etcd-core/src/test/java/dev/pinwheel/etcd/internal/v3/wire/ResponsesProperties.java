@@ -42,7 +42,7 @@ class ResponsesProperties {
     }
 
     @Property(tries = TRIES)
-    void get_readsWhatProtobufReads(@ForAll Random random) {
+    void get_matchesProtobufJava(@ForAll Random random) {
         Get get = RandomRequests.get(random);
         check(
                 RandomMessages.of("RangeResponse", random).build(),
@@ -51,7 +51,7 @@ class ResponsesProperties {
     }
 
     @Property(tries = TRIES)
-    void put_readsWhatProtobufReads(@ForAll Random random) {
+    void put_matchesProtobufJava(@ForAll Random random) {
         check(
                 RandomMessages.of("PutResponse", random).build(),
                 RESPONSES::put,
@@ -59,7 +59,7 @@ class ResponsesProperties {
     }
 
     @Property(tries = TRIES)
-    void delete_readsWhatProtobufReads(@ForAll Random random) {
+    void delete_matchesProtobufJava(@ForAll Random random) {
         check(
                 RandomMessages.of("DeleteRangeResponse", random).build(),
                 RESPONSES::delete,
@@ -67,7 +67,7 @@ class ResponsesProperties {
     }
 
     @Property(tries = TRIES)
-    void commit_readsWhatProtobufReads(@ForAll Random random) {
+    void commit_matchesProtobufJava(@ForAll Random random) {
         Txn txn = RandomRequests.txn(random);
         check(
                 response(txn, random),
@@ -76,12 +76,12 @@ class ResponsesProperties {
     }
 
     @Property(tries = TRIES)
-    void compact_readsWhatProtobufReads(@ForAll Random random) {
+    void compact_matchesProtobufJava(@ForAll Random random) {
         check(RandomMessages.of("CompactionResponse", random).build(), HeaderMessages::of, Expected::header);
     }
 
     @Property(tries = TRIES)
-    void token_isWhatProtobufReads(@ForAll Random random) {
+    void token_matchesProtobufJava(@ForAll Random random) {
         check(
                 RandomMessages.of("AuthenticateResponse", random).build(),
                 AuthMessages::token,
@@ -89,12 +89,12 @@ class ResponsesProperties {
     }
 
     @Property(tries = TRIES)
-    void members_areWhatProtobufReads(@ForAll Random random) {
+    void memberList_matchesProtobufJava(@ForAll Random random) {
         check(RandomMessages.of("MemberListResponse", random).build(), ClusterMessages::members, Expected::members);
     }
 
     @Property(tries = TRIES)
-    void status_isWhatProtobufReads(@ForAll Random random) {
+    void status_matchesProtobufJava(@ForAll Random random) {
         check(
                 RandomMessages.of("StatusResponse", random).build(),
                 message -> values(MaintenanceMessages.status(message)),
@@ -116,7 +116,7 @@ class ResponsesProperties {
     }
 
     @Property(tries = TRIES)
-    void hashKv_isWhatProtobufReads(@ForAll Random random) {
+    void hashKv_matchesProtobufJava(@ForAll Random random) {
         check(
                 RandomMessages.of("HashKVResponse", random).build(),
                 message -> MaintenanceMessages.hashKv(0, message),
@@ -124,12 +124,12 @@ class ResponsesProperties {
     }
 
     @Property(tries = TRIES)
-    void renewal_isWhatProtobufReads(@ForAll Random random) {
+    void renewal_matchesProtobufJava(@ForAll Random random) {
         check(RandomMessages.of("LeaseKeepAliveResponse", random).build(), LeaseMessages::renewal, Expected::renewal);
     }
 
     @Property(tries = TRIES)
-    void timeToLive_isWhatProtobufReads(@ForAll Random random) {
+    void timeToLive_matchesProtobufJava(@ForAll Random random) {
         check(
                 RandomMessages.of("LeaseTimeToLiveResponse", random).build(),
                 message -> LeaseMessages.timeToLive(Namespace.NONE, message),
@@ -137,7 +137,7 @@ class ResponsesProperties {
     }
 
     @Property(tries = TRIES)
-    void leases_areWhatProtobufReads(@ForAll Random random) {
+    void leaseList_matchesProtobufJava(@ForAll Random random) {
         check(RandomMessages.of("LeaseLeasesResponse", random).build(), LeaseMessages::ids, Expected::leases);
     }
 
