@@ -179,7 +179,8 @@ class RedirectTest {
 
     @Test // F11
     void redirects_shareOneResponseTimeout() {
-        transport.on("a", redirect(307, "http://b:2379/x")).on("b", silence());
+        Reaction slowRedirect = new Reaction.Late(Duration.ofMillis(60), redirect(307, "http://b:2379/x"));
+        transport.on("a", slowRedirect).on("b", silence());
         try (EtcdV2Client client = warm(clientOf(transport, "a").responseTimeout(ScriptedClients.SHORT))) {
             assertTakes(
                     100,
