@@ -143,7 +143,7 @@ class CredentialsTest {
     }
 
     @Test // K4.6, E9
-    void supplierThatFailsInBuild_isAnOutageAndMakesNoGuest() {
+    void supplierThatFailsInBuild_failsCallsWithoutFallingBackToGuest() {
         transport.on("a", UNAUTHORIZED, UNAUTHORIZED, bar("get"));
         try (EtcdV2Client client =
                 supplied(null, new Credentials("root:secret", ""), ROOT).build()) {
@@ -171,8 +171,8 @@ class CredentialsTest {
         }
     }
 
-    /** The supplier gives these results in their order, and then stays with the last one. */
-    @SuppressWarnings("NullAway") // A supplier that returns null is one that fails.
+    /** Configures a credentials supplier that returns these results in order, and then repeats the last one. */
+    @SuppressWarnings("NullAway") // A null result simulates a failing supplier.
     private EtcdV2Client.Builder supplied(@Nullable Credentials... results) {
         return clientOf(transport, "a")
                 .credentialsFrom(() -> results[Math.min(asked.getAndIncrement(), results.length - 1)]);

@@ -30,7 +30,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The probes of F13 over a scripted cluster: a has the pin, b comes next; the response timeout is 30 s. */
+/**
+ * Tests health probes on a scripted cluster (F13). The client prefers host "a" and fails over to "b". The response
+ * timeout is 30 s.
+ */
 class ProbesTest {
     private static final Reaction VERSION = text(200, "application/json", "{\"etcdserver\":\"3.4.23\"}");
     private static final Reaction HEALTHY = text(200, "text/plain", "{\"health\":\"true\"}");
@@ -49,7 +52,7 @@ class ProbesTest {
 
             assertThat(transport.count("a", "/version")).isEqualTo(1);
             assertThat(client.endpoints()).containsExactly(uri("b"), uri("a"));
-            await().untilAsserted(() -> assertThat(events.told)
+            await().untilAsserted(() -> assertThat(events.reported)
                     .containsExactly("a suspect: no response to GET /version for 500 ms. It may be down or hung"));
         }
     }
@@ -63,7 +66,7 @@ class ProbesTest {
             await().until(() -> transport.count("a", "/version") == 3);
             assertThat(waiting).isNotDone();
             assertThat(transport.hosts()).doesNotContain("b");
-            assertThat(events.told).isEmpty();
+            assertThat(events.reported).isEmpty();
         }
     }
 
@@ -80,7 +83,7 @@ class ProbesTest {
                 client.keys().get("/other");
                 pass(SOON);
             }
-            assertThat(events.told).isEmpty();
+            assertThat(events.reported).isEmpty();
             assertThat(waiting).isNotDone();
 
             assertThat(join(waiting).endpoint())
@@ -96,7 +99,7 @@ class ProbesTest {
             CompletableFuture<KeysResponse> waiting = client.async().keys().get("/foo");
 
             pass(Duration.ofSeconds(3));
-            assertThat(events.told).isEmpty();
+            assertThat(events.reported).isEmpty();
             assertThat(waiting).isNotDone();
 
             transport.on("b", bar("get"));
@@ -141,7 +144,7 @@ class ProbesTest {
         try (EtcdV2Client client = livenessProbing("b", "a")) {
             CompletableFuture<KeysResponse> call = client.async().keys().get("/foo");
 
-            await().until(() -> events.told.size() == 1);
+            await().until(() -> events.reported.size() == 1);
             assertThat(call).isNotDone();
         }
     }
@@ -158,9 +161,9 @@ class ProbesTest {
 
             await().until(() -> {
                 client.keys().get("/foo");
-                return events.told.size() == 2;
+                return events.reported.size() == 2;
             });
-            assertThat(events.told.get(1)).isEqualTo("a recovered");
+            assertThat(events.reported.get(1)).isEqualTo("a recovered");
             assertThat(client.endpoints()).as("the pin stays").containsExactly(uri("b"), uri("c"), uri("a"));
         }
     }
@@ -184,7 +187,7 @@ class ProbesTest {
 
             pass(Duration.ofSeconds(3));
             assertThat(client.endpoints()).containsExactly(uri("a"), uri("b"));
-            await().untilAsserted(() -> assertThat(events.told)
+            await().untilAsserted(() -> assertThat(events.reported)
                     .containsExactly(
                             "a suspect: timed out after 100 ms waiting for response headers; the request may have been received (see responseTimeout)",
                             "a recovered"));
@@ -203,7 +206,7 @@ class ProbesTest {
             await().until(() -> client.keys().get("/foo").endpoint().equals(uri("c")));
 
             await().untilAsserted(
-                            () -> assertThat(events.told)
+                            () -> assertThat(events.reported)
                                     .containsExactly(
                                             "a suspect: no successful quorum probe for 1 s. It may be hung, overloaded or partitioned"));
         }
@@ -237,7 +240,7 @@ class ProbesTest {
             });
 
             assertThat(client.endpoints()).containsExactly(uri("a"), uri("b"));
-            assertThat(events.told).isEmpty();
+            assertThat(events.reported).isEmpty();
         }
     }
 
@@ -254,11 +257,11 @@ class ProbesTest {
                 return transport.count("a", "/health") >= 2;
             });
 
-            assertThat(events.told).isEmpty();
+            assertThat(events.reported).isEmpty();
         }
     }
 
-    /** Whether half a second passes without a request: 25 intervals of quorum probes. */
+    /** Returns whether the client sends nothing for 500 ms, which is 25 probe intervals. */
     private boolean isQuiet() {
         int before = transport.sent().size();
         pass(Duration.ofMillis(500));
@@ -328,16 +331,16 @@ class ProbesTest {
     }
 
     private static final class Events implements ClientListener {
-        private final List<String> told = new CopyOnWriteArrayList<>();
+        private final List<String> reported = new CopyOnWriteArrayList<>();
 
         @Override
         public void endpointSuspected(EndpointEvent event) {
-            told.add(event.endpoint().getHost() + " suspect: " + event.reason());
+            reported.add(event.endpoint().getHost() + " suspect: " + event.reason());
         }
 
         @Override
         public void endpointRecovered(EndpointEvent event) {
-            told.add(event.endpoint().getHost() + " recovered");
+            reported.add(event.endpoint().getHost() + " recovered");
         }
     }
 }

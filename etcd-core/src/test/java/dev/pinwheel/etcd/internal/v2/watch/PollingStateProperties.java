@@ -29,11 +29,14 @@ import net.jqwik.api.Tag;
 import net.jqwik.api.Tuple;
 import net.jqwik.api.statistics.Statistics;
 
-/** Random histories, faults and members against a model of what etcd does, the log being the judge (W1). */
+/**
+ * Runs a v2 watch against a model cluster with random writes and faults, and checks the delivered events against the
+ * cluster's log (W1).
+ */
 @Tag("slow")
 class PollingStateProperties {
 
-    /** A cluster, a watch, and what happens to them. */
+    /** A test case: the cluster's settings, the watch's options, and the steps to run before and after it starts. */
     record Script(
             int members,
             int history,
@@ -41,12 +44,12 @@ class PollingStateProperties {
             WatchOptions options,
             int start,
             List<ScriptStep> before,
-            List<ScriptStep> acts) {
+            List<ScriptStep> steps) {
 
-        /** The run, begun after what was before. A start below zero is the present. */
+        /** Applies the initial writes and starts the watch. A negative {@code start} means "watch from now". */
         WatchRun begin() {
             ModelCluster cluster = new ModelCluster(members, history);
-            before.forEach(act -> WatchRun.write(cluster.store(), act));
+            before.forEach(step -> WatchRun.write(cluster.store(), step));
             long index = Math.min(start, cluster.store().index());
             return new WatchRun(cluster, key, start < 0 ? options : options.withAfter(index));
         }
@@ -56,7 +59,7 @@ class PollingStateProperties {
     void everyChange_isDeliveredOnceInOrder_orInAGap(@ForAll("scripts") Script script) {
         WatchRun run = script.begin();
 
-        run.play(script.acts());
+        run.play(script.steps());
         run.settle();
 
         for (Seen what : Seen.values()) {
@@ -75,8 +78,8 @@ class PollingStateProperties {
                         keys,
                         options(),
                         Arbitraries.integers().between(-5, 10),
-                        acts(Arbitraries.just(WRITE)).list().ofMaxSize(15),
-                        acts(kinds()).list().ofMinSize(1).ofMaxSize(120))
+                        steps(Arbitraries.just(WRITE)).list().ofMaxSize(15),
+                        steps(kinds()).list().ofMinSize(1).ofMaxSize(120))
                 .as(Script::new);
     }
 
@@ -102,7 +105,7 @@ class PollingStateProperties {
                 Tuple.of(1, RESTORE));
     }
 
-    private static Arbitrary<ScriptStep> acts(Arbitrary<Kind> kinds) {
+    private static Arbitrary<ScriptStep> steps(Arbitrary<Kind> kinds) {
         return Combinators.combine(
                         kinds,
                         Arbitraries.integers().between(0, 100),

@@ -17,17 +17,18 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 
 /**
- * A cluster, a client that writes twice in a row, and the requests that may still arrive. Immutable.
+ * One immutable state in the model checker: a cluster, a client that makes consecutive writes, and the requests in
+ * flight.
  *
- * @param late copies without an answer; each can be processed at any time, or never
- * @param client the state of the present write
- * @param name the guard that it uses
- * @param sent how many copies of its present request were sent
- * @param told what the client has told about the writes so far
- * @param vouched the first write whose result must agree with the history; after a restore, earlier ones may be lost
- * @param past what has happened once, and does not happen again
+ * @param late unanswered requests, each of which etcd may process at any time, or never
+ * @param client the state of the current write
+ * @param name identifies the guard key that the current write uses
+ * @param sent how many times the current request has been sent
+ * @param reported the results that the client has reported so far
+ * @param vouched the index of the first write whose result is checked, since a restore may undo earlier writes
+ * @param past the rare faults that have already occurred
  */
-@SuppressWarnings("EnumOrdinal") // The numbers only tell states of one run apart.
+@SuppressWarnings("EnumOrdinal") // Ordinals are only used to hash states within one run.
 record ModelWorld(
         ModelStore store,
         Optional<ModelStore> backup,
@@ -35,7 +36,7 @@ record ModelWorld(
         WriteState client,
         int name,
         int sent,
-        List<WriteTask> told,
+        List<WriteTask> reported,
         int vouched,
         Set<RareFault> past) {
     private static final int OTHER_WRITES = 4;
@@ -44,7 +45,7 @@ record ModelWorld(
             .thenComparing(Copy::guard)
             .thenComparing(Copy::write);
 
-    /** What can happen beside late, lost and refused requests, each once. */
+    /** Faults other than delayed, lost or rejected requests. Unless noted, each occurs at most once per run. */
     enum RareFault {
         GUARD_DELETED,
         COMPACTED,
@@ -52,30 +53,33 @@ record ModelWorld(
         RESTORED,
         WRITTEN_BY_OTHERS,
         FENCE_REFUSED,
-        /** A write is refused, and yet applied at any time. Only the result of that write may be wrong. */
+        /**
+         * The client receives a rejection, but etcd may still apply the write later. The client may then report a wrong
+         * result for this write, but not for later ones.
+         */
         FALSE_REFUSAL,
-        /** A proxy sends a write twice, and passes only the second response on. */
+        /** A proxy sends a write twice, and forwards only the second response. */
         REPEATED_BY_PROXY,
-        /** Happens as often as it can. */
+        /** etcd reports that its database is full. This fault can occur any number of times. */
         OUT_OF_SPACE
     }
 
     /**
-     * What to explore.
+     * The parameters of one model-checking run.
      *
-     * @param copies how many copies of each request the client sends; the last one is answered
+     * @param copies the maximum number of attempts per request. The last attempt always receives a response
      */
-    record Setup(ProtocolVariant rules, List<Kind> writes, int copies, Set<RareFault> disasters) {
+    record Setup(ProtocolVariant variant, List<Kind> writes, int copies, Set<RareFault> faults) {
         boolean hasConditions() {
             return writes.contains(Kind.CONDITIONAL) || writes.contains(Kind.BOTH_BRANCHES_WRITE);
         }
     }
 
     /**
-     * One of the things that can happen.
+     * Describes a state transition in a counterexample trace.
      *
-     * @param what a request or a disaster
-     * @param result what became of the request
+     * @param what the request or fault
+     * @param result what happened to the request
      */
     record Step(Object what, Object result) {}
 
@@ -92,9 +96,9 @@ record ModelWorld(
                 EnumSet.noneOf(RareFault.class));
     }
 
-    /** Passes on everything that can happen next, with its name. */
+    /** Passes every possible next state to the consumer, along with the step that leads to it. */
     void next(Setup setup, BiConsumer<Step, ModelWorld> steps) {
-        if (told.size() < setup.writes().size()) {
+        if (reported.size() < setup.writes().size()) {
             request(setup, steps);
         }
         for (int i = 0; i < late.size(); i++) {
@@ -104,25 +108,25 @@ record ModelWorld(
                 rest.remove(i);
                 steps.accept(
                         new Step(copy, "late"),
-                        with(store.process(copy, setup.rules()).store(), rest));
+                        with(store.process(copy, setup.variant()).store(), rest));
             }
         }
         if (setup.hasConditions()) {
             steps.accept(new Step("condition", "changed"), with(store.withCondition(!store.condition()), late));
         }
-        for (RareFault disaster : setup.disasters()) {
-            if (!past.contains(disaster) && isPossible(disaster)) {
-                steps.accept(new Step(disaster, ""), after(disaster));
+        for (RareFault fault : setup.faults()) {
+            if (!past.contains(fault) && isPossible(fault)) {
+                steps.accept(new Step(fault, ""), after(fault));
             }
         }
     }
 
     private void request(Setup setup, BiConsumer<Step, ModelWorld> steps) {
         Request request = (Request) client.task();
-        int write = told.size();
+        int write = reported.size();
         Copy copy = new Copy(
                 request, name, client.guardRevision(), write, setup.writes().get(write));
-        ModelStore.Processed processed = store.process(copy, setup.rules());
+        ModelStore.Processed processed = store.process(copy, setup.variant());
         steps.accept(
                 new Step(copy, processed.answer()),
                 with(processed.store(), late).answered(processed.answer(), setup));
@@ -133,16 +137,16 @@ record ModelWorld(
         if (request == Request.WRITE) {
             steps.accept(new Step(copy, Plain.REFUSED), answered(Plain.REFUSED, setup));
             behindProxy(copy, setup, steps);
-        } else if (request == Request.RESET_GUARD && setup.disasters().contains(RareFault.FALSE_REFUSAL)) {
+        } else if (request == Request.RESET_GUARD && setup.faults().contains(RareFault.FALSE_REFUSAL)) {
             steps.accept(new Step(copy, Plain.REFUSED), answered(Plain.REFUSED, setup));
         } else if (request == Request.FENCE
-                && setup.disasters().contains(RareFault.FENCE_REFUSED)
+                && setup.faults().contains(RareFault.FENCE_REFUSED)
                 && !past.contains(RareFault.FENCE_REFUSED)) {
             steps.accept(
                     new Step(copy, Plain.REFUSED),
                     after(RareFault.FENCE_REFUSED).answered(Plain.REFUSED, setup));
         }
-        if (setup.disasters().contains(RareFault.OUT_OF_SPACE)
+        if (setup.faults().contains(RareFault.OUT_OF_SPACE)
                 && request != Request.DELETE_GUARD
                 && request != Request.READ_HISTORY) {
             ModelWorld full = after(RareFault.OUT_OF_SPACE);
@@ -158,14 +162,14 @@ record ModelWorld(
     }
 
     private void behindProxy(Copy copy, Setup setup, BiConsumer<Step, ModelWorld> steps) {
-        if (setup.disasters().contains(RareFault.FALSE_REFUSAL) && !past.contains(RareFault.FALSE_REFUSAL)) {
+        if (setup.faults().contains(RareFault.FALSE_REFUSAL) && !past.contains(RareFault.FALSE_REFUSAL)) {
             steps.accept(
                     new Step(copy, RareFault.FALSE_REFUSAL),
                     after(RareFault.FALSE_REFUSAL).with(store, lateWith(copy)).answered(Plain.REFUSED, setup));
         }
-        if (setup.disasters().contains(RareFault.REPEATED_BY_PROXY) && !past.contains(RareFault.REPEATED_BY_PROXY)) {
+        if (setup.faults().contains(RareFault.REPEATED_BY_PROXY) && !past.contains(RareFault.REPEATED_BY_PROXY)) {
             ModelStore.Processed second =
-                    store.process(copy, setup.rules()).store().process(copy, setup.rules());
+                    store.process(copy, setup.variant()).store().process(copy, setup.variant());
             steps.accept(
                     new Step(copy, RareFault.REPEATED_BY_PROXY),
                     after(RareFault.REPEATED_BY_PROXY)
@@ -182,30 +186,30 @@ record ModelWorld(
     }
 
     private ModelWorld answered(GuardObservation answer, Setup setup) {
-        return moved(setup.rules().after(client, answer), setup);
+        return moved(setup.variant().after(client, answer), setup);
     }
 
     private ModelWorld moved(WriteState next, Setup setup) {
         int copies = next.task().equals(client.task()) && next.guardRevision() == client.guardRevision() ? sent + 1 : 0;
         if (next.task() instanceof Request request) {
             boolean isNewGuard = request == Request.MAKE_GUARD && client.task() != Request.MAKE_GUARD;
-            return with(next, isNewGuard ? newName(setup) : name, copies, told);
+            return with(next, isNewGuard ? newName(setup) : name, copies, reported);
         }
-        List<WriteTask> more = new ArrayList<>(told);
+        List<WriteTask> more = new ArrayList<>(reported);
         more.add(next.task());
         boolean needsReset = next.task() instanceof NotApplied end
                 && end.needsReset()
-                && setup.rules() != ProtocolVariant.NO_RESET_AFTER_A_REFUSAL;
+                && setup.variant() != ProtocolVariant.NO_RESET_AFTER_A_REFUSAL;
         WriteState following = needsReset
                 ? WriteState.beginAfterRefusal(next.guardRevision())
                 : WriteState.begin(next.guardRevision());
-        boolean isLost =
-                next.guardRevision() == 0 && client.task() != Request.MAKE_GUARD; // An unfinished guard is passed on.
+        // If the guard key was still being created, it is not lost, and the next write reuses its name.
+        boolean isLost = next.guardRevision() == 0 && client.task() != Request.MAKE_GUARD;
         return with(following, isLost ? newName(setup) : name, 0, more);
     }
 
     private int newName(Setup setup) {
-        return setup.rules() == ProtocolVariant.NAME_OF_A_LOST_GUARD_IS_USED_AGAIN ? name : name + 1;
+        return setup.variant() == ProtocolVariant.NAME_OF_A_LOST_GUARD_IS_USED_AGAIN ? name : name + 1;
     }
 
     private ModelWorld with(WriteState state, int guard, int copies, List<WriteTask> results) {
@@ -213,46 +217,48 @@ record ModelWorld(
     }
 
     private ModelWorld with(ModelStore next, List<Copy> copies) {
-        return new ModelWorld(next, backup, List.copyOf(copies), client, name, sent, told, vouched, past);
+        return new ModelWorld(next, backup, List.copyOf(copies), client, name, sent, reported, vouched, past);
     }
 
-    private boolean isPossible(RareFault disaster) {
-        return switch (disaster) {
+    private boolean isPossible(RareFault fault) {
+        return switch (fault) {
             case GUARD_DELETED -> store.hasGuard(name);
             case COMPACTED, BACKED_UP -> true;
             case RESTORED -> backup.isPresent();
             case WRITTEN_BY_OTHERS -> past.contains(RareFault.RESTORED);
-            case FENCE_REFUSED, FALSE_REFUSAL, REPEATED_BY_PROXY, OUT_OF_SPACE -> false; // Are part of a request.
+            // These faults are injected by request() instead.
+            case FENCE_REFUSED, FALSE_REFUSAL, REPEATED_BY_PROXY, OUT_OF_SPACE -> false;
         };
     }
 
-    private ModelWorld after(RareFault disaster) {
-        Set<RareFault> more = EnumSet.of(disaster);
+    private ModelWorld after(RareFault fault) {
+        Set<RareFault> more = EnumSet.of(fault);
         more.addAll(past);
-        ModelStore next = switch (disaster) {
+        ModelStore next = switch (fault) {
             case GUARD_DELETED -> store.delete(name);
             case COMPACTED -> store.compact();
             case RESTORED -> backup.orElseThrow();
             case WRITTEN_BY_OTHERS -> store.grow(OTHER_WRITES);
             case BACKED_UP, FENCE_REFUSED, FALSE_REFUSAL, REPEATED_BY_PROXY, OUT_OF_SPACE -> store;
         };
-        boolean isRestored = disaster == RareFault.RESTORED; // All members were stopped, so nothing is under way.
-        int firstVouched = disaster == RareFault.FALSE_REFUSAL ? told.size() + 1 : vouched;
+        // A restore stops all members, which discards the requests in flight.
+        boolean isRestored = fault == RareFault.RESTORED;
+        int firstVouched = fault == RareFault.FALSE_REFUSAL ? reported.size() + 1 : vouched;
         return new ModelWorld(
                 next,
-                disaster == RareFault.BACKED_UP ? Optional.of(store) : backup,
+                fault == RareFault.BACKED_UP ? Optional.of(store) : backup,
                 isRestored ? List.of() : late,
                 client,
                 name,
                 sent,
-                told,
-                isRestored ? told.size() : firstVouched,
+                reported,
+                isRestored ? reported.size() : firstVouched,
                 more);
     }
 
-    /** Returns what is wrong; empty if every result agrees with the history. */
-    Optional<String> violation(ProtocolVariant rules) {
-        for (int i = 0; i < told.size() + 1; i++) {
+    /** Describes a duplicated write or a wrongly reported result, or returns empty if there is none. */
+    Optional<String> violation(ProtocolVariant variant) {
+        for (int i = 0; i < reported.size() + 1; i++) {
             List<Effect> effects = new ArrayList<>();
             for (Effect effect : store.effects()) {
                 if (effect.write() == i) {
@@ -262,14 +268,15 @@ record ModelWorld(
             if (effects.size() > 1) {
                 return Optional.of("write " + i + " was applied twice");
             }
-            if (i >= vouched && i < told.size() && !isRight(told.get(i), effects, rules)) {
-                return Optional.of("write " + i + " ended with " + told.get(i) + ", but the history has " + effects);
+            if (i >= vouched && i < reported.size() && !isRight(reported.get(i), effects, variant)) {
+                return Optional.of(
+                        "write " + i + " ended with " + reported.get(i) + ", but the history has " + effects);
             }
         }
         return Optional.empty();
     }
 
-    private boolean isRight(WriteTask result, List<Effect> effects, ProtocolVariant rules) {
+    private boolean isRight(WriteTask result, List<Effect> effects, ProtocolVariant variant) {
         if (result instanceof Unknown) {
             boolean isDeleted = past.contains(RareFault.GUARD_DELETED)
                     || past.contains(RareFault.FENCE_REFUSED)
@@ -278,7 +285,7 @@ record ModelWorld(
         } else if (result instanceof Applied applied) {
             return effects.size() == 1
                     && effects.get(0).isOtherwise() == applied.isOtherwise()
-                    && (rules == ProtocolVariant.VERSIONS_INSTEAD_OF_REVISIONS
+                    && (variant == ProtocolVariant.VERSIONS_INSTEAD_OF_REVISIONS
                             || effects.get(0).revision() == applied.revision());
         }
         return effects.isEmpty();
@@ -302,8 +309,8 @@ record ModelWorld(
                 .add(name)
                 .add(sent)
                 .add(vouched);
-        told.forEach(task -> add(task, fingerprint));
-        past.forEach(disaster -> fingerprint.add(disaster.ordinal()));
+        reported.forEach(task -> add(task, fingerprint));
+        past.forEach(fault -> fingerprint.add(fault.ordinal()));
         return fingerprint.hash();
     }
 

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Exactly-once writes that wait for each other (K7). */
+/** Tests the ordering of exactly-once writes that have to wait for each other (K7). */
 class WriteOrderTest {
     private static final Duration SOON = Duration.ofSeconds(30);
 
@@ -129,7 +129,7 @@ class WriteOrderTest {
     }
 
     @Test
-    void wasApplied_afterOneWaitHasTimedOut_stillTells() {
+    void wasApplied_afterAnEarlierFutureIsCancelled_stillCompletes() {
         etcd.transport().onAny(request -> silence());
         Kv hasty = client.withDeadline(Duration.ofSeconds(1)).kv().exactlyOnce();
         EtcdException unknown = catchThrowableOfType(EtcdException.class, () -> hasty.put("a", "1"));

@@ -15,19 +15,19 @@ import net.jqwik.api.RandomDistribution;
 import net.jqwik.api.Tuple;
 import net.jqwik.api.statistics.Statistics;
 
-/** A watch and a cluster to which anything can happen in any order, against a model of etcd. */
+/** Runs a v3 watch against a model of etcd, with random sequences of writes and faults. */
 class WatchRecoveryProperties {
 
-    /** Something that happens, with a number that decides the details. */
-    record ScriptStep(StepKind act, int number) {}
+    /** One step of a script. The number selects details, such as which keys to write. */
+    record ScriptStep(StepKind kind, int number) {}
 
     @Property(tries = 3_000) // V1, V4
     void everyChange_isDeliveredOnceInOrder_orInAGap(
             @ForAll("options") WatchOptions options,
             @ForAll Release release,
-            @ForAll("happenings") List<ScriptStep> happenings) {
+            @ForAll("steps") List<ScriptStep> steps) {
         ModelCluster cluster = new ModelCluster(options, release);
-        happenings.forEach(one -> cluster.play(one.act(), one.number()));
+        steps.forEach(step -> cluster.play(step.kind(), step.number()));
         cluster.settle();
         for (Seen what : Seen.values()) {
             Statistics.label(what.name()).collect(cluster.seen().contains(what));
@@ -47,8 +47,8 @@ class WatchRecoveryProperties {
     }
 
     @Provide
-    Arbitrary<List<ScriptStep>> happenings() {
-        Arbitrary<StepKind> acts = Arbitraries.frequency(
+    Arbitrary<List<ScriptStep>> steps() {
+        Arbitrary<StepKind> kinds = Arbitraries.frequency(
                 Tuple.of(30, StepKind.WRITE),
                 Tuple.of(35, StepKind.APPLY),
                 Tuple.of(150, StepKind.STEP),
@@ -64,7 +64,7 @@ class WatchRecoveryProperties {
                 Tuple.of(1, StepKind.OTHER_CLUSTER),
                 Tuple.of(2, StepKind.RESUME));
         return Combinators.combine(
-                        acts, Arbitraries.integers().between(0, 314).withDistribution(RandomDistribution.uniform()))
+                        kinds, Arbitraries.integers().between(0, 314).withDistribution(RandomDistribution.uniform()))
                 .as(ScriptStep::new)
                 .list()
                 .ofMinSize(1)

@@ -26,15 +26,15 @@ import net.jqwik.api.Tag;
 import org.junit.platform.commons.support.ReflectionSupport;
 
 /**
- * Reads random responses, with fields that we do not know, and compares the results with what protobuf-java reads. Does
- * the same with every start of each response.
+ * Checks that our decoders agree with protobuf-java on random responses, including ones with unknown fields. Each
+ * response is also truncated at every possible length.
  */
 @Tag(Sampled.TAG)
 class ResponsesProperties {
     private static final int TRIES = 50;
     private static final KvResponses RESPONSES = new KvResponses(Namespace.NONE);
 
-    /** A complete response has all of this; its start can be valid protobuf and lack it. */
+    /** The errors that we allow for a truncated response that is valid protobuf but lacks a required field. */
     private static final String INCOMPLETE = ".*(no header|no token|without a key|results for|no result).*";
 
     private interface Decoder {
@@ -42,7 +42,7 @@ class ResponsesProperties {
     }
 
     @Property(tries = TRIES)
-    void get_readsWhatProtobufReads(@ForAll Random random) {
+    void get_matchesProtobufJava(@ForAll Random random) {
         Get get = RandomRequests.get(random);
         check(
                 RandomMessages.of("RangeResponse", random).build(),
@@ -51,7 +51,7 @@ class ResponsesProperties {
     }
 
     @Property(tries = TRIES)
-    void put_readsWhatProtobufReads(@ForAll Random random) {
+    void put_matchesProtobufJava(@ForAll Random random) {
         check(
                 RandomMessages.of("PutResponse", random).build(),
                 RESPONSES::put,
@@ -59,7 +59,7 @@ class ResponsesProperties {
     }
 
     @Property(tries = TRIES)
-    void delete_readsWhatProtobufReads(@ForAll Random random) {
+    void delete_matchesProtobufJava(@ForAll Random random) {
         check(
                 RandomMessages.of("DeleteRangeResponse", random).build(),
                 RESPONSES::delete,
@@ -67,7 +67,7 @@ class ResponsesProperties {
     }
 
     @Property(tries = TRIES)
-    void commit_readsWhatProtobufReads(@ForAll Random random) {
+    void commit_matchesProtobufJava(@ForAll Random random) {
         Txn txn = RandomRequests.txn(random);
         check(
                 response(txn, random),
@@ -76,12 +76,12 @@ class ResponsesProperties {
     }
 
     @Property(tries = TRIES)
-    void compact_readsWhatProtobufReads(@ForAll Random random) {
+    void compact_matchesProtobufJava(@ForAll Random random) {
         check(RandomMessages.of("CompactionResponse", random).build(), HeaderMessages::of, Expected::header);
     }
 
     @Property(tries = TRIES)
-    void token_isWhatProtobufReads(@ForAll Random random) {
+    void token_matchesProtobufJava(@ForAll Random random) {
         check(
                 RandomMessages.of("AuthenticateResponse", random).build(),
                 AuthMessages::token,
@@ -89,19 +89,22 @@ class ResponsesProperties {
     }
 
     @Property(tries = TRIES)
-    void members_areWhatProtobufReads(@ForAll Random random) {
+    void memberList_matchesProtobufJava(@ForAll Random random) {
         check(RandomMessages.of("MemberListResponse", random).build(), ClusterMessages::members, Expected::members);
     }
 
     @Property(tries = TRIES)
-    void status_isWhatProtobufReads(@ForAll Random random) {
+    void status_matchesProtobufJava(@ForAll Random random) {
         check(
                 RandomMessages.of("StatusResponse", random).build(),
                 message -> values(MaintenanceMessages.status(message)),
                 expected -> values(expected.status()));
     }
 
-    /** Returns all fields by their names, so that a new one is compared, too. A status has no {@code equals}. */
+    /**
+     * Converts a {@code Status} to a map, because it has no {@code equals}. Reflection ensures that fields added later
+     * are also compared.
+     */
     static Map<String, Object> values(Status status) {
         Map<String, Object> values = new TreeMap<>();
         for (Field field : Status.class.getDeclaredFields()) {
@@ -113,7 +116,7 @@ class ResponsesProperties {
     }
 
     @Property(tries = TRIES)
-    void hashKv_isWhatProtobufReads(@ForAll Random random) {
+    void hashKv_matchesProtobufJava(@ForAll Random random) {
         check(
                 RandomMessages.of("HashKVResponse", random).build(),
                 message -> MaintenanceMessages.hashKv(0, message),
@@ -121,12 +124,12 @@ class ResponsesProperties {
     }
 
     @Property(tries = TRIES)
-    void renewal_isWhatProtobufReads(@ForAll Random random) {
+    void renewal_matchesProtobufJava(@ForAll Random random) {
         check(RandomMessages.of("LeaseKeepAliveResponse", random).build(), LeaseMessages::renewal, Expected::renewal);
     }
 
     @Property(tries = TRIES)
-    void timeToLive_isWhatProtobufReads(@ForAll Random random) {
+    void timeToLive_matchesProtobufJava(@ForAll Random random) {
         check(
                 RandomMessages.of("LeaseTimeToLiveResponse", random).build(),
                 message -> LeaseMessages.timeToLive(Namespace.NONE, message),
@@ -134,7 +137,7 @@ class ResponsesProperties {
     }
 
     @Property(tries = TRIES)
-    void leases_areWhatProtobufReads(@ForAll Random random) {
+    void leaseList_matchesProtobufJava(@ForAll Random random) {
         check(RandomMessages.of("LeaseLeasesResponse", random).build(), LeaseMessages::ids, Expected::leases);
     }
 
@@ -163,7 +166,7 @@ class ResponsesProperties {
         }
     }
 
-    /** A response that has one result for each operation. */
+    /** Returns a random response with one result for each operation in the executed branch. */
     static DynamicMessage response(Txn txn, Random random) {
         DynamicMessage.Builder response = RandomMessages.of("TxnResponse", random);
         Descriptor type = response.getDescriptorForType();
