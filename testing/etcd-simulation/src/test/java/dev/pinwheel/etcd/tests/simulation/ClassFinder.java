@@ -13,16 +13,16 @@ public final class ClassFinder {
     /** Returns the classes whose names end so, in the order of their names. */
     public static List<Class<?>> named(String suffix) {
         String prefix = ClassFinder.class.getPackageName();
-        List<Class<?>> parts = ReflectionSupport.findAllClassesInPackage(
+        List<Class<?>> classes = ReflectionSupport.findAllClassesInPackage(
                         prefix, type -> true, name -> name.endsWith(suffix) && !name.contains("$"))
                 .stream()
                 .sorted(Comparator.comparing(Class::getSimpleName))
                 .toList();
-        if (parts.isEmpty()) {
+        if (classes.isEmpty()) {
             throw new IllegalStateException("no class in " + prefix + " has a name that ends with " + suffix
                     + ", so the simulation would check nothing; keep these classes in that package or below it");
         }
-        return parts;
+        return classes;
     }
 
     /** Calls a static method. */

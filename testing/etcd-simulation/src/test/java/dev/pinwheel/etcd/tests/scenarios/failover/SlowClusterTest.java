@@ -25,19 +25,20 @@ import org.junit.jupiter.params.provider.MethodSource;
 class SlowClusterTest {
     private static final Duration TTL = Duration.ofSeconds(5);
 
-    static Stream<Arguments> slowDays() {
+    static Stream<Arguments> slowProfiles() {
         return Stream.of(
                         EnvironmentProfile.SLOW_RESPONSES,
                         EnvironmentProfile.SLOW_LOGINS,
                         EnvironmentProfile.NARROW_LINKS)
-                .flatMap(day -> Stream.of(EndpointLayout.values()).map(access -> Arguments.of(day, access)));
+                .flatMap(profile -> Stream.of(EndpointLayout.values())
+                        .map(endpointLayout -> Arguments.of(profile, endpointLayout)));
     }
 
     @ParameterizedTest
-    @MethodSource("slowDays")
+    @MethodSource("slowProfiles")
     @Tag("slow")
-    void calls_succeed_andEachWriteIsAppliedOnce(EnvironmentProfile day, EndpointLayout access) {
-        World.run(worldOf(day, access), world -> {
+    void calls_succeed_andEachWriteIsAppliedOnce(EnvironmentProfile profile, EndpointLayout endpointLayout) {
+        World.run(worldOf(profile, endpointLayout), world -> {
             EtcdClient client = world.client("client");
             String large = "x".repeat(1_000_000);
 
@@ -53,9 +54,9 @@ class SlowClusterTest {
     }
 
     @ParameterizedTest
-    @MethodSource("slowDays")
-    void lockAndMirror_stayOpen(EnvironmentProfile day, EndpointLayout access) {
-        World.run(worldOf(day, access), world -> {
+    @MethodSource("slowProfiles")
+    void lockAndMirror_stayOpen(EnvironmentProfile profile, EndpointLayout endpointLayout) {
+        World.run(worldOf(profile, endpointLayout), world -> {
             EtcdClient client = world.client("client");
             try (Lock lock = client.locks().withTtl(TTL).acquire("lock");
                     Mirror mirror = client.kv().mirror(KeyRange.prefix("data/"))) {
@@ -69,7 +70,7 @@ class SlowClusterTest {
         });
     }
 
-    private static WorldOptions worldOf(EnvironmentProfile day, EndpointLayout access) {
-        return WorldOptions.of(1).withAccess(access).withDays(Set.of(day));
+    private static WorldOptions worldOf(EnvironmentProfile profile, EndpointLayout endpointLayout) {
+        return WorldOptions.of(1).withEndpointLayout(endpointLayout).withProfiles(Set.of(profile));
     }
 }

@@ -165,7 +165,7 @@ class StaleMemberTest {
     @ParameterizedTest
     @ValueSource(ints = {200, 900, 1500})
     void busyWatch_onSlowLink_leavesNoOutageReported(int millisBetweenEvents) {
-        World.run(OPTIONS.withAccess(EndpointLayout.BALANCER), world -> {
+        World.run(OPTIONS.withEndpointLayout(EndpointLayout.BALANCER), world -> {
             AtomicBoolean isAvailable = new AtomicBoolean(true);
             EtcdClient client = world.client(
                     "client",

@@ -54,7 +54,7 @@ class StoppedMemberTest {
     @CsvSource({"false, 0, 800", "false, 300, 800", "true, 0, 1150", "true, 300, 1150"})
     void read_whoseResponseStopsHalfway_movesAsWithoutOne(boolean isBalanced, int headMillis, int mostMillis) {
         WorldOptions options = WorldOptions.of(1);
-        World.run(isBalanced ? options.withAccess(EndpointLayout.BALANCER) : options, world -> {
+        World.run(isBalanced ? options.withEndpointLayout(EndpointLayout.BALANCER) : options, world -> {
             EtcdClient client = connect(world, false);
             int member = memberOf(world, "KV/Range");
             CompletableFuture<?> read = readUntilMessage(world, client, member, headMillis);
@@ -148,7 +148,7 @@ class StoppedMemberTest {
     @ParameterizedTest // F19
     @MethodSource("phases")
     void leaseOfFiveSeconds_behindABalancer_isKept(int phase) {
-        World.run(WorldOptions.of(phase).withAccess(EndpointLayout.BALANCER), world -> {
+        World.run(WorldOptions.of(phase).withEndpointLayout(EndpointLayout.BALANCER), world -> {
             Lease lease = world.client("client").leases().grant(Duration.ofSeconds(5));
             world.sleep(Duration.ofMillis(3_000 + 2L * phase));
             int member = memberOf(world, "Lease/LeaseKeepAlive");

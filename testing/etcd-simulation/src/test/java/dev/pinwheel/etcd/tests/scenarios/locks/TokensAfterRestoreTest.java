@@ -54,7 +54,7 @@ class TokensAfterRestoreTest {
             world.sleep(ofSeconds(20));
 
             assertThat(owners).map(Shard::isHeld).containsExactly(false, false, false, true);
-            assertThat(world.history().revision())
+            assertThat(world.commitLog().revision())
                     .as("one release and one claim")
                     .isEqualTo(backup + 2);
         });
@@ -66,9 +66,9 @@ class TokensAfterRestoreTest {
         World.run(OPTIONS, world -> {
             EtcdClient client = world.client("a");
             Lock first = kind.acquire(client, "job");
-            long backup = world.history().revision();
+            long backup = world.commitLog().revision();
             first.close();
-            long highest = world.history().revision();
+            long highest = world.commitLog().revision();
 
             world.cluster().restoreWithBump(backup, ofSeconds(1));
             world.sleep(ofSeconds(4));
@@ -82,9 +82,9 @@ class TokensAfterRestoreTest {
         World.run(OPTIONS, world -> {
             Session session = world.client("a").leases().openSession(TTL);
             ExclusiveKey first = session.claim(Put.of("owner", "a"));
-            long backup = world.history().revision();
+            long backup = world.commitLog().revision();
             first.close();
-            long highest = world.history().revision();
+            long highest = world.commitLog().revision();
 
             world.cluster().restoreWithBump(backup, ofSeconds(1));
             world.sleep(ofSeconds(4));
@@ -96,7 +96,7 @@ class TokensAfterRestoreTest {
     /** Returns a revision from before the shard moved. */
     private long moveShardAwayAndBack(World world) {
         startWorker(world, "a");
-        long backup = world.history().revision();
+        long backup = world.commitLog().revision();
         startWorker(world, "b").close();
         world.sleep(ofSeconds(3));
         assertThat(owners).hasSize(3);

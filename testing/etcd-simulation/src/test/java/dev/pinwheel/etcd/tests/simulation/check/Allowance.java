@@ -4,8 +4,8 @@ package dev.pinwheel.etcd.tests.simulation.check;
 public enum Allowance {
     // Calls that fail.
     LEFT("a call fails that was cancelled, or whose client was closed"),
-    TROUBLE("a call fails where the judge does not demand success"),
-    UNKNOWN_TROUBLE("a hold is lost after a restore, or on a real cluster"),
+    SUCCESS_NOT_REQUIRED("a call fails where the judge does not demand success"),
+    UNKNOWN_DISTURBANCE("a hold is lost after a restore, or on a real cluster"),
     NO_RIGHTS("a call or a hold fails while its user lacks the right"),
     IN_DOUBT("a write is not repeated after a failed attempt"),
     WRONG_CLUSTER("a refusal comes from another cluster"),
@@ -30,7 +30,7 @@ public enum Allowance {
     RESTORED_KEY("a restore has brought back a released key"),
     LEFT_TO_EXPIRE("the key of a failed register is left to expire"),
     DEAD_WAITER("the key of a waiter that is gone delays the next one, although enough permits are free"),
-    CLOSED_IN_TROUBLE("a client that was closed in trouble has left something behind"),
+    CLOSED_BEFORE_RECOVERY("a client that was closed in trouble has left something behind"),
 
     // Watches.
     COMPACTED_CHANGE("a watch has a gap after a compaction beyond its position"),

@@ -54,10 +54,10 @@ final class AllowedFailures {
             return Optional.empty();
         }
         if (isClosing() || waitsWithoutLimit()) {
-            return when(cannotOutlast(DisturbanceWindow.of(journal, call)), Allowance.TROUBLE);
+            return when(cannotOutlast(DisturbanceWindow.of(journal, call)), Allowance.SUCCESS_NOT_REQUIRED);
         }
         if (journal.settings.get(call.client).hasFewPermits() || isLateBehindRefusedPuts()) {
-            return Optional.of(Allowance.TROUBLE);
+            return Optional.of(Allowance.SUCCESS_NOT_REQUIRED);
         }
         DisturbanceWindow soFar = DisturbanceWindow.of(journal, call.client, Duration.ZERO, call.end.time());
         if (soFar.isEmpty()) {
@@ -66,7 +66,7 @@ final class AllowedFailures {
         if (soFar.isOneFault() && journal.hasSeveralEndpoints && hasTimeToMove()) {
             return when(mayBeInDoubt(), Allowance.IN_DOUBT);
         }
-        return Optional.of(Allowance.TROUBLE);
+        return Optional.of(Allowance.SUCCESS_NOT_REQUIRED);
     }
 
     private boolean isClosing() {
@@ -78,14 +78,14 @@ final class AllowedFailures {
     }
 
     /** A wait ends if etcd refuses it, or if the cluster has never answered its client. */
-    private boolean cannotOutlast(DisturbanceWindow trouble) {
-        if (trouble.has(Kind.OTHER) || trouble.has(Kind.NO_RIGHTS)) {
+    private boolean cannotOutlast(DisturbanceWindow window) {
+        if (window.has(Kind.OTHER) || window.has(Kind.NO_RIGHTS)) {
             return true;
         }
-        if (isClosing() || trouble.isEmpty()) {
+        if (isClosing() || window.isEmpty()) {
             return false;
         }
-        return trouble.has(Kind.NO_SPACE) || !journal.wasServedBefore(call.client, call.start);
+        return window.has(Kind.NO_SPACE) || !journal.wasServedBefore(call.client, call.start);
     }
 
     /** Each refused put makes the client send its transaction again in halves, and each half takes a round trip. */

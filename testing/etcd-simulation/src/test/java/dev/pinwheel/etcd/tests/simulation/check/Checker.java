@@ -34,10 +34,10 @@ public final class Checker {
     }
 
     /** A broken promise. The rule is the same for all violations of a kind, and the evidence differs. */
-    public record Violation(Guarantee promise, String rule, String evidence) {
+    public record Violation(Guarantee guarantee, String rule, String evidence) {
         @Override
         public String toString() {
-            return promise + ": " + rule + "\n    " + evidence;
+            return guarantee + ": " + rule + "\n    " + evidence;
         }
     }
 
@@ -47,23 +47,23 @@ public final class Checker {
     private static final List<Class<?>> RULES = ClassFinder.named("Rules");
 
     final Journal journal;
-    final StoreHistory past;
+    final StoreHistory storeHistory;
     private final List<Violation> violations = new ArrayList<>();
     private final SortedMap<String, Long> counts = new TreeMap<>();
 
-    private Checker(Journal journal, StoreHistory past) {
+    private Checker(Journal journal, StoreHistory storeHistory) {
         this.journal = journal;
-        this.past = past;
+        this.storeHistory = storeHistory;
     }
 
-    public static List<Violation> violations(Journal journal, StoreHistory past) {
-        return judgement(journal, past).violations();
+    public static List<Violation> violations(Journal journal, StoreHistory storeHistory) {
+        return check(journal, storeHistory).violations();
     }
 
-    public static CheckResult judgement(Journal journal, StoreHistory past) {
-        Checker judge = new Checker(journal, past);
-        RULES.forEach(rules -> ClassFinder.call(rules, "check", judge));
-        return new CheckResult(List.copyOf(judge.violations), judge.counts);
+    public static CheckResult check(Journal journal, StoreHistory storeHistory) {
+        Checker checker = new Checker(journal, storeHistory);
+        RULES.forEach(rules -> ClassFinder.call(rules, "check", checker));
+        return new CheckResult(List.copyOf(checker.violations), checker.counts);
     }
 
     /** Returns whether an allowance applies, and counts it if so. Ask only after the rule itself has failed. */
@@ -75,12 +75,12 @@ public final class Checker {
     }
 
     /** Returns whether a client was closed while it could not clean up. */
-    boolean excusesRemainsOf(String client) {
-        return allows(Allowance.CLOSED_IN_TROUBLE, journal.wasClosedInTrouble(client));
+    boolean allowsLeftoversOf(String client) {
+        return allows(Allowance.CLOSED_BEFORE_RECOVERY, journal.wasClosedBeforeRecovery(client));
     }
 
     /** Returns whether a failure is a refusal of a user who has lacked the right at some time between two moments. */
-    boolean excusesDenial(Throwable failure, String client, Moment from, Moment to) {
+    boolean allowsDenial(Throwable failure, String client, Moment from, Moment to) {
         return allows(
                 Allowance.NO_RIGHTS,
                 failure instanceof RefusedException refused
@@ -90,18 +90,18 @@ public final class Checker {
     }
 
     /** Returns whether a guard of a client was deleted, and the history was compacted before a time. */
-    boolean excusesLostGuard(String client, Duration until) {
+    boolean allowsLostGuard(String client, Duration until) {
         return allows(
                 Allowance.UNSETTLED_BY_COMPACTION,
-                past.compactedAt(new Moment(until, Long.MAX_VALUE)) > 0
-                        && past.guardDeletions.stream()
-                                .filter(guard -> past.mayBeLeaseOf(client, guard.lease()))
+                storeHistory.compactedAt(new Moment(until, Long.MAX_VALUE)) > 0
+                        && storeHistory.guardDeletions.stream()
+                                .filter(guard -> storeHistory.mayBeLeaseOf(client, guard.lease()))
                                 .anyMatch(guard -> guard.revision() <= journal.released.revision()));
     }
 
     /** Returns whether a queue has had a key without its lease between two moments. */
-    boolean excusesBlockedQueue(Moment from, Moment to) {
-        return allows(Allowance.FOREIGN_KEY, past.hasOverwrittenContender(from, to));
+    boolean allowsBlockedQueue(Moment from, Moment to) {
+        return allows(Allowance.FOREIGN_KEY, storeHistory.hasOverwrittenContender(from, to));
     }
 
     void count(String what) {
@@ -109,10 +109,10 @@ public final class Checker {
     }
 
     /** Records a violation unless the rule holds, and returns whether it does. */
-    boolean require(boolean holds, Guarantee promise, String rule, Object... evidence) {
+    boolean require(boolean holds, Guarantee guarantee, String rule, Object... evidence) {
         if (!holds) {
             violations.add(new Violation(
-                    promise, rule, Stream.of(evidence).map(String::valueOf).collect(Collectors.joining("\n    "))));
+                    guarantee, rule, Stream.of(evidence).map(String::valueOf).collect(Collectors.joining("\n    "))));
         }
         return holds;
     }
@@ -121,12 +121,12 @@ public final class Checker {
      * Returns whether the past says what a call should have seen and done. A restore takes a part of the past away, and
      * uses its revisions again, so only the usages that began after the last one can be compared with it.
      */
-    boolean knowsPastOf(Call call) {
-        return !journal.restored.hasCome() || journal.restored.isBefore(call.usageStart);
+    boolean hasStoreHistoryOf(Call call) {
+        return !journal.restored.hasCome() || journal.restored.isBefore(call.workloadStart);
     }
 
     /** Returns the past with the keys as the view of the call names them. */
-    StoreHistory pastOf(Call call) {
-        return past.within(call.view.namespace());
+    StoreHistory storeHistoryOf(Call call) {
+        return storeHistory.within(call.view.namespace());
     }
 }

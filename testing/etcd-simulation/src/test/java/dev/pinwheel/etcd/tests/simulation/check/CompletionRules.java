@@ -31,36 +31,40 @@ final class CompletionRules {
 
     private static final Duration TOLERANCE = Duration.ofMillis(100);
 
-    private final Checker judge;
+    private final Checker checker;
     private final Journal journal;
     private final Map<Call, KeyRange> ranges;
 
-    private CompletionRules(Checker judge) {
-        this.judge = judge;
-        this.journal = judge.journal;
+    private CompletionRules(Checker checker) {
+        this.checker = checker;
+        this.journal = checker.journal;
         this.ranges = journal.notes(PagedRead.class).stream().collect(toMap(PagedRead::call, PagedRead::range));
     }
 
-    static void check(Checker judge) {
-        new CompletionRules(judge).checkAll();
+    static void check(Checker checker) {
+        new CompletionRules(checker).checkAll();
     }
 
     private void checkAll() {
         journal.calls.forEach(this::check);
-        for (Journal.ObserverLog observed : journal.notes(Journal.ObserverLog.class)) {
-            judge.require(
-                    observed.ends == 1,
+        for (Journal.ObserverLog observerLog : journal.notes(Journal.ObserverLog.class)) {
+            checker.require(
+                    observerLog.ends == 1,
                     EVERYTHING_ENDS,
                     "an observation does not end once",
-                    observed.operation,
-                    observed.ends);
+                    observerLog.operation,
+                    observerLog.ends);
         }
-        judge.require(
+        checker.require(
                 journal.uncaught.isEmpty(),
                 EVERYTHING_ENDS,
                 "a thread or a step of the client has thrown",
                 journal.uncaught);
-        judge.require(journal.remains.isEmpty(), NOTHING_REMAINS, "a closed client has not stopped", journal.remains);
+        checker.require(
+                journal.remainingResources.isEmpty(),
+                NOTHING_REMAINS,
+                "a closed client has not stopped",
+                journal.remainingResources);
     }
 
     /** Each page has a deadline, and a usage does not know how many keys others have put into its range. */
@@ -69,9 +73,10 @@ final class CompletionRules {
         if (range == null) {
             return 1;
         }
-        StoreHistory past = judge.pastOf(call);
-        long keys = past.between(call.start.revision(), call.end.revision())
-                .map(revision -> past.at(revision, range).size())
+        StoreHistory storeHistory = checker.storeHistoryOf(call);
+        long keys = storeHistory
+                .between(call.start.revision(), call.end.revision())
+                .map(revision -> storeHistory.at(revision, range).size())
                 .max()
                 .orElse(0);
         if (keys > FIRST_PAGE) {
@@ -82,14 +87,14 @@ final class CompletionRules {
     }
 
     private void check(Call call) {
-        if (!judge.require(call.end.hasCome(), EVERYTHING_ENDS, "a call never ends", call)) {
+        if (!checker.require(call.end.hasCome(), EVERYTHING_ENDS, "a call never ends", call)) {
             return;
         }
         Duration limit = call.limit
                 .multipliedBy(pagesOf(call))
                 .plus(TOLERANCE)
                 .plus(journal.delayOf(call.client, call.start.time(), call.end.time()));
-        judge.require(
+        checker.require(
                 !call.end.isAfter(call.start.time().plus(limit)),
                 EVERYTHING_ENDS,
                 "a call ends after its deadline",
@@ -98,13 +103,13 @@ final class CompletionRules {
                 .multipliedBy(2)
                 .plus(TOLERANCE)
                 .plus(journal.delayOf(call.client, call.start.time(), call.end.time()));
-        judge.require(
+        checker.require(
                 !call.limit.equals(Call.UNLIMITED)
                         || !call.end.isAfter(call.cancelled.time().plus(afterCancellation)),
                 EVERYTHING_ENDS,
                 "a call goes on after its cancellation",
                 call);
-        judge.require(
+        checker.require(
                 !call.hasGivenUp
                         || !call.end.isBefore(
                                 call.start.time().plus(call.minWait).minus(TOLERANCE)),
@@ -127,9 +132,9 @@ final class CompletionRules {
                     || (call.wasCancelled
                             && (failure instanceof WorkloadStopped || failure instanceof InterruptedException));
         }
-        judge.require(isDocumented, EVERYTHING_ENDS, "a call ends with an exception that is not documented", call);
+        checker.require(isDocumented, EVERYTHING_ENDS, "a call ends with an exception that is not documented", call);
 
-        judge.require(
+        checker.require(
                 !(failure instanceof DeadlineExceededException)
                         || hasShorterDeadline(call)
                         || !call.end.isBefore(call.start
@@ -140,9 +145,9 @@ final class CompletionRules {
                 "a call reports its deadline too early",
                 call);
         call.wasApplied.ifPresent(
-                future -> judge.require(future.isDone(), EVERYTHING_ENDS, "wasApplied() never ends", call));
+                future -> checker.require(future.isDone(), EVERYTHING_ENDS, "wasApplied() never ends", call));
         if (call.view.isOnce() && call.parts.size() == 1 && call.wasApplied.isPresent()) {
-            judge.require(
+            checker.require(
                     call.settled().isPresent() || mayStayUnsettled(call),
                     EVERYTHING_RETURNS,
                     "an exactly-once write is not settled",
@@ -161,6 +166,6 @@ final class CompletionRules {
         Duration due = DisturbanceWindow.dueAfter(journal, call.client, call.end.time());
         boolean isEnded = !journal.closingOf(call.client).isAfter(due)
                 || (journal.restored.hasCome() && !journal.restored.isAfter(due));
-        return judge.allows(Allowance.UNSETTLED_BY_END, isEnded) || judge.excusesLostGuard(call.client, due);
+        return checker.allows(Allowance.UNSETTLED_BY_END, isEnded) || checker.allowsLostGuard(call.client, due);
     }
 }

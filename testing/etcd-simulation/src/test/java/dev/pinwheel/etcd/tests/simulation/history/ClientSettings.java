@@ -21,14 +21,14 @@ public record ClientSettings(
     /** The deadline of each client that sets one. */
     public static final Duration DEADLINE = Duration.ofSeconds(5);
 
-    public static final ClientSettings OF_THE_STAGE =
-            new ClientSettings(Callbacks.OF_THE_STAGE, false, false, false, false);
+    public static final ClientSettings FROM_TEST_BED =
+            new ClientSettings(Callbacks.FROM_TEST_BED, false, false, false, false);
 
     public static final ClientSettings DEFAULT = new ClientSettings(Callbacks.OWN_THREADS, false, false, false, true);
 
     /** Where callbacks run. */
     public enum Callbacks {
-        OF_THE_STAGE,
+        FROM_TEST_BED,
         OWN_THREADS,
         ONE_THREAD,
         DIRECT,

@@ -12,7 +12,7 @@ public record Disturbance(Kind kind, String name, String client, Duration from, 
     public static final String ALL = "";
 
     /** The end of a disturbance that has not ended. */
-    public static final Duration LASTING = Moment.NEVER.time();
+    public static final Duration PERMANENT = Moment.NEVER.time();
 
     /** What a disturbance means for a client. */
     public enum Kind {

@@ -24,7 +24,7 @@ public final class Journal {
 
     public final List<KeyLog> registrations = new ArrayList<>();
     public final List<DeliveryLog> watches = new ArrayList<>();
-    public final List<ObservedValues> copies = new ArrayList<>();
+    public final List<ObservedValues> observedValues = new ArrayList<>();
 
     /** The leases that the applications have asked to revoke, with the time of the request. */
     public final Map<Long, Moment> revoked = new HashMap<>();
@@ -38,12 +38,12 @@ public final class Journal {
     /** What no thread has caught, and what has remained after all clients were closed. */
     public final List<Throwable> uncaught = new ArrayList<>();
 
-    public final List<String> remains = new ArrayList<>();
+    public final List<String> remainingResources = new ArrayList<>();
 
     public final List<Disturbance> disturbances = new ArrayList<>();
 
     /** Whether the cluster or the network has failed in any way. */
-    public boolean hadTrouble;
+    public boolean hadDisruption;
 
     /** To how many members a client can choose to send a request. */
     public int targets = 1;
@@ -109,7 +109,7 @@ public final class Journal {
 
     /** Returns the longest deadline that a call can have at this moment. The default is longer for a new client. */
     public Duration deadlineOf(String client, Moment moment) {
-        if (!settings.getOrDefault(client, ClientSettings.OF_THE_STAGE).isDefault()) {
+        if (!settings.getOrDefault(client, ClientSettings.FROM_TEST_BED).isDefault()) {
             return ClientSettings.DEADLINE;
         }
         return Duration.ofSeconds(wasServedBefore(client, moment) ? 10 : 20);
@@ -139,12 +139,12 @@ public final class Journal {
     }
 
     /** Returns whether the client was closed while the cluster may not have worked, so that it could not clean up. */
-    public boolean wasClosedInTrouble(String client) {
+    public boolean wasClosedBeforeRecovery(String client) {
         Duration closing = closingOf(client).time();
         boolean hasTooFewPermits = settings.containsKey(client) // For all its revocations within one deadline.
                 && settings.get(client).hasFewPermits()
                 && DisturbanceWindow.of(this, client, closing, closing).hasSlowResponses();
-        return (hadTrouble || hasTooFewPermits)
+        return (hadDisruption || hasTooFewPermits)
                 && recovered.isAfter(closing)
                 && disturbances.stream()
                         .anyMatch(one ->
@@ -316,10 +316,10 @@ public final class Journal {
     public record ObservedValue(Object value, long first, long last) {}
 
     /** What a mirror, an observation or a read shows of the store. Its sights never go back in time. */
-    public record ObservedValues(Call opening, ExpectedValue truth, List<ObservedValue> sights) {}
+    public record ObservedValues(Call opening, ExpectedValue expected, List<ObservedValue> values) {}
 
     /** Computes what a copy must show. */
     public interface ExpectedValue {
-        Object at(StoreHistory past, long revision);
+        Object at(StoreHistory storeHistory, long revision);
     }
 }

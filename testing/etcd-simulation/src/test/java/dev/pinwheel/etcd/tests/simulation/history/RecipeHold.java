@@ -35,8 +35,8 @@ public record RecipeHold(Kind kind, int number, Journal.Holding holding, List<St
         }
 
         /** Returns the keys of the recipe with this beginning, the oldest first. */
-        public List<KeyValue> keys(StoreHistory past, long revision, String beginning) {
-            return past.queue(revision, View.ROOT + recipe).stream()
+        public List<KeyValue> keys(StoreHistory storeHistory, long revision, String beginning) {
+            return storeHistory.queue(revision, View.ROOT + recipe).stream()
                     .filter(key -> key.key().startsWith(View.ROOT + recipe + "/" + beginning))
                     .toList();
         }
@@ -52,7 +52,7 @@ public record RecipeHold(Kind kind, int number, Journal.Holding holding, List<St
     public record SequenceNumbers(String client, List<Long> numbers) {}
 
     /** Returns the holder's key at a revision, if it is there. */
-    public Optional<KeyValue> keyAt(StoreHistory past, long revision) {
+    public Optional<KeyValue> keyAt(StoreHistory storeHistory, long revision) {
         String beginning = switch (kind) {
             case REENTRANT -> "";
             case READ -> "read/";
@@ -60,7 +60,7 @@ public record RecipeHold(Kind kind, int number, Journal.Holding holding, List<St
             case PERMIT -> "held/" + number;
             case SHARD -> "owners/" + number;
         };
-        return kind.keys(past, revision, beginning).stream()
+        return kind.keys(storeHistory, revision, beginning).stream()
                 .filter(key -> key.createRevision() == holding.id)
                 .findFirst();
     }

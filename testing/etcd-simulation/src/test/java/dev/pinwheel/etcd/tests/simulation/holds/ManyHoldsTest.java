@@ -85,14 +85,14 @@ class ManyHoldsTest {
         }
 
         void play(int holdsBetweenFaults, Predicate<Ledger> isDone) {
-            List<RequestFault> mishaps = RequestFault.all();
+            List<RequestFault> requestFaults = RequestFault.all();
             RandomGenerator random = world.random();
             for (int i = 0; i < 3; i++) {
                 names.add(start());
             }
-            world.mishaps(request -> request.isProbe() || random.nextInt(300) != 0
+            world.requestFaults(request -> request.isProbe() || random.nextInt(300) != 0
                     ? RequestFault.NONE
-                    : mishaps.get(random.nextInt(mishaps.size())));
+                    : requestFaults.get(random.nextInt(requestFaults.size())));
             for (int fault = 0; !isDone.test(ledger); fault++) {
                 awaitHolds(ledger.holds() + holdsBetweenFaults);
                 world.releaseHeld();
@@ -110,7 +110,7 @@ class ManyHoldsTest {
             clients.forEach(EtcdClient::close);
             world.sleep(Duration.ofSeconds(10));
             assertThat(world.uncaught()).isEmpty();
-            assertThat(world.remains().threads()).isEmpty();
+            assertThat(world.remainingResources().threads()).isEmpty();
         }
 
         private String start() {
@@ -128,7 +128,7 @@ class ManyHoldsTest {
             while (ledger.holds() < holds) {
                 assertThat(world.now()).as("the recipes go on after %s", ledger).isLessThan(end);
                 world.sleep(Duration.ofMillis(20));
-                List<Commit> all = world.history().commits();
+                List<Commit> all = world.commitLog().commits();
                 all.subList(commits, all.size()).stream()
                         .flatMap(commit -> commit.changes().stream())
                         .map(event -> event.keyValue())

@@ -29,7 +29,7 @@ final class InterceptedExchange implements SerialExchange.Stack {
 
     private final Traffic traffic;
     private final String client;
-    private final ClientRelays line;
+    private final ClientRelays relays;
     private final HttpRequest request;
     private final String method;
     private final SerialExchange near;
@@ -50,13 +50,13 @@ final class InterceptedExchange implements SerialExchange.Stack {
     InterceptedExchange(
             Traffic traffic,
             String client,
-            ClientRelays line,
+            ClientRelays relays,
             HttpRequest request,
             SerialExchange near,
             Consumer<Rpc> connect) {
         this.traffic = traffic;
         this.client = client;
-        this.line = line;
+        this.relays = relays;
         this.request = request;
         this.method = request.uri().getPath().substring(Rpc.SERVICES.length());
         this.near = near;
@@ -65,7 +65,7 @@ final class InterceptedExchange implements SerialExchange.Stack {
     }
 
     void start() {
-        var unused = far.end.whenComplete((trailers, failure) -> traffic.turns.post(() -> end(trailers, failure)));
+        var unused = far.end.whenComplete((trailers, failure) -> traffic.scheduler.post(() -> end(trailers, failure)));
         if (request.hasOpenBody()) {
             connect();
         }
@@ -105,26 +105,27 @@ final class InterceptedExchange implements SerialExchange.Stack {
         if (isCut || !isConnected || far.end.isDone() || !toClient.isDone()) {
             fail(aborted);
         } else {
-            var unused = far.end.thenRun(() -> traffic.turns.post(() -> fail(aborted))); // The response was quicker.
+            var unused =
+                    far.end.thenRun(() -> traffic.scheduler.post(() -> fail(aborted))); // The response was quicker.
         }
     }
 
     private void send(SentRequest sent) {
         requests.add(sent);
-        RequestFault mishap = traffic.mishapOf(sent);
+        RequestFault requestFault = traffic.requestFaultOf(sent);
         if (isCut) {
             return;
         }
-        if (mishap != RequestFault.NONE) {
-            traffic.tally.add("mishaps", mishap);
+        if (requestFault != RequestFault.NONE) {
+            traffic.statistics.add("mishaps", requestFault);
         }
-        switch (mishap.arrival()) {
+        switch (requestFault.arrival()) {
             case NEVER -> {}
             case IN_TIME -> toMember = toMember.thenRun(() -> forward(sent));
             case LATE -> toMember = toMember.runAfterBoth(traffic.late(), () -> forward(sent));
             case BEFORE_SYMPTOM ->
                 toMember = toMember.thenRun(() -> {
-                    instead = mishap.symptom();
+                    instead = requestFault.symptom();
                     forward(sent);
                 });
             case LATE_AFTER_SYMPTOM -> toMember = traffic.late().thenRun(() -> traffic.deliver(sent));
@@ -132,8 +133,8 @@ final class InterceptedExchange implements SerialExchange.Stack {
         }
         if (traffic.liesAbout(sent)) {
             instead = Symptom.NO_LEADER;
-        } else if (mishap.arrival() != Arrival.BEFORE_SYMPTOM) {
-            show(mishap.symptom());
+        } else if (requestFault.arrival() != Arrival.BEFORE_SYMPTOM) {
+            show(requestFault.symptom());
         }
     }
 
@@ -161,9 +162,9 @@ final class InterceptedExchange implements SerialExchange.Stack {
     /** Runs on a thread of the transport. */
     private void arrive(byte[] bytes) {
         ProtoMessage message = new ProtoMessage(bytes);
-        traffic.cluster.witness.see(message);
+        traffic.cluster.storeRecorder.see(message);
         Optional.ofNullable(unanswered.poll()).ifPresent(sent -> sent.answer(message));
-        traffic.turns.post(() -> {
+        traffic.scheduler.post(() -> {
             note(() ->
                     "revision " + message.message(1).number(3) + (method.equals("Watch/Watch") ? events(message) : ""));
             byte[] framed = Rpc.frame(bytes);
@@ -178,7 +179,7 @@ final class InterceptedExchange implements SerialExchange.Stack {
         if (!far.status().startsWith("0 ")) {
             note(far::status);
             if (failure == null) {
-                traffic.tally.add("errors from etcd", method + " " + far.status());
+                traffic.statistics.add("errors from etcd", method + " " + far.status());
             }
         }
         if (failure instanceof TransportException failed) {
@@ -217,7 +218,7 @@ final class InterceptedExchange implements SerialExchange.Stack {
             case SILENT_EXCHANGE -> cut();
             case SILENT_CONNECTION -> {
                 cut();
-                line.silence();
+                relays.silence();
             }
             case NO_STATUS -> endWith(200, Headers.none());
             case BAD_GATEWAY -> endWith(502, Headers.none());
@@ -233,12 +234,12 @@ final class InterceptedExchange implements SerialExchange.Stack {
             }
             case MEMBER_CUT_OFF -> begin(SharedCluster.Outage.ISOLATE);
             case MEMBER_FREEZES -> begin(SharedCluster.Outage.FREEZE);
-            default -> traffic.tally.add("not possible here", symptom);
+            default -> traffic.statistics.add("not possible here", symptom);
         }
     }
 
     private void begin(SharedCluster.Outage outage) {
-        traffic.begin(outage, line.memberAt(request.uri()), traffic.lateness());
+        traffic.begin(outage, relays.memberAt(request.uri()), traffic.lateness());
     }
 
     private void refuse(TransportException failure) {
@@ -251,12 +252,12 @@ final class InterceptedExchange implements SerialExchange.Stack {
 
     private void reset() {
         fail(connectionLost());
-        line.reset();
+        relays.reset();
     }
 
     private void fail(TransportException failure) {
         cut();
-        traffic.turns.post(() -> inbox.fail(failure));
+        traffic.scheduler.post(() -> inbox.fail(failure));
     }
 
     private void endWith(int code, String text) {
@@ -266,7 +267,7 @@ final class InterceptedExchange implements SerialExchange.Stack {
     private void endWith(int httpStatus, Headers trailers) {
         cut();
         ResponseHead head = new ResponseHead(httpStatus, "HTTP/2.0", httpStatus == 200 ? GRPC : Headers.none());
-        traffic.turns.post(() -> inbox.complete(head, trailers));
+        traffic.scheduler.post(() -> inbox.complete(head, trailers));
     }
 
     /** Lets nothing pass any more. */

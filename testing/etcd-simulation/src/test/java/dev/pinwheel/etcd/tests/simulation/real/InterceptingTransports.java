@@ -22,19 +22,19 @@ import java.util.stream.Collectors;
 final class InterceptingTransports implements TransportFactory {
     private final TransportFactory real;
     private final Traffic traffic;
-    private final SerialScheduler turns;
+    private final SerialScheduler scheduler;
     private final String client;
-    private final ClientRelays line;
+    private final ClientRelays relays;
     private final boolean callerRuns;
     private final List<InterceptedExchange> exchanges = new ArrayList<>();
 
     InterceptingTransports(
-            TransportFactory real, Traffic traffic, String client, ClientRelays line, boolean callerRuns) {
+            TransportFactory real, Traffic traffic, String client, ClientRelays relays, boolean callerRuns) {
         this.real = real;
         this.traffic = traffic;
-        this.turns = traffic.turns;
+        this.scheduler = traffic.scheduler;
         this.client = client;
-        this.line = line;
+        this.relays = relays;
         this.callerRuns = callerRuns;
     }
 
@@ -52,8 +52,9 @@ final class InterceptingTransports implements TransportFactory {
 
     @Override
     public Transport create(TransportConfig config) {
-        return new Tapped(real.create(
-                config.toBuilder().threads(turns.freeThreads(client, name())).build()));
+        return new InterceptingTransport(real.create(config.toBuilder()
+                .threads(scheduler.freeThreads(client, name()))
+                .build()));
     }
 
     /** Returns the exchanges that have not ended. */
@@ -62,17 +63,17 @@ final class InterceptingTransports implements TransportFactory {
         return List.copyOf(exchanges);
     }
 
-    private final class Tapped implements Transport {
+    private final class InterceptingTransport implements Transport {
         private final Transport transport;
         private final OpenExchanges open = new OpenExchanges();
 
-        Tapped(Transport transport) {
+        InterceptingTransport(Transport transport) {
             this.transport = transport;
         }
 
         @Override
         public void execute(HttpRequest request, ResponseListener listener) {
-            open.start(listener, signal -> turns.unlessPaused(client, signal))
+            open.start(listener, signal -> scheduler.unlessPaused(client, signal))
                     .ifPresent(near -> start(request, near, rpc -> transport.execute(request, rpc)));
         }
 
@@ -88,7 +89,7 @@ final class InterceptingTransports implements TransportFactory {
                 InterceptedExchange exchange = start(
                         request,
                         near,
-                        rpc -> onCaller.accept(() -> turns.outside(() -> transport.executeOnCaller(request, rpc))));
+                        rpc -> onCaller.accept(() -> scheduler.outside(() -> transport.executeOnCaller(request, rpc))));
                 workUntilEnd(work, exchange, near);
             });
         }
@@ -102,7 +103,7 @@ final class InterceptingTransports implements TransportFactory {
                     wasInterrupted = true;
                     near.cancel();
                 } else {
-                    turns.outside(LockSupport::park);
+                    scheduler.outside(LockSupport::park);
                 }
             }
             if (wasInterrupted) {
@@ -113,11 +114,11 @@ final class InterceptingTransports implements TransportFactory {
         @Override
         public void close() {
             open.close();
-            turns.outside(transport::close);
+            scheduler.outside(transport::close);
         }
 
         private InterceptedExchange start(HttpRequest request, SerialExchange near, Consumer<Rpc> connect) {
-            InterceptedExchange exchange = new InterceptedExchange(traffic, client, line, request, near, connect);
+            InterceptedExchange exchange = new InterceptedExchange(traffic, client, relays, request, near, connect);
             exchanges.add(exchange);
             exchange.start();
             return exchange;

@@ -17,33 +17,33 @@ final class SentRequest {
 
     private final ProtoMessage message;
     private final Optional<StoreRequest<?>> operation;
-    private final StoreRecorder witness;
+    private final StoreRecorder storeRecorder;
     private volatile Optional<Duration> departure = Optional.empty();
     private volatile Optional<Response> response = Optional.empty();
     private volatile boolean isRefused;
 
     record Response(ProtoMessage message, Duration time) {}
 
-    SentRequest(String client, String method, byte[] bytes, StoreRecorder witness) {
+    SentRequest(String client, String method, byte[] bytes, StoreRecorder storeRecorder) {
         this.client = client;
         this.method = method;
         this.bytes = bytes.clone();
         this.message = new ProtoMessage(bytes);
         this.operation = decode(method, message);
-        this.witness = witness;
-        this.sentAt = witness.now();
+        this.storeRecorder = storeRecorder;
+        this.sentAt = storeRecorder.now();
     }
 
     /** Notes that the request is now really on its way. */
     void depart() {
-        departure = Optional.of(witness.now());
+        departure = Optional.of(storeRecorder.now());
     }
 
     void answer(ProtoMessage answer) {
-        witness.see(answer);
-        response = Optional.of(new Response(answer, witness.now()));
+        storeRecorder.see(answer);
+        response = Optional.of(new Response(answer, storeRecorder.now()));
         if (isGrant()) {
-            witness.granted(lease());
+            storeRecorder.granted(lease());
         }
     }
 

@@ -28,25 +28,25 @@ final class StoreHistoryBuilder {
     /** How far the end of a lease and the deletion of its keys may be seen apart. */
     private static final Duration CLOSE = Duration.ofSeconds(1);
 
-    private final StoreRecorder witness;
+    private final StoreRecorder storeRecorder;
     private final String prefix;
     private final List<SentRequest> requests;
-    private final RunStatistics tally;
+    private final RunStatistics statistics;
     private final Set<SentRequest> applied = new HashSet<>();
     private final SortedMap<Bytes, KeyValue> keys = new TreeMap<>();
     private final Map<Long, Entry> leaseEnds = new HashMap<>();
 
     StoreHistoryBuilder(Traffic traffic, String prefix) {
-        this.witness = traffic.cluster.witness;
+        this.storeRecorder = traffic.cluster.storeRecorder;
         this.prefix = prefix;
         this.requests = traffic.requests();
-        this.tally = traffic.tally;
+        this.statistics = traffic.statistics;
     }
 
-    StoreHistory past(long compacted) {
+    StoreHistory storeHistory(long compacted) {
         List<Entry> entries = new ArrayList<>();
         List<StoreHistory.GuardDeletion> guardDeletions = new ArrayList<>();
-        witness.changes(prefix).forEach((revision, changes) -> {
+        storeRecorder.changes(prefix).forEach((revision, changes) -> {
             changes.stream()
                     .filter(change -> change.isDeletion() && name(change).startsWith(StoreHistory.GUARDS))
                     .flatMap(change -> Stream.ofNullable(keys.get(change.key())))
@@ -62,13 +62,13 @@ final class StoreHistoryBuilder {
                 .map(SentRequest::lease)
                 .filter(lease -> !leaseEnds.containsKey(lease))
                 .forEach(this::endWithoutKeys);
-        StoreHistory past = new StoreHistory(entries, leaseEnds, compacted);
-        past.guardDeletions.addAll(guardDeletions);
-        return past;
+        StoreHistory storeHistory = new StoreHistory(entries, leaseEnds, compacted);
+        storeHistory.guardDeletions.addAll(guardDeletions);
+        return storeHistory;
     }
 
     private Entry entry(long revision, List<KeyValue> stored) {
-        Duration time = witness.timeOf(revision);
+        Duration time = storeRecorder.timeOf(revision);
         List<Change> changes = stored.stream()
                 .map(key -> new Change(
                         revision,
@@ -116,7 +116,8 @@ final class StoreHistoryBuilder {
     private boolean isRatherExpiry(SentRequest request, long lease, Duration time) {
         return !request.revokes(lease)
                 && hasLeft(request, time.minus(CLOSE))
-                && witness.endOf(lease)
+                && storeRecorder
+                        .endOf(lease)
                         .filter(end -> end.compareTo(time.plus(CLOSE)) < 0)
                         .isPresent();
     }
@@ -127,7 +128,7 @@ final class StoreHistoryBuilder {
         Stream<Duration> answers = revocations.stream()
                 .flatMap(request -> request.response().stream())
                 .map(SentRequest.Response::time);
-        Stream.concat(answers, witness.endOf(lease).stream())
+        Stream.concat(answers, storeRecorder.endOf(lease).stream())
                 .min(Comparator.naturalOrder())
                 .map(time -> revocations.stream()
                         .filter(request -> hasLeft(request, time))
@@ -147,7 +148,7 @@ final class StoreHistoryBuilder {
     private Entry expiry(long lease, long revision, Duration time, List<Change> changes) {
         boolean isEarly =
                 requests.stream().anyMatch(request -> hasLeft(request, time) && request.promises(lease, time));
-        tally.add("expiries", isEarly ? "before etcd's own promise" : "when due");
+        statistics.add("expiries", isEarly ? "before etcd's own promise" : "when due");
         return new Entry(revision, time, isEarly ? Origin.OTHERS : Origin.EXPIRY, "", time, changes);
     }
 

@@ -30,7 +30,7 @@ final class StoreRecorder implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofMillis(250);
 
     private final long start = System.nanoTime();
-    private final DirectClient courier;
+    private final DirectClient directClient;
     private final List<Thread> threads = new ArrayList<>();
     private final NavigableMap<Long, Duration> firstSeen = new TreeMap<>(Map.of(1L, Duration.ZERO));
     private final NavigableMap<Long, List<KeyValue>> revisions = new TreeMap<>();
@@ -40,8 +40,8 @@ final class StoreRecorder implements AutoCloseable {
     private volatile boolean isClosed;
     private long term;
 
-    StoreRecorder(DirectClient courier, List<URI> members) {
-        this.courier = courier;
+    StoreRecorder(DirectClient directClient, List<URI> members) {
+        this.directClient = directClient;
         ThreadFactory factory = new SystemRuntime().threads("witness");
         members.forEach(member -> threads.add(factory.newThread(() -> follow(member))));
         threads.forEach(Thread::start);
@@ -106,7 +106,7 @@ final class StoreRecorder implements AutoCloseable {
     private void follow(URI member) {
         while (!isClosed) {
             long from = complete() + 1;
-            Rpc watch = courier.stream(
+            Rpc watch = directClient.stream(
                     member,
                     "Watch/Watch",
                     request -> request.message(
@@ -150,9 +150,11 @@ final class StoreRecorder implements AutoCloseable {
         synchronized (this) {
             missing = new HashSet<>(leases);
         }
-        courier.read(member)
-                .flatMap(current ->
-                        courier.call(member, "Lease/LeaseLeases", request -> {}).join())
+        directClient
+                .read(member)
+                .flatMap(current -> directClient
+                        .call(member, "Lease/LeaseLeases", request -> {})
+                        .join())
                 .ifPresent(list -> {
                     see(list);
                     list.messages(2).forEach(lease -> missing.remove(lease.number(1)));

@@ -42,7 +42,7 @@ public final class Actor {
     public final SplittableRandom random;
 
     private final EtcdClient root;
-    private final Workload usage;
+    private final Workload workload;
     private final Moment start;
     private final List<Lock> guards = new ArrayList<>();
     private final List<Call> calls = new ArrayList<>();
@@ -61,7 +61,7 @@ public final class Actor {
         this.journal = run.journal;
         this.client = client;
         this.root = root;
-        this.usage = use.usage();
+        this.workload = use.workload();
         this.start = run.now();
         this.view = use.view();
         this.cancelsStages = use.variant() % 2 == 1;
@@ -69,12 +69,12 @@ public final class Actor {
     }
 
     void start() {
-        run.stage.spawn(client, () -> {
+        run.testBed.spawn(client, () -> {
             thread = Optional.of(Thread.currentThread());
             try {
                 guard(view.guards());
             } catch (WorkloadStopped stop) {
-                run.stage.note(client + " ends " + usage + " early");
+                run.testBed.note(client + " ends " + workload + " early");
             } catch (Throwable failure) {
                 journal.uncaught.add(failure);
             }
@@ -84,7 +84,7 @@ public final class Actor {
 
     private void guard(int missing) {
         if (missing == 0) {
-            usage.code().accept(this);
+            workload.code().accept(this);
         } else {
             LockCalls.holding(this, Keys.LOCK + missing, lock -> {
                 guards.add(lock);
@@ -216,7 +216,7 @@ public final class Actor {
         call.hasKeptInterrupt = Thread.currentThread().isInterrupted();
         call.wasApplied =
                 failure.filter(EtcdException.class::isInstance).map(thrown -> ((EtcdException) thrown).wasApplied());
-        run.stage.note("call " + call);
+        run.testBed.note("call " + call);
     }
 
     public <T> T call(String name, int deadlines, Callable<T> code) {
@@ -257,7 +257,7 @@ public final class Actor {
     public <T> T await(CompletableFuture<T> started) throws Exception {
         CompletableFuture<T> future = cancelsStages ? started.thenApply(value -> value) : started;
         futures.add(future);
-        if (!run.stage.await(future, Duration.ofHours(1))) {
+        if (!run.testBed.await(future, Duration.ofHours(1))) {
             future.cancel(true);
         }
         try {
@@ -292,7 +292,8 @@ public final class Actor {
 
     /** Waits for some time, but not past the end of the run or an interrupt. Returns whether the time has passed. */
     public boolean rest(Duration time) {
-        return !run.stage.await(run.releasing, time) && !Thread.currentThread().isInterrupted();
+        return !run.testBed.await(run.releasing, time)
+                && !Thread.currentThread().isInterrupted();
     }
 
     public Duration ttl() {

@@ -21,11 +21,11 @@ record ClientConfigurer(ClientSettings settings) {
         }
         builder.deadline(ClientSettings.DEADLINE);
         switch (settings.callbacks()) {
-            case OF_THE_STAGE -> {
+            case FROM_TEST_BED -> {
                 return;
             }
             case OWN_THREADS -> {}
-            case ONE_THREAD -> builder.callbackExecutor(oneThread(run.stage, client));
+            case ONE_THREAD -> builder.callbackExecutor(oneThread(run.testBed, client));
             case DIRECT -> builder.callbackExecutor(Runnable::run);
             case REFUSED ->
                 builder.callbackExecutor(task -> {
@@ -63,20 +63,20 @@ record ClientConfigurer(ClientSettings settings) {
 
     private CallObserver observer(Journal journal) {
         return call -> {
-            Journal.ObserverLog observed = journal.note(new Journal.ObserverLog(call.operation()));
+            Journal.ObserverLog observerLog = journal.note(new Journal.ObserverLog(call.operation()));
             return result -> {
-                observed.ends++;
+                observerLog.ends++;
                 ThrowingCallbacks.when(settings.hasThrowingHooks(), journal.calls.size());
             };
         };
     }
 
-    private static Executor oneThread(TestBed stage, String client) {
+    private static Executor oneThread(TestBed testBed, String client) {
         Queue<Runnable> tasks = new ArrayDeque<>();
         return task -> {
             tasks.add(task);
             if (tasks.size() == 1) {
-                stage.spawn(client, () -> {
+                testBed.spawn(client, () -> {
                     for (; !tasks.isEmpty(); tasks.remove()) {
                         tasks.element().run();
                     }

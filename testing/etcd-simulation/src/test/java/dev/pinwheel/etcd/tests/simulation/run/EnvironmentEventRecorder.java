@@ -34,12 +34,12 @@ final class EnvironmentEventRecorder {
                     Duration.ZERO,
                     journal.healed.time()));
         }
-        for (EnvironmentEvent one : world.trace().hindrances()) {
+        for (EnvironmentEvent one : world.trace().environmentEvents()) {
             if (one.kind() == EnvironmentEvent.Kind.COMPACTED_READ) {
                 journal.note(new Observations.CompactedRead(one.client(), one.from()));
             }
             kindOf(one).ifPresent(kind -> {
-                journal.hadTrouble = true;
+                journal.hadDisruption = true;
                 journal.disturbances.add(new Disturbance(kind, one.kind().name(), one.client(), one.from(), one.to()));
             });
         }

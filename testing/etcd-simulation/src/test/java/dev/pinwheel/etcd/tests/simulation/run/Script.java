@@ -53,10 +53,10 @@ public record Script(WorldOptions world, List<Step> steps, List<String> defaultC
     public sealed interface Action {}
 
     /** Starts a thread of the application. The variant chooses the arguments. */
-    public record StartWorkload(Workload usage, View view, int variant) implements Action {
+    public record StartWorkload(Workload workload, View view, int variant) implements Action {
         @Override
         public String toString() {
-            return usage + " " + view + " variant " + variant;
+            return workload + " " + view + " variant " + variant;
         }
     }
 
@@ -73,10 +73,10 @@ public record Script(WorldOptions world, List<Step> steps, List<String> defaultC
      *
      * @param spared how many requests pass before
      */
-    public record InjectRequestFault(RequestFault mishap, int spared) implements Action {
+    public record InjectRequestFault(RequestFault requestFault, int spared) implements Action {
         @Override
         public String toString() {
-            return mishap + (spared == 0 ? "" : " after " + spared + " requests");
+            return requestFault + (spared == 0 ? "" : " after " + spared + " requests");
         }
     }
 
@@ -88,31 +88,31 @@ public record Script(WorldOptions world, List<Step> steps, List<String> defaultC
     }
 
     /** Returns this script on other days. With least rights, an application stays within its namespace. */
-    public Script on(Set<EnvironmentProfile> days) {
+    public Script on(Set<EnvironmentProfile> profiles) {
         return new Script(
-                world.withDays(days),
-                days.contains(EnvironmentProfile.LEAST_RIGHTS)
+                world.withProfiles(profiles),
+                profiles.contains(EnvironmentProfile.LEAST_RIGHTS)
                         ? steps.stream().map(Script::inNamespace).toList()
                         : steps,
                 defaultClients);
     }
 
     private static Step inNamespace(Step step) {
-        if (step.action() instanceof StartWorkload use) {
-            View old = use.view();
+        if (step.action() instanceof StartWorkload start) {
+            View old = start.view();
             View view = new View(old.futures(), true, old.guards(), old.writes(), old.joined());
-            return new Step(step.trigger(), step.client(), new StartWorkload(use.usage(), view, use.variant()));
+            return new Step(step.trigger(), step.client(), new StartWorkload(start.workload(), view, start.variant()));
         }
         return step;
     }
 
     /** Counts the mishaps, and the faults that trouble the clients wherever they happen. */
-    public long troubles() {
+    public long disruptionCount() {
         return steps.stream()
                 .map(Step::action)
                 .filter(action -> action instanceof InjectRequestFault
-                        || (action instanceof InjectFault disturb
-                                && disturb.fault().isTrouble()))
+                        || (action instanceof InjectFault injection
+                                && injection.fault().isDisruptive()))
                 .count();
     }
 

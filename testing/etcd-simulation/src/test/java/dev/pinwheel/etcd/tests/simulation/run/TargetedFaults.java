@@ -35,7 +35,7 @@ final class TargetedFaults {
 
     /** Changes the first and the last key of the range that is read in pages. */
     static void putEndsOfBulk(World world, FaultContext at) {
-        List<String> keys = world.history().current().keySet().stream()
+        List<String> keys = world.commitLog().current().keySet().stream()
                 .map(Bytes::toString)
                 .filter(key -> key.startsWith(View.ROOT + Keys.BULK))
                 .sorted()
@@ -50,7 +50,7 @@ final class TargetedFaults {
         List<Long> leases = Stream.concat(
                         latestRequest(world, at).stream().flatMap(request -> request.leases().stream()),
                         entriesOfRequest(world, at).map(KeyValue::lease))
-                .filter(world.remains().leases()::contains)
+                .filter(world.remainingResources().leases()::contains)
                 .distinct()
                 .toList();
         at.one(leases).ifPresent(world.cluster()::revoke);
@@ -58,7 +58,7 @@ final class TargetedFaults {
 
     /** An operator writes a key without its lease. Nothing would remove that key, so the operator deletes it later. */
     static void overwriteHeldKey(World world, FaultContext at) {
-        List<String> held = world.history().current().values().stream()
+        List<String> held = world.commitLog().current().values().stream()
                 .filter(entry -> entry.lease() != 0)
                 .map(entry -> entry.key().toString())
                 .filter(key -> key.startsWith(View.ROOT) && !Keys.isData(key))
@@ -67,7 +67,7 @@ final class TargetedFaults {
             String value = at.newValue();
             world.cluster().put(key, value);
             at.later(() -> {
-                KeyValue entry = world.history().current().get(Bytes.utf8(key));
+                KeyValue entry = world.commitLog().current().get(Bytes.utf8(key));
                 if (entry != null && entry.value().equals(Bytes.utf8(value))) {
                     world.cluster().delete(key);
                 }
@@ -76,7 +76,7 @@ final class TargetedFaults {
     }
 
     private static Stream<KeyValue> entriesOfRequest(World world, FaultContext at) {
-        Map<Bytes, KeyValue> store = world.history().current();
+        Map<Bytes, KeyValue> store = world.commitLog().current();
         return latestRequest(world, at).stream()
                 .flatMap(request -> request.keys().stream())
                 .map(store::get)

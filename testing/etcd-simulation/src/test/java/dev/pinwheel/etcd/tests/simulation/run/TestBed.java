@@ -30,7 +30,7 @@ public interface TestBed {
 
     /** Returns how an application builds its client. */
     default ClientSettings settingsOf(String client) {
-        return ClientSettings.OF_THE_STAGE;
+        return ClientSettings.FROM_TEST_BED;
     }
 
     /** Closes the client of an application. */
@@ -56,7 +56,7 @@ public interface TestBed {
     void note(String line);
 
     /** Sets what decides the mishap of the request that a client is sending. It is not asked about probes. */
-    void mishaps(Function<String, RequestFault> ofClient);
+    void requestFaults(Function<String, RequestFault> ofClient);
 
     /** Causes a fault of the cluster or the network, or a write of another program. */
     void cause(Fault fault, Fault.FaultContext at);
@@ -70,13 +70,13 @@ public interface TestBed {
     }
 
     /** Returns the exchanges, threads and timers that the clients still have. */
-    List<String> remains();
+    List<String> remainingResources();
 
     /** Returns what no thread has caught. */
     List<Throwable> uncaught();
 
     /** Returns what has happened in the store. It is called once, at the end. */
-    StoreHistory past();
+    StoreHistory storeHistory();
 
     /**
      * How the cluster is at one time.
@@ -99,7 +99,7 @@ public interface TestBed {
     }
 
     /** Returns whether the cluster may have failed in ways that the script has not asked for. */
-    default boolean hadOtherTrouble() {
+    default boolean hadOtherDisruption() {
         return false;
     }
 

@@ -34,7 +34,7 @@ public record Workload(String name, Kind kind, Consumer<Actor> code) {
 
     public static Workload named(String name) {
         return all().stream()
-                .filter(usage -> usage.name.equals(name))
+                .filter(workload -> workload.name.equals(name))
                 .findFirst()
                 .orElseThrow();
     }

@@ -66,7 +66,7 @@ class CallAllowancesTest extends AllowanceScenarios {
         assertThat(call.failure.orElseThrow()).hasMessageStartingWith("the transaction was retried");
 
         for (Duration quietFrom : List.of(Duration.ZERO, Duration.ofMillis(2400))) {
-            List<StoreHistory.Entry> earlier = result.past().entries().stream()
+            List<StoreHistory.Entry> earlier = result.storeHistory().entries().stream()
                     .filter(entry -> entry.time().compareTo(quietFrom) < 0)
                     .toList();
             assertThat(Checker.violations(result.journal(), new StoreHistory(earlier, Map.of(), 0)))
@@ -77,8 +77,8 @@ class CallAllowancesTest extends AllowanceScenarios {
 
     @ParameterizedTest
     @EnumSource(names = {"SLOW", "SILENT_LOGIN"})
-    void login_mayOutlastTheFaultsOnlyIfLostOnASlowDay(Disturbance.Kind cause) {
-        Run.Result result = allowed(LOGINS.withDays(Set.of(EnvironmentProfile.SLOW_RESPONSES)), lostLogin());
+    void login_mayOutlastTheFaultsOnlyIfLostOnASlowCluster(Disturbance.Kind cause) {
+        Run.Result result = allowed(LOGINS.withProfiles(Set.of(EnvironmentProfile.SLOW_RESPONSES)), lostLogin());
         assertUses(result, Allowance.LOST_LOGIN);
         assertThat(result.journal().recovered.time()).isBetween(Duration.ofSeconds(79), Duration.ofSeconds(81));
 
@@ -88,7 +88,7 @@ class CallAllowancesTest extends AllowanceScenarios {
     }
 
     @Test
-    void lostLogin_onAQuickDay_doesNotDelayTheRecovery() {
+    void lostLogin_onAFastCluster_doesNotDelayTheRecovery() {
         Run.Result result = allowed(LOGINS, lostLogin());
 
         assertThat(result.journal().disturbances).anyMatch(one -> one.kind() == Disturbance.Kind.SILENT_LOGIN);
@@ -119,7 +119,7 @@ class CallAllowancesTest extends AllowanceScenarios {
         result.journal().calls.get(0).failure =
                 Optional.of(new RefusedException(RefusedException.Reason.COMPACTED, "forged"));
         assertThat(result.violations()).isEmpty();
-        assertUses(result, Allowance.TROUBLE);
+        assertUses(result, Allowance.SUCCESS_NOT_REQUIRED);
 
         result.journal().restored = Moment.NEVER;
 

@@ -89,7 +89,7 @@ class CheckerTest {
     }
 
     @Test
-    void failure_beforeAnyTrouble_isFound() {
+    void failure_beforeAnyDisturbance_isFound() {
         assertFinds(
                 Guarantee.EVERYTHING_RETURNS,
                 "get",
@@ -181,27 +181,27 @@ class CheckerTest {
         });
     }
 
-    private static Step use(int millis, String client, String usage, int variant) {
+    private static Step use(int millis, String client, String workload, int variant) {
         return new Step(
-                new Script.At(millis), client, new Script.StartWorkload(Workload.named(usage), View.PLAIN, variant));
+                new Script.At(millis), client, new Script.StartWorkload(Workload.named(workload), View.PLAIN, variant));
     }
 
-    private static void assertFinds(Guarantee promise, String usage, Consumer<Journal> forgery) {
+    private static void assertFinds(Guarantee guarantee, String workload, Consumer<Journal> forgery) {
         List<Step> steps = new ArrayList<>();
         for (int key = 0; key < 6; key++) {
             steps.add(new Step(new Script.At(key / 3 * 500), "a", new Script.InjectFault(Fault.OTHERS_PUT, key)));
         }
-        steps.add(use(100, "a", usage, 0));
-        assertFinds(promise, steps, forgery);
+        steps.add(use(100, "a", workload, 0));
+        assertFinds(guarantee, steps, forgery);
     }
 
-    private static void assertFinds(Guarantee promise, List<Step> steps, Consumer<Journal> forgery) {
+    private static void assertFinds(Guarantee guarantee, List<Step> steps, Consumer<Journal> forgery) {
         Run.Result result = Run.of(new Script(WorldOptions.of(1), steps));
         assertEquals(List.of(), result.violations());
 
         forgery.accept(result.journal());
 
         List<Checker.Violation> found = result.violations();
-        assertTrue(found.stream().anyMatch(violation -> violation.promise() == promise), found::toString);
+        assertTrue(found.stream().anyMatch(violation -> violation.guarantee() == guarantee), found::toString);
     }
 }

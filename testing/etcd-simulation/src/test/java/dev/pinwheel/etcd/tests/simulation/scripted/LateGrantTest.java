@@ -56,7 +56,7 @@ class LateGrantTest {
             client.close();
 
             assertThat(late).isCompleted();
-            assertThat(world.history().leases()).isEmpty();
+            assertThat(world.commitLog().leases()).isEmpty();
         });
     }
 
@@ -87,7 +87,7 @@ class LateGrantTest {
 
             client.close();
 
-            assertThat(world.history().leases()).isEmpty();
+            assertThat(world.commitLog().leases()).isEmpty();
         });
     }
 
@@ -111,7 +111,7 @@ class LateGrantTest {
         World.run(WorldOptions.of(1), world -> {
             EtcdClient client = world.client("a");
             client.kv().get("key");
-            world.mishaps(request ->
+            world.requestFaults(request ->
                     request.method().equals("Lease/LeaseGrant") ? RequestFault.RESPONSE_LOST : RequestFault.NONE);
             while (sent(world, "Lease/LeaseGrant") < 200) {
                 assertThatThrownBy(() -> client.leases().grant(Duration.ofHours(1)))
@@ -133,7 +133,7 @@ class LateGrantTest {
             EtcdClient client = world.client("a");
             client.kv().get("key");
             AtomicInteger grants = new AtomicInteger();
-            world.mishaps(request -> request.method().equals("Lease/LeaseGrant") && grants.incrementAndGet() > 1
+            world.requestFaults(request -> request.method().equals("Lease/LeaseGrant") && grants.incrementAndGet() > 1
                     ? RequestFault.REQUEST_SWALLOWED
                     : RequestFault.NONE);
             Duration ttl = Duration.ofMinutes(10);
@@ -146,21 +146,21 @@ class LateGrantTest {
             world.sleep(Duration.ofSeconds(5));
 
             assertThat(sent(world, "Lease/LeaseRevoke")).isOne();
-            assertThat(world.remains().leases()).isEmpty();
+            assertThat(world.remainingResources().leases()).isEmpty();
         });
     }
 
     /** The first request of each usage, often a grant, and a later one both arrive when the usage is over. */
     @Test
     @Tag("slow")
-    void grantAndWrite_bothLate_breakNoPromise() {
+    void grantAndWrite_bothLate_breakNoGuarantee() {
         Search search = new Search("LateGrantTest");
-        for (Workload usage : Workload.all()) {
-            for (int seed = 0; seed < 4 && usage.kind() != Workload.Kind.LOAD; seed++) {
+        for (Workload workload : Workload.all()) {
+            for (int seed = 0; seed < 4 && workload.kind() != Workload.Kind.LOAD; seed++) {
                 List<Step> steps = List.of(
                         new Step(new At(100), "a", new InjectRequestFault(RequestFault.HELD, 0)),
                         new Step(new At(100), "a", new InjectRequestFault(RequestFault.HELD, 2 + seed)),
-                        new Step(new At(100), "a", new StartWorkload(usage, View.PLAIN, seed)));
+                        new Step(new At(100), "a", new StartWorkload(workload, View.PLAIN, seed)));
                 search.run(new Script(WorldOptions.of(seed), steps), "-Dsimulation.whole=true");
             }
         }

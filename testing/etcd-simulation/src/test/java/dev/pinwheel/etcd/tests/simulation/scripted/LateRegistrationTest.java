@@ -38,7 +38,7 @@ class LateRegistrationTest {
     @Test
     void lateCopy_createsTheKey_andTheClientWritesTheLatestValueAgain() {
         Journal.KeyLog registered = result.journal().registrations.get(0);
-        assertThat(result.past().changes().filter(change -> change.key().equals(registered.key)))
+        assertThat(result.storeHistory().changes().filter(change -> change.key().equals(registered.key)))
                 .extracting(change -> registered.indexOf(change.value()))
                 .containsExactly(0, 1, 2, -1, 0, 2, -1);
         assertThat(result.violations()).isEmpty();
@@ -76,8 +76,8 @@ class LateRegistrationTest {
     }
 
     private void assertFinds(UnaryOperator<Entry> forgery) {
-        StoreHistory forged =
-                new StoreHistory(result.past().entries().stream().map(forgery).toList(), Map.of(), 0);
+        StoreHistory forged = new StoreHistory(
+                result.storeHistory().entries().stream().map(forgery).toList(), Map.of(), 0);
         assertThat(Checker.violations(result.journal(), forged))
                 .extracting(Checker.Violation::rule)
                 .contains("an older value came back");

@@ -39,7 +39,7 @@ class ManyGrantsTest {
             }
             world.sleep(Duration.ofMillis(100));
 
-            assertEquals(0, world.remains().leases().size());
+            assertEquals(0, world.remainingResources().leases().size());
         });
     }
 

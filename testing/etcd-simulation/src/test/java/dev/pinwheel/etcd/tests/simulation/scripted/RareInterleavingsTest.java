@@ -104,7 +104,7 @@ class RareInterleavingsTest {
     void sync_duringAnElection_findsTheMembers() {
         for (int millis = 200; millis < 500; millis += 30) {
             Run.Result result = play(
-                    WorldOptions.of(1).withAccess(EndpointLayout.NAME),
+                    WorldOptions.of(1).withEndpointLayout(EndpointLayout.NAME),
                     fault(0, Fault.SLOW_NETWORK, 0),
                     use(100, "sync", 0),
                     fault(millis, Fault.NEW_TERM, 0));
@@ -146,7 +146,7 @@ class RareInterleavingsTest {
     @Test
     void registration_afterItsRoleWasAway_leavesAForeignKeyAlone() {
         Run.Result result = play(
-                WorldOptions.of(1).withLogin(true).withDays(Set.of(EnvironmentProfile.LEAST_RIGHTS)),
+                WorldOptions.of(1).withLogin(true).withProfiles(Set.of(EnvironmentProfile.LEAST_RIGHTS)),
                 use(100, "register", 1),
                 fault(400, Fault.ROLE_AWAY, 0),
                 fault(500, Fault.OTHERS_REGISTER, 0),
@@ -156,8 +156,8 @@ class RareInterleavingsTest {
         assertThat(result.journal().notes(Journal.LostLease.class)).isNotEmpty();
     }
 
-    private static Step use(int millis, String usage, int variant) {
-        return new Step(new At(millis), "a", new StartWorkload(Workload.named(usage), View.PLAIN, variant));
+    private static Step use(int millis, String workload, int variant) {
+        return new Step(new At(millis), "a", new StartWorkload(Workload.named(workload), View.PLAIN, variant));
     }
 
     private static Step fault(int millis, Fault fault, int variant) {

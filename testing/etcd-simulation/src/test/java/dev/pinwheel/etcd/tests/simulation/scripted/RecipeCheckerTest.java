@@ -20,14 +20,14 @@ import org.junit.jupiter.api.Test;
 
 /** The judge objects if the journal of a correct run with recipes is falsified. */
 class RecipeCheckerTest {
-    private static final List<String> USAGES =
+    private static final List<String> WORKLOADS =
             List.of("reentrantLock", "readWriteLock", "semaphore", "shards", "sequence");
 
     @Test
     void eachForgery_isFound() {
-        List<Step> steps = USAGES.stream()
-                .map(usage -> new Step(
-                        new Script.At(100), "a", new Script.StartWorkload(Workload.named(usage), View.PLAIN, 0)))
+        List<Step> steps = WORKLOADS.stream()
+                .map(workload -> new Step(
+                        new Script.At(100), "a", new Script.StartWorkload(Workload.named(workload), View.PLAIN, 0)))
                 .toList();
         Run.Result result = Run.of(new Script(WorldOptions.of(1), steps));
         assertThat(result.violations()).isEmpty();

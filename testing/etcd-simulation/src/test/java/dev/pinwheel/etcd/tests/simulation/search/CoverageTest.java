@@ -114,9 +114,9 @@ class CoverageTest {
     }
 
     @Test
-    void eachUsage_belongsToAFeature() {
+    void eachWorkload_belongsToAFeature() {
         assertThat(Stream.of(Feature.values())
-                        .flatMap(feature -> feature.usages().stream().map(Workload::name)))
+                        .flatMap(feature -> feature.workloads().stream().map(Workload::name)))
                 .hasSameElementsAs(Workload.all().stream().map(Workload::name).toList());
     }
 
@@ -124,12 +124,13 @@ class CoverageTest {
     void seeds_takeTheFeaturesInTurn() {
         long seed = Feature.ROTATION;
         for (Feature feature : Feature.values()) {
-            List<String> names = feature.usages().stream().map(Workload::name).toList();
+            List<String> names =
+                    feature.workloads().stream().map(Workload::name).toList();
             Script script = RandomScripts.of(seed++);
 
             assertThat(script.steps().stream().map(Step::action).filter(Script.StartWorkload.class::isInstance))
                     .extracting(
-                            action -> ((Script.StartWorkload) action).usage().name())
+                            action -> ((Script.StartWorkload) action).workload().name())
                     .filteredOn(name -> !name.equals("sync") && !name.equals("watch")) // Any history may have these.
                     .isSubsetOf(names);
         }
@@ -140,20 +141,20 @@ class CoverageTest {
         long common = LongStream.range(0, 900)
                 .mapToObj(RandomScripts::of)
                 .filter(script ->
-                        script.world().members() == 3 && script.world().access() == EndpointLayout.MEMBERS)
-                .filter(script -> script.troubles() == 1)
+                        script.world().members() == 3 && script.world().endpointLayout() == EndpointLayout.MEMBERS)
+                .filter(script -> script.disruptionCount() == 1)
                 .count();
 
         assertThat(common).isBetween(270L, 330L);
     }
 
     @Test
-    void someHundredSeeds_drawEachDayAndFault() {
+    void someHundredSeeds_drawEachProfileAndFault() {
         List<Script> scripts =
                 LongStream.range(1001, 1301).mapToObj(RandomScripts::of).toList();
 
         assertThat(scripts.stream()
-                        .flatMap(script -> script.world().days().stream())
+                        .flatMap(script -> script.world().profiles().stream())
                         .distinct())
                 .containsExactlyInAnyOrder(EnvironmentProfile.values());
         assertThat(scripts.stream()
@@ -175,10 +176,11 @@ class CoverageTest {
         "NARROW_LINKS, COMPACT, putAllAndScan, BUSY_LINK",
         "DISTANT, CUT_LARGE_MESSAGES, largeValues, CUT_MESSAGE"
     })
-    void hindrance_reachesAClient(EnvironmentProfile day, Fault fault, String usage, EnvironmentEvent.Kind expected) {
-        Run.Result result = play(Set.of(day), usage, new Step(new At(0), "a", new InjectFault(fault, 4)));
+    void environmentEvent_reachesAClient(
+            EnvironmentProfile profile, Fault fault, String workload, EnvironmentEvent.Kind expected) {
+        Run.Result result = play(Set.of(profile), workload, new Step(new At(0), "a", new InjectFault(fault, 4)));
 
-        assertThat(result.trace().hindrances())
+        assertThat(result.trace().environmentEvents())
                 .extracting(EnvironmentEvent::kind)
                 .contains(expected);
     }
@@ -191,10 +193,10 @@ class CoverageTest {
         "OTHERS_OVERWRITE_HELD_KEY, acquire, 2, others: put app/queues/lock/",
         "OTHERS_PUT_ITS_KEY, put, 0, others: put app/data/"
     })
-    void aimedFault_hitsTheKeyOfItsRequest(Fault fault, String usage, int request, String commit) {
+    void targetedFault_hitsTheKeyOfItsRequest(Fault fault, String workload, int request, String commit) {
         Run.Result result = play(
                 Set.of(),
-                usage,
+                workload,
                 new Step(new AtRequest(1), "a", new Script.InjectRequestFault(RequestFault.RESPONSE_LOST, 0)),
                 new Step(new AtRequest(request), "a", new InjectFault(fault, 0)));
 
@@ -202,9 +204,9 @@ class CoverageTest {
     }
 
     @Test
-    void doubtfulWrites_meetTheSequelOfAWrite() {
+    void inDoubtWrites_getAFollowUpFault() {
         List<String> steps = IntStream.range(0, 6)
-                .mapToObj(variant -> new Step(new At(0), "a", new InjectFault(Fault.DOUBTFUL_WRITES, variant)))
+                .mapToObj(variant -> new Step(new At(0), "a", new InjectFault(Fault.IN_DOUBT_WRITES, variant)))
                 .flatMap(step -> play(Set.of(), "campaign", step).trace().lines().stream())
                 .filter(line -> line.contains(" step "))
                 .toList();
@@ -212,10 +214,10 @@ class CoverageTest {
         assertThat(steps).anyMatch(line -> line.contains("_ITS_"));
     }
 
-    private static Run.Result play(Set<EnvironmentProfile> days, String usage, Step... others) {
-        Step use = new Step(new At(1), "a", new Script.StartWorkload(Workload.named(usage), View.PLAIN, 0));
+    private static Run.Result play(Set<EnvironmentProfile> profiles, String workload, Step... others) {
+        Step use = new Step(new At(1), "a", new Script.StartWorkload(Workload.named(workload), View.PLAIN, 0));
         List<Step> steps = Stream.concat(Stream.of(others), Stream.of(use)).toList();
-        return Run.of(new Script(WorldOptions.of(1), steps).on(days));
+        return Run.of(new Script(WorldOptions.of(1), steps).on(profiles));
     }
 
     /** Collects the methods of an interface, and of all that its methods lead to. */

@@ -19,7 +19,7 @@ class RandomHistoriesTest {
 
     @Test
     @Tag(Sampled.TAG)
-    void histories_keepAllPromises() {
+    void histories_keepAllGuarantees() {
         long first = Long.getLong("simulation.seed", 1);
         long count = Long.getLong(
                 "simulation.histories", Long.getLong("simulation.seed") == null ? Sampled.count(SAMPLE) : 1);
@@ -30,7 +30,7 @@ class RandomHistoriesTest {
     @Tag("slow")
     @Timeout(value = 10, unit = TimeUnit.MINUTES) // For a busy machine.
     @DisabledIfSystemProperty(named = "simulation.seed", matches = ".+")
-    void moreHistories_keepAllPromises() {
+    void moreHistories_keepAllGuarantees() {
         search(1001, 6L * SAMPLE);
     }
 

@@ -18,17 +18,17 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ScanSweepTest {
     private static final int KINDS = RequestFault.all().size() + Fault.values().length;
     private static final int LAST_REQUESTS = 6;
-    private static final Duration END_OF_USAGE = Duration.ofSeconds(10);
+    private static final Duration END_OF_WORKLOAD = Duration.ofSeconds(10);
 
     @ParameterizedTest
     @Timeout(300)
     @CsvSource({"longScan, V3_7, 1", "longMirror, V3_7, 1", "longScan, V3_6, 1", "longMirror, V3_6, 1"})
-    void reads_keepAllPromises(String name, EtcdVersion version, int worlds) {
+    void reads_keepAllGuarantees(String name, EtcdVersion version, int worlds) {
         Search search = new Search("SweepTest");
-        Workload usage = Workload.named(name);
+        Workload workload = Workload.named(name);
         SplittableRandom random = new SplittableRandom(Long.getLong("simulation.seed", 1));
         for (int done = 0; done < worlds; ) {
-            Sweep sweep = Sweep.random(usage, random);
+            Sweep sweep = Sweep.random(workload, random);
             if (WorldOptions.random(sweep.variant()).version() == version) {
                 disturb(search, sweep, random);
                 done++;
@@ -40,7 +40,7 @@ class ScanSweepTest {
     private static void disturb(Search search, Sweep sweep, SplittableRandom random) {
         int requests = (int) search.run(sweep.script(), "-Dsimulation.case=" + sweep.name()).stream()
                 .flatMap(run -> run.journal().requests.get("a").stream())
-                .filter(time -> time.compareTo(END_OF_USAGE) < 0)
+                .filter(time -> time.compareTo(END_OF_WORKLOAD) < 0)
                 .count();
         for (int kind = random.nextInt(4); kind < KINDS && requests >= LAST_REQUESTS; kind += 4) {
             sweep.run(search, (requests - 1 - random.nextInt(LAST_REQUESTS)) * KINDS + kind);

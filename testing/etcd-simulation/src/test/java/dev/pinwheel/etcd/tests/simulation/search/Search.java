@@ -37,9 +37,9 @@ public final class Search {
      */
     public Optional<Run.Result> run(Script script, String replay) {
         List<Run.Result> results = new ArrayList<>();
-        Checker.CheckResult judgement = judge(script, results::add);
-        count(results, judgement);
-        judgement.violations().stream().findFirst().ifPresent(violation -> {
+        Checker.CheckResult checkResult = runAndCheck(script, results::add);
+        count(results, checkResult);
+        checkResult.violations().stream().findFirst().ifPresent(violation -> {
             String rule = violation.rule();
             if (addFailure(rule, replay)) {
                 String report = report(script, rule, replay);
@@ -53,21 +53,21 @@ public final class Search {
         return results.stream().findFirst();
     }
 
-    void runHistory(long seed, SearchFilter focus) {
-        run(RandomScripts.of(seed, focus), "-Dsimulation.seed=" + seed + focus.options());
+    void runHistory(long seed, SearchFilter filter) {
+        run(RandomScripts.of(seed, filter), "-Dsimulation.seed=" + seed + filter.options());
     }
 
     synchronized boolean hasViolation() {
         return !failedRuns.isEmpty();
     }
 
-    private synchronized void count(List<Run.Result> results, Checker.CheckResult judgement) {
+    private synchronized void count(List<Run.Result> results, Checker.CheckResult checkResult) {
         runs++;
         for (Run.Result result : results) {
             calls += result.journal().calls.size();
             time = time.plus(result.journal().released.time());
         }
-        judgement.counts().forEach((what, count) -> counts.merge(what, count, Long::sum));
+        checkResult.counts().forEach((what, count) -> counts.merge(what, count, Long::sum));
     }
 
     /** Returns whether this is the first run that breaks the rule. */
@@ -80,15 +80,15 @@ public final class Search {
     private String report(Script script, String rule, String replay) {
         Script shortest = Boolean.getBoolean("simulation.whole")
                 ? script
-                : script.shrink(fewer -> judge(fewer, result -> {}).violations().stream()
+                : script.shrink(fewer -> runAndCheck(fewer, result -> {}).violations().stream()
                         .anyMatch(found -> found.rule().equals(rule)));
         StringBuilder trace = new StringBuilder();
-        Checker.CheckResult judgement = judge(shortest, result -> {
+        Checker.CheckResult checkResult = runAndCheck(shortest, result -> {
             if (Boolean.getBoolean("simulation.trace")) {
                 result.trace().lines().forEach(line -> trace.append(line).append('\n'));
             }
         });
-        return judgement.violations().stream()
+        return checkResult.violations().stream()
                         .filter(found -> found.rule().equals(rule))
                         .findFirst()
                         .map(String::valueOf)
@@ -101,11 +101,11 @@ public final class Search {
                 + " steps: " + shortest + "\n" + trace;
     }
 
-    private static Checker.CheckResult judge(Script script, Consumer<Run.Result> reader) {
+    private static Checker.CheckResult runAndCheck(Script script, Consumer<Run.Result> reader) {
         try {
             Run.Result result = Run.of(script);
             reader.accept(result);
-            return result.judgement();
+            return result.check();
         } catch (AssertionError stuck) {
             Checker.Violation violation = new Checker.Violation(
                     Checker.Guarantee.EVERYTHING_ENDS, "the run does not end", stuck + "\n" + stuck.getCause());

@@ -21,7 +21,7 @@ record SearchOptions(
         long firstSeed,
         OptionalLong histories,
         int threads,
-        SearchFilter focus,
+        SearchFilter filter,
         boolean stopsAtViolation) {
 
     private static final long DEFAULT_MINUTES = 30;
@@ -52,7 +52,7 @@ record SearchOptions(
                 count(values, "--histories"),
                 (int) count(values, "--threads").orElse(Runtime.getRuntime().availableProcessors()),
                 SearchFilter.parse(
-                        values.getOrDefault("--usages", SearchFilter.EVERYTHING.usagePattern()),
+                        values.getOrDefault("--usages", SearchFilter.EVERYTHING.workloadPattern()),
                         values.getOrDefault("--days", "")),
                 stops);
     }

@@ -72,7 +72,7 @@ final class TimedSearch {
                 return;
             }
             long seed = options.firstSeed() + number;
-            histories.runHistory(seed, options.focus());
+            histories.runHistory(seed, options.filter());
             if (options.histories().isEmpty() && seed % HISTORIES_OF_A_ROUND == 0 && goesOn()) {
                 sampleSweep(new SplittableRandom(seed));
             }
@@ -80,9 +80,10 @@ final class TimedSearch {
     }
 
     private void sampleSweep(SplittableRandom random) {
-        List<Workload> usages = options.focus().usages();
-        Workload usage = usages.get(random.nextInt(usages.size()));
-        Sweep.random(usage, random).sample(sweep, usage.kind() == Workload.Kind.LOAD ? 2 : CASES_OF_A_ROUND, random);
+        List<Workload> workloads = options.filter().workloads();
+        Workload workload = workloads.get(random.nextInt(workloads.size()));
+        Sweep.random(workload, random)
+                .sample(sweep, workload.kind() == Workload.Kind.LOAD ? 2 : CASES_OF_A_ROUND, random);
     }
 
     private boolean goesOn() {

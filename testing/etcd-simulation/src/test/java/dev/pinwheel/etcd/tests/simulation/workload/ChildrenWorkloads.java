@@ -42,10 +42,10 @@ final class ChildrenWorkloads {
     private static void list(Actor actor, String prefix) {
         Call call = actor.begin("children", 10);
         List<String> names = actor.make(call, () -> actor.kv().children(prefix));
-        WatchWorkloads.newCopy(
+        WatchWorkloads.newObservedValues(
                         actor,
                         call,
-                        (past, revision) -> past.at(revision).keySet().stream()
+                        (storeHistory, revision) -> storeHistory.at(revision).keySet().stream()
                                 .filter(key -> key.startsWith(prefix) && !key.equals(prefix))
                                 .map(key -> key.substring(prefix.length()).split("/", -1)[0])
                                 .distinct()

@@ -22,12 +22,12 @@ public enum Feature {
     public static final int ROTATION = values().length + MIXED;
 
     /** Returns the usages of the feature whose turn it is, or all usages. */
-    public static List<Workload> usagesOf(long seed) {
+    public static List<Workload> workloadsOf(long seed) {
         int turn = Math.floorMod(seed, ROTATION);
-        return turn < values().length ? values()[turn].usages() : Workload.all();
+        return turn < values().length ? values()[turn].workloads() : Workload.all();
     }
 
-    public List<Workload> usages() {
+    public List<Workload> workloads() {
         return switch (this) {
             case KEYS ->
                 join(List.of(

@@ -37,8 +37,9 @@ final class MirrorWorkloads {
             write(actor, "commit");
             actor.rest(actor.holdingTime());
             actor.call("entries", 1, mirror::entries); // Stops the usage if the mirror has ended.
-            ObservedValue last = WatchWorkloads.finalSight(actor, Observations.entriesAfter(second.calls()));
-            WatchWorkloads.newCopy(actor, opening, (past, revision) -> past.at(revision, range))
+            ObservedValue last = WatchWorkloads.finalValue(actor, Observations.entriesAfter(second.calls()));
+            WatchWorkloads.newObservedValues(
+                            actor, opening, (storeHistory, revision) -> storeHistory.at(revision, range))
                     .add(last);
         }
     }
@@ -56,7 +57,7 @@ final class MirrorWorkloads {
         return actor.journal.note(new MirrorListenerLog(opening, range, calls, end));
     }
 
-    private static void write(Actor actor, String usage) {
-        actor.goOnAfter(() -> Workload.named(usage).code().accept(actor));
+    private static void write(Actor actor, String workload) {
+        actor.goOnAfter(() -> Workload.named(workload).code().accept(actor));
     }
 }

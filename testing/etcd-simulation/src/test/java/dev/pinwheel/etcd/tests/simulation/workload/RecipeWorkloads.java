@@ -160,9 +160,9 @@ final class RecipeWorkloads {
         Call call = actor.begin("shards", 0);
         Shard.Job job = shard -> {
             Optional<RecipeHold> hold = note(actor, Kind.SHARD, shard.number(), call, ttl, shard);
-            actor.run.stage.await(new CompletableFuture<>(), Duration.ofHours(1));
+            actor.run.testBed.await(new CompletableFuture<>(), Duration.ofHours(1));
             Thread.interrupted();
-            actor.run.stage.sleep(TIME_TO_STOP);
+            actor.run.testBed.sleep(TIME_TO_STOP);
             Thread.interrupted();
             hold.ifPresent(noted -> {
                 noted.holding().ask(actor.run.now());

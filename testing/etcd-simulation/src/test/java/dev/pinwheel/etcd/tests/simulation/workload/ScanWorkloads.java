@@ -47,7 +47,8 @@ final class ScanWorkloads {
     private static void mirror(Actor actor, KeyRange range) {
         Call opening = actor.begin("mirror", Observations.MAX_PAGES);
         try (Mirror mirror = actor.make(opening, () -> actor.kv().mirror(range))) {
-            WatchWorkloads.newCopy(actor, opening, (past, revision) -> past.at(revision, range))
+            WatchWorkloads.newObservedValues(
+                            actor, opening, (storeHistory, revision) -> storeHistory.at(revision, range))
                     .add(new ObservedValue(
                             mirror.entries(),
                             opening.start.revision(),

@@ -60,7 +60,7 @@ final class SessionWorkloads {
             if (run.samplesSessions() || run.journal.recovered.hasCome()) {
                 opened.samples.add(new StateSample(session.state(), run.now()));
             }
-            run.stage.after(Duration.ofMillis(100), () -> sample(run, session, opened));
+            run.testBed.after(Duration.ofMillis(100), () -> sample(run, session, opened));
         }
     }
 

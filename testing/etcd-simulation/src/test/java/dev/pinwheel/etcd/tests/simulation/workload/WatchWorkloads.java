@@ -86,11 +86,11 @@ final class WatchWorkloads {
             for (int i = 0; i < 6 && !actor.run.releasing.isDone(); i++) {
                 Optional<WatchPosition> written = write(actor);
                 Duration delay = Duration.ofMillis(actor.random.nextInt(1 << actor.random.nextInt(8)));
-                KeyRange watched = newRange(actor);
+                KeyRange deliveryLog = newRange(actor);
                 WatchOptions options = newOptions(actor);
-                actor.run.stage.spawn(actor.client, () -> {
+                actor.run.testBed.spawn(actor.client, () -> {
                     actor.rest(delay);
-                    actor.goOnAfter(() -> iterate(actor, watched, options, Duration.ofMillis(300), () -> {}));
+                    actor.goOnAfter(() -> iterate(actor, deliveryLog, options, Duration.ofMillis(300), () -> {}));
                 });
                 written.ifPresent(position -> actor.run("await", 1, () -> mirror.await(position)));
                 actor.rest(Duration.ofMillis(300));
@@ -104,7 +104,8 @@ final class WatchWorkloads {
         iterate(actor, range, WatchOptions.fromNow(), actor.holdingTime(), () -> {
             for (int i = 0; i < 5; i++) {
                 WatchOptions options = newOptions(actor);
-                actor.run.stage.spawn(actor.client, () -> actor.goOnAfter(() -> watchForAWhile(actor, range, options)));
+                actor.run.testBed.spawn(
+                        actor.client, () -> actor.goOnAfter(() -> watchForAWhile(actor, range, options)));
                 actor.rest(upTo(actor, 500));
             }
         });
@@ -140,7 +141,7 @@ final class WatchWorkloads {
                         ? actor.kv().watch(range)
                         : actor.kv().watch(range, options));
         actor.journal.watches.add(watch);
-        Duration until = actor.run.stage.now().plus(time);
+        Duration until = actor.run.testBed.now().plus(time);
         try (watcher) {
             first.run();
             while (actor.run.now().isBefore(until) && !actor.run.releasing.isDone()) {
@@ -171,7 +172,7 @@ final class WatchWorkloads {
                         : actor.asyncKv().watch(range, options, event -> {
                             if (mayBlock.getAndSet(
                                     false)) { // A second event that did not wait would overtake this one.
-                                actor.run.stage.sleep(Duration.ofMillis(20));
+                                actor.run.testBed.sleep(Duration.ofMillis(20));
                             }
                             watch.add(event, actor.run.now());
                             ThrowingCallbacks.when(
@@ -191,8 +192,10 @@ final class WatchWorkloads {
         KeyRange range = newRange(actor);
         Call opening = beginMirror(actor, range);
         try (Mirror mirror = actor.make(opening, () -> actor.kv().mirror(range))) {
-            List<ObservedValue> heard = newCopy(actor, opening, (past, revision) -> past.at(revision, range));
-            List<ObservedValue> read = newCopy(actor, opening, (past, revision) -> past.at(revision, range));
+            List<ObservedValue> heard =
+                    newObservedValues(actor, opening, (storeHistory, revision) -> storeHistory.at(revision, range));
+            List<ObservedValue> read =
+                    newObservedValues(actor, opening, (storeHistory, revision) -> storeHistory.at(revision, range));
             boolean throwsLater = actor.random.nextBoolean();
             actor.run(
                     "onChange",
@@ -212,14 +215,14 @@ final class WatchWorkloads {
                         read.add(new ObservedValue(
                                 contents.entries(), Math.max(position.revision(), revision), revision));
                     }));
-            Duration until = actor.run.stage.now().plus(actor.holdingTime());
+            Duration until = actor.run.testBed.now().plus(actor.holdingTime());
             do {
                 noteAge(actor, opening, range, mirror);
             } while (actor.run.now().isBefore(until)
-                    && actor.rest(DisturbanceWindow.min(Duration.ofSeconds(2), until.minus(actor.run.stage.now()))));
-            read.add(finalSight(actor, actor.call("entries", 1, () -> mirror.entries(range))));
+                    && actor.rest(DisturbanceWindow.min(Duration.ofSeconds(2), until.minus(actor.run.testBed.now()))));
+            read.add(finalValue(actor, actor.call("entries", 1, () -> mirror.entries(range))));
             noteAge(actor, opening, range, mirror);
-            heard.add(finalSight(actor, heard.get(heard.size() - 1).value()));
+            heard.add(finalValue(actor, heard.get(heard.size() - 1).value()));
         }
     }
 
@@ -227,7 +230,7 @@ final class WatchWorkloads {
         try {
             actor.journal.note(new Journal.Age(opening, range, mirror.age(), mirror.entries(), actor.run.now()));
         } catch (EtcdException | IllegalStateException ended) {
-            actor.run.stage.note("the mirror has ended: " + ended); // The judge sees that at the call of entries().
+            actor.run.testBed.note("the mirror has ended: " + ended); // The judge sees that at the call of entries().
         }
     }
 
@@ -245,14 +248,14 @@ final class WatchWorkloads {
         return opening;
     }
 
-    static List<ObservedValue> newCopy(Actor actor, Call opening, Journal.ExpectedValue truth) {
-        ObservedValues copy = new ObservedValues(opening, truth, new ArrayList<>());
-        actor.journal.copies.add(copy);
-        return copy.sights();
+    static List<ObservedValue> newObservedValues(Actor actor, Call opening, Journal.ExpectedValue expected) {
+        ObservedValues observedValues = new ObservedValues(opening, expected, new ArrayList<>());
+        actor.journal.observedValues.add(observedValues);
+        return observedValues.values();
     }
 
     /** At the end of a run a copy must be current. */
-    static ObservedValue finalSight(Actor actor, Object value) {
+    static ObservedValue finalValue(Actor actor, Object value) {
         boolean mustBeCurrent = actor.run.releasing.isDone()
                 && !actor.journal.closingOf(actor.client).hasCome();
         return new ObservedValue(

@@ -28,11 +28,11 @@ class ClusterTest {
             renewals.send(renewal -> renewal.number(1, LEASE));
             world.sleep(SECOND);
 
-            Commit expiry = world.history().revisions().get(1);
+            Commit expiry = world.commitLog().revisions().get(1);
             assertThat(expiry.cause()).isInstanceOf(Cause.Expiry.class);
             assertThat(expiry.time()).isBetween(Duration.ofSeconds(15), Duration.ofMillis(15_510));
-            assertThat(world.history().current()).isEmpty();
-            assertThat(world.history().at(2)).containsOnlyKeys(Bytes.utf8("key"));
+            assertThat(world.commitLog().current()).isEmpty();
+            assertThat(world.commitLog().at(2)).containsOnlyKeys(Bytes.utf8("key"));
             assertThat(renewals.messages()).map(response -> response.number(3)).containsExactly(10L, 0L);
         });
     }
@@ -47,9 +47,9 @@ class ClusterTest {
             world.settle();
 
             world.sleep(Duration.ofSeconds(9));
-            assertThat(world.history().leases()).hasSize(1);
+            assertThat(world.commitLog().leases()).hasSize(1);
             world.sleep(Duration.ofSeconds(2));
-            assertThat(world.history().leases()).isEmpty();
+            assertThat(world.commitLog().leases()).isEmpty();
         });
     }
 
@@ -111,9 +111,9 @@ class ClusterTest {
             assertThat(put.messages())
                     .map(response -> response.message(1).number(3))
                     .containsExactly(3L);
-            assertThat(world.history().current()).containsOnlyKeys(Bytes.utf8("kept"), Bytes.utf8("key"));
-            assertThat(world.history().leases()).isEmpty();
-            assertThat(world.history().lost()).hasSize(2);
+            assertThat(world.commitLog().current()).containsOnlyKeys(Bytes.utf8("kept"), Bytes.utf8("key"));
+            assertThat(world.commitLog().leases()).isEmpty();
+            assertThat(world.commitLog().lost()).hasSize(2);
         });
     }
 
@@ -131,7 +131,7 @@ class ClusterTest {
                     .map(response -> response.message(1).number(1))
                     .containsExactly(0xC2L);
             assertThat(world.network().commitsOfStrangers()).hasSize(1);
-            assertThat(world.history().commits()).isEmpty();
+            assertThat(world.commitLog().commits()).isEmpty();
         });
     }
 
@@ -171,7 +171,7 @@ class ClusterTest {
             assertThat(stopped.outcome()).isEqualTo("CONNECT_FAILED proved");
             assertThat(full.outcome()).endsWith("database space exceeded");
             assertThat(cutOff.outcome()).isEqualTo("CONNECT_TIMEOUT proved");
-            assertThat(world.history().commits()).isEmpty();
+            assertThat(world.commitLog().commits()).isEmpty();
         });
     }
 }

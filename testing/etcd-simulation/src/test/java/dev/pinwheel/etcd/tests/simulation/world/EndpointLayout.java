@@ -46,7 +46,7 @@ public enum EndpointLayout {
     }
 
     /** Returns the members that a new connection for a request may reach, in the order in which it tries them. */
-    static List<Member> targets(HttpRequest request, List<Member> members, SeededRandom dice) {
+    static List<Member> targets(HttpRequest request, List<Member> members, SeededRandom random) {
         String host = hostOf(request);
         if (host.equals(HOST)) {
             return members;
@@ -54,7 +54,7 @@ public enum EndpointLayout {
         int number = host.startsWith(NETWORK) ? lastNumber(host) : 0;
         if (number == BALANCER_NUMBER) {
             List<Member> rotated = new ArrayList<>(members);
-            Collections.rotate(rotated, dice.below(members.size()));
+            Collections.rotate(rotated, random.below(members.size()));
             return rotated;
         }
         return members.stream().filter(member -> member.index() == number - 1).toList();

@@ -26,12 +26,12 @@ public enum EnvironmentProfile {
 
     /** Lets the seed decide. Half of the seeds have an ideal day, and the others up to three kinds at once. */
     public static Set<EnvironmentProfile> random(long seed) {
-        SeededRandom dice = new SeededRandom(Long.reverse(seed) + 1);
-        Set<EnvironmentProfile> days = EnumSet.noneOf(EnvironmentProfile.class);
-        for (int count = dice.oneIn(2) ? 0 : 1 + dice.below(3); count > 0; count--) {
-            days.add(values()[dice.below(values().length)]);
+        SeededRandom random = new SeededRandom(Long.reverse(seed) + 1);
+        Set<EnvironmentProfile> profiles = EnumSet.noneOf(EnvironmentProfile.class);
+        for (int count = random.oneIn(2) ? 0 : 1 + random.below(3); count > 0; count--) {
+            profiles.add(values()[random.below(values().length)]);
         }
-        return days;
+        return profiles;
     }
 
     public boolean isSlow() {

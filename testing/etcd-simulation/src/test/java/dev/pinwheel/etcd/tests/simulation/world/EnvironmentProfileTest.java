@@ -106,9 +106,9 @@ class EnvironmentProfileTest {
 
     @ParameterizedTest
     @CsvSource({"DISTANT, 40, 85", "SLOW_RESPONSES, 300, 605"})
-    void roundTrip_takesTheTimeOfTheDay(EnvironmentProfile day, long minMillis, long maxMillis) {
+    void roundTrip_takesTheTimeOfTheProfile(EnvironmentProfile profile, long minMillis, long maxMillis) {
         on(
-                Set.of(day),
+                Set.of(profile),
                 world -> assertEndsBetween(world, RawCall.put(world, 0), ofMillis(minMillis), ofMillis(maxMillis)));
     }
 
@@ -151,8 +151,8 @@ class EnvironmentProfileTest {
         });
     }
 
-    private static void on(Set<EnvironmentProfile> days, World.Scenario scenario) {
-        World.run(WorldOptions.of(1).withDays(days), scenario);
+    private static void on(Set<EnvironmentProfile> profiles, World.Scenario scenario) {
+        World.run(WorldOptions.of(1).withProfiles(profiles), scenario);
     }
 
     private static String logIn(World world) {

@@ -70,7 +70,7 @@ final class KeepAliveCall extends ServerCall {
     private void renew(Request request, long id) {
         cluster.noteRenewal(request);
         long ttl = cluster.raft().leases().renew(id);
-        after(cluster.dice().latency(), () -> {
+        after(cluster.random().latency(), () -> {
             send(
                     member.store().revision(),
                     Long.toHexString(id) + " lives " + ttl + " s",

@@ -45,38 +45,38 @@ class RequestFaultTest {
         "LATE_AFTER_TIMEOUT,       0, 1, status 14 etcdserver: request timed out",
         "HELD,                     0, 1, CONNECTION_LOST"
     })
-    void put_withMishap_isAppliedAndAnsweredAsItSays(
-            RequestFault mishap, int appliedSoon, int appliedInTheEnd, String seen) {
+    void put_withRequestFault_isAppliedAndAnsweredAsItSays(
+            RequestFault requestFault, int appliedSoon, int appliedInTheEnd, String seen) {
         World.run(WorldOptions.of(1), world -> {
-            world.mishaps(request -> mishap);
+            world.requestFaults(request -> requestFault);
             RawCall put = RawCall.put(world, 0);
 
             world.sleep(Duration.ofMillis(9));
-            assertThat(world.history().revisions()).hasSize(appliedSoon);
+            assertThat(world.commitLog().revisions()).hasSize(appliedSoon);
             world.sleep(Duration.ofMinutes(1));
             assertThat(put.outcome()).isEqualTo(seen);
             world.settle();
 
-            assertThat(world.history().revisions())
+            assertThat(world.commitLog().revisions())
                     .hasSize(appliedInTheEnd)
                     .allMatch(commit -> commit.cause()
                             .equals(new Cause.Client(world.requests().get(0))));
-            assertThat(mishap.reachesMember()).isEqualTo(appliedInTheEnd == 1);
+            assertThat(requestFault.reachesMember()).isEqualTo(appliedInTheEnd == 1);
             assertThat(put.outcome()).isNotEmpty();
         });
     }
 
     @ParameterizedTest
     @EnumSource(names = {"NEW_TERM", "MEMBER_CUT_OFF"})
-    void put_whileLeaderIsLost_isCommittedOrDropped(RequestFault mishap) {
+    void put_whileLeaderIsLost_isCommittedOrDropped(RequestFault requestFault) {
         Set<Integer> applied = new HashSet<>();
         for (long seed = 0; seed < 12; seed++) {
             World.run(WorldOptions.of(seed), world -> {
-                world.mishaps(request -> mishap);
+                world.requestFaults(request -> requestFault);
                 RawCall put = RawCall.put(world, world.cluster().leader().orElseThrow());
                 world.sleep(Duration.ofMinutes(1));
 
-                int writes = world.history().revisions().size();
+                int writes = world.commitLog().revisions().size();
                 assertThat(put.outcome())
                         .startsWith(writes == 0 ? "status 14 etcdserver: request timed out" : "")
                         .isNotEmpty();
@@ -88,9 +88,9 @@ class RequestFaultTest {
 
     @ParameterizedTest
     @EnumSource(names = {"RESPONSE_LATE", "MEMBER_FREEZES"})
-    void put_withDelay_isAnsweredLate(RequestFault mishap) {
+    void put_withDelay_isAnsweredLate(RequestFault requestFault) {
         World.run(WorldOptions.of(1).withMembers(1), world -> {
-            world.mishaps(request -> mishap);
+            world.requestFaults(request -> requestFault);
             RawCall put = RawCall.put(world, 0);
 
             world.sleep(Duration.ofMillis(9));
@@ -102,9 +102,9 @@ class RequestFaultTest {
 
     @ParameterizedTest
     @CsvSource({"SILENT_BEFORE_REQUEST, ''", "REQUEST_SWALLOWED, message status 0", "GOAWAY, message status 0"})
-    void nextPut_afterMishap_hangsOnlyOnSilentConnection(RequestFault mishap, String seen) {
+    void nextPut_afterRequestFault_hangsOnlyOnSilentConnection(RequestFault requestFault, String seen) {
         World.run(WorldOptions.of(1), world -> {
-            world.mishaps(request -> request.number() == 0 ? mishap : RequestFault.NONE);
+            world.requestFaults(request -> request.number() == 0 ? requestFault : RequestFault.NONE);
             Transport transport = RawCall.transport(world);
             RawCall.put(transport, 0, Route.DEFAULT);
             RawCall sameRoute = RawCall.put(transport, 0, Route.DEFAULT);
@@ -119,7 +119,7 @@ class RequestFaultTest {
     @Test
     void settle_withALateResponse_waitsForIt() {
         World.run(WorldOptions.of(1), world -> {
-            world.mishaps(request -> RequestFault.RESPONSE_LATE);
+            world.requestFaults(request -> RequestFault.RESPONSE_LATE);
             RawCall put = RawCall.put(world, 0);
             world.sleep(Duration.ofMillis(9));
             assertThat(put.outcome()).isEmpty();
@@ -133,7 +133,7 @@ class RequestFaultTest {
     @Test
     void lateLogin_afterAReset_isSilentUntilItsClientSeesAnEnd() {
         World.run(WorldOptions.of(1).withLogin(true), world -> {
-            world.mishaps(request -> RequestFault.RESPONSE_LATE);
+            world.requestFaults(request -> RequestFault.RESPONSE_LATE);
             RawCall login = RawCall.unary(world, 0, "Auth/Authenticate", request -> request.text(1, "user"));
             world.sleep(Duration.ofMillis(5));
 
@@ -143,9 +143,9 @@ class RequestFaultTest {
             assertThat(login.outcome()).isEmpty();
             world.sleep(Duration.ofMinutes(1));
 
-            assertThat(world.trace().hindrances()).singleElement().satisfies(hindrance -> {
-                assertThat(hindrance.kind()).isEqualTo(EnvironmentEvent.Kind.SILENT_LOGIN);
-                assertThat(hindrance.to()).isGreaterThan(stillSilent);
+            assertThat(world.trace().environmentEvents()).singleElement().satisfies(event -> {
+                assertThat(event.kind()).isEqualTo(EnvironmentEvent.Kind.SILENT_LOGIN);
+                assertThat(event.to()).isGreaterThan(stillSilent);
             });
         });
     }
@@ -158,7 +158,7 @@ class RequestFaultTest {
         "KV/Put,            true,  true,  '',               0"
     })
     void login_isBeyondProbesOnlyIfSilentAfterGoAway(
-            String method, boolean hasGoAway, boolean isSilent, String seen, int hindrances) {
+            String method, boolean hasGoAway, boolean isSilent, String seen, int environmentEvents) {
         World.run(WorldOptions.of(1).withLogin(true), world -> {
             try (Transport transport = RawCall.transport(world)) {
                 RawCall call = RawCall.unary(transport, 0, method, request -> request.text(1, "user"));
@@ -174,7 +174,7 @@ class RequestFaultTest {
                 assertThat(call.outcome()).isEqualTo(seen);
             }
             world.sleep(Duration.ofSeconds(1));
-            assertThat(silentLogins(world)).isEqualTo(hindrances);
+            assertThat(silentLogins(world)).isEqualTo(environmentEvents);
         });
     }
 
@@ -185,7 +185,7 @@ class RequestFaultTest {
         "KV/Put,            true,  CONNECT_TIMEOUT proved, 0"
     })
     void login_withoutConnection_isSilentOnlyIfItHasWaited(
-            String method, boolean isCutOff, String seen, int hindrances) {
+            String method, boolean isCutOff, String seen, int environmentEvents) {
         World.run(WorldOptions.of(1).withLogin(true), world -> {
             if (isCutOff) {
                 world.network().cutOff("raw");
@@ -196,7 +196,7 @@ class RequestFaultTest {
             world.sleep(Duration.ofMinutes(1));
 
             assertThat(call.outcome()).isEqualTo(seen);
-            assertThat(silentLogins(world)).isEqualTo(hindrances);
+            assertThat(silentLogins(world)).isEqualTo(environmentEvents);
         });
     }
 
@@ -219,22 +219,22 @@ class RequestFaultTest {
     @Test
     void heldPut_afterItsTransportClosed_stillArrives() {
         World.run(WorldOptions.of(1), world -> {
-            world.mishaps(request -> RequestFault.HELD);
+            world.requestFaults(request -> RequestFault.HELD);
             try (Transport transport = RawCall.transport(world)) {
                 RawCall.put(transport, 0, Route.DEFAULT);
             }
             world.sleep(Duration.ofHours(1));
-            assertThat(world.history().revisions()).isEmpty();
+            assertThat(world.commitLog().revisions()).isEmpty();
 
             world.releaseHeld();
 
-            assertThat(world.awaitUntil(() -> world.history().revision() == 2, Duration.ofSeconds(1)))
+            assertThat(world.awaitUntil(() -> world.commitLog().revision() == 2, Duration.ofSeconds(1)))
                     .isTrue();
         });
     }
 
     private static long silentLogins(World world) {
-        return world.trace().hindrances().stream()
+        return world.trace().environmentEvents().stream()
                 .filter(one -> one.kind() == EnvironmentEvent.Kind.SILENT_LOGIN)
                 .count();
     }

@@ -37,7 +37,7 @@ class SchedulerTest {
                 return Thread.interrupted();
             });
             world.sleep(Duration.ofSeconds(1));
-            assertThat(world.remains("a").timers()).containsExactly("application-a-1");
+            assertThat(world.remainingResources("a").timers()).containsExactly("application-a-1");
 
             world.pause("a", Duration.ofSeconds(5));
             job.thread().interrupt();
@@ -45,7 +45,7 @@ class SchedulerTest {
 
             assertThat(job.result()).isCompletedWithValue(true);
             assertThat(world.now().toSeconds()).isEqualTo(6);
-            assertThat(world.remains().isEmpty()).isTrue();
+            assertThat(world.remainingResources().isEmpty()).isTrue();
         });
     }
 
