@@ -1,2 +1,5 @@
-/** Plays the scripts of the simulation on real etcd, on real sockets and in real time, for the same judge. */
+/**
+ * Runs the simulation's scripts against real etcd, in real time, and applies the same checker. Start with
+ * {@code RealTestBed}.
+ */
 package dev.pinwheel.etcd.tests.simulation.real;
