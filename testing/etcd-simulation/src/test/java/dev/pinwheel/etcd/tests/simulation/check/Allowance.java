@@ -3,41 +3,41 @@ package dev.pinwheel.etcd.tests.simulation.check;
 /** What the judge accepts although it looks like a broken promise, because no client can avoid it. */
 public enum Allowance {
     // Calls that fail.
-    LEFT("a call fails that was cancelled, or whose client was closed"),
-    SUCCESS_NOT_REQUIRED("a call fails where the judge does not demand success"),
-    UNKNOWN_DISTURBANCE("a hold is lost after a restore, or on a real cluster"),
-    NO_RIGHTS("a call or a hold fails while its user lacks the right"),
-    IN_DOUBT("a write is not repeated after a failed attempt"),
-    WRONG_CLUSTER("a refusal comes from another cluster"),
-    ENDED_LEASE("a call is refused for a lease that has ended"),
-    COMPACTED_READ("a compaction overtakes a read"),
-    LOST_LOCK("a call reports a lock that its usage has lost"),
-    LOST_PLACE("tryAcquire fails after its place in the queue was taken away"),
-    FOREIGN_KEY("a key that an operator has overwritten blocks a queue"),
-    LOST_LOGIN("the recovery waits for a lost login that its client could not tell from a slow one"),
-    OUTRUN("others keep changing what a transact has read"),
+    LEFT("a call failed because it was cancelled or its client was closed"),
+    SUCCESS_NOT_REQUIRED("a call failed in a situation where success is not required"),
+    UNKNOWN_DISTURBANCE("a lock or lease was lost after a restore, or on a real cluster"),
+    NO_RIGHTS("a call failed, or a lock or lease was lost, while the user lacked permission"),
+    IN_DOUBT("a write was not retried because it may have been applied"),
+    WRONG_CLUSTER("a different cluster rejected a call"),
+    ENDED_LEASE("a call was rejected because its lease had expired or been revoked"),
+    COMPACTED_READ("a read failed because its revision was compacted"),
+    LOST_LOCK("a call threw LockLostException after its workload lost a lock"),
+    LOST_PLACE("tryAcquire failed after its queue key or lease was removed"),
+    FOREIGN_KEY("a key that an operator overwrote blocked a lock's queue"),
+    LOST_LOGIN("recovery waited for a lost login that the client could not tell from a slow one"),
+    OUTRUN("transact timed out because other writers kept changing the keys it read"),
 
     // Writes.
-    UNSETTLED_BY_COMPACTION("a write stays unsettled after a guard was deleted and the history compacted"),
-    LOST_RESULT("the result of an exactly-once write cannot be rebuilt after a lost response"),
-    UNSETTLED_BY_END("a write stays unsettled after a restore, or because its client was closed"),
-    LOST_FENCE("a closed key comes back after its marker was deleted"),
-    LATE_CREATION("a late write has created a key again"),
+    UNSETTLED_BY_COMPACTION("a write's outcome stayed unknown after its idempotency key was deleted and compacted"),
+    LOST_RESULT("an exactly-once write's result could not be rebuilt after a lost response"),
+    UNSETTLED_BY_END("a write's outcome stayed unknown after a restore, or because its client was closed"),
+    LOST_FENCE("a closed key was recreated after the marker that blocks delayed writes was deleted"),
+    LATE_CREATION("a delayed write recreated a key"),
 
     // Holds.
-    TAKEN_AWAY("others have taken the key or the lease of a hold"),
-    NO_RENEWAL("disturbances have kept a lease from being renewed"),
-    RESTORED_KEY("a restore has brought back a released key"),
-    LEFT_TO_EXPIRE("the key of a failed register is left to expire"),
-    DEAD_WAITER("the key of a waiter that is gone delays the next one, although enough permits are free"),
-    CLOSED_BEFORE_RECOVERY("a client that was closed in trouble has left something behind"),
+    TAKEN_AWAY("another client deleted or overwrote a held key, or revoked its lease"),
+    NO_RENEWAL("faults or delays prevented a lease renewal"),
+    RESTORED_KEY("a restore brought back a released key"),
+    LEFT_TO_EXPIRE("a failed register call left its key to expire"),
+    DEAD_WAITER("a departed waiter's key delayed the next waiter, although enough permits were free"),
+    CLOSED_BEFORE_RECOVERY("a client that was closed before it had recovered left keys or leases behind"),
 
     // Watches.
-    COMPACTED_CHANGE("a watch has a gap after a compaction beyond its position"),
-    UNNOTICED_RESTORE("a watch has a gap, because it began after a restore that its client had yet to notice"),
-    SLOW_LISTENER("a listener of a mirror hears several revisions at once, because 4 MiB have waited for it"),
-    STUCK_MIRROR("a mirror loads its range again after 30 s behind the store"),
-    COMPACTED_PREVIOUS("an event lacks its previous entry after a compaction");
+    COMPACTED_CHANGE("a watch had a gap after a compaction past its position"),
+    UNNOTICED_RESTORE("a watch had a gap because it started after a restore that its client had not yet detected"),
+    SLOW_LISTENER("a mirror listener received merged revisions because it was 4 MiB behind"),
+    STUCK_MIRROR("a mirror reloaded its range after lagging for 30 s"),
+    COMPACTED_PREVIOUS("an event had no previous entry after a compaction");
 
     public final String text;
 

@@ -24,20 +24,20 @@ import java.util.stream.Stream;
 public final class Checker {
 
     public enum Guarantee {
-        OUTCOMES_ARE_TRUE,
+        OUTCOMES_ARE_ACCURATE,
         NOTHING_IS_UNDONE,
         WATCHES_ARE_COMPLETE,
-        BELIEFS_ARE_TRUE,
-        EVERYTHING_ENDS,
-        EVERYTHING_RETURNS,
-        NOTHING_REMAINS
+        OWNERSHIP_IS_ACCURATE,
+        EVERY_CALL_TERMINATES,
+        CLIENTS_RECOVER,
+        NOTHING_LEAKS
     }
 
     /** A broken promise. The rule is the same for all violations of a kind, and the evidence differs. */
     public record Violation(Guarantee guarantee, String rule, String evidence) {
         @Override
         public String toString() {
-            return guarantee + ": " + rule + "\n    " + evidence;
+            return "Violation of " + guarantee + ": " + rule + "\n    " + evidence;
         }
     }
 

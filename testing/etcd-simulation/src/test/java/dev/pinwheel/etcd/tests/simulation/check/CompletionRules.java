@@ -1,9 +1,9 @@
 package dev.pinwheel.etcd.tests.simulation.check;
 
-import static dev.pinwheel.etcd.tests.simulation.check.Checker.Guarantee.EVERYTHING_ENDS;
-import static dev.pinwheel.etcd.tests.simulation.check.Checker.Guarantee.EVERYTHING_RETURNS;
-import static dev.pinwheel.etcd.tests.simulation.check.Checker.Guarantee.NOTHING_REMAINS;
-import static dev.pinwheel.etcd.tests.simulation.check.Checker.Guarantee.OUTCOMES_ARE_TRUE;
+import static dev.pinwheel.etcd.tests.simulation.check.Checker.Guarantee.CLIENTS_RECOVER;
+import static dev.pinwheel.etcd.tests.simulation.check.Checker.Guarantee.EVERY_CALL_TERMINATES;
+import static dev.pinwheel.etcd.tests.simulation.check.Checker.Guarantee.NOTHING_LEAKS;
+import static dev.pinwheel.etcd.tests.simulation.check.Checker.Guarantee.OUTCOMES_ARE_ACCURATE;
 import static java.util.stream.Collectors.toMap;
 
 import dev.pinwheel.etcd.CallCancelledException;
@@ -50,20 +50,20 @@ final class CompletionRules {
         for (Journal.ObserverLog observerLog : journal.notes(Journal.ObserverLog.class)) {
             checker.require(
                     observerLog.ends == 1,
-                    EVERYTHING_ENDS,
-                    "an observation does not end once",
+                    EVERY_CALL_TERMINATES,
+                    "a call observer was not notified exactly once that its call had ended",
                     observerLog.operation,
                     observerLog.ends);
         }
         checker.require(
                 journal.uncaught.isEmpty(),
-                EVERYTHING_ENDS,
-                "a thread or a step of the client has thrown",
+                EVERY_CALL_TERMINATES,
+                "a client thread or internal task threw an unexpected exception",
                 journal.uncaught);
         checker.require(
                 journal.remainingResources.isEmpty(),
-                NOTHING_REMAINS,
-                "a closed client has not stopped",
+                NOTHING_LEAKS,
+                "a closed client leaked resources",
                 journal.remainingResources);
     }
 
@@ -87,7 +87,7 @@ final class CompletionRules {
     }
 
     private void check(Call call) {
-        if (!checker.require(call.end.hasCome(), EVERYTHING_ENDS, "a call never ends", call)) {
+        if (!checker.require(call.end.hasCome(), EVERY_CALL_TERMINATES, "a call never completed", call)) {
             return;
         }
         Duration limit = call.limit
@@ -96,8 +96,8 @@ final class CompletionRules {
                 .plus(journal.delayOf(call.client, call.start.time(), call.end.time()));
         checker.require(
                 !call.end.isAfter(call.start.time().plus(limit)),
-                EVERYTHING_ENDS,
-                "a call ends after its deadline",
+                EVERY_CALL_TERMINATES,
+                "a call completed after its deadline",
                 call);
         Duration afterCancellation = journal.deadlineOf(call.client, call.start)
                 .multipliedBy(2)
@@ -106,15 +106,15 @@ final class CompletionRules {
         checker.require(
                 !call.limit.equals(Call.UNLIMITED)
                         || !call.end.isAfter(call.cancelled.time().plus(afterCancellation)),
-                EVERYTHING_ENDS,
-                "a call goes on after its cancellation",
+                EVERY_CALL_TERMINATES,
+                "a call kept running after it was cancelled",
                 call);
         checker.require(
                 !call.hasGivenUp
                         || !call.end.isBefore(
                                 call.start.time().plus(call.minWait).minus(TOLERANCE)),
-                OUTCOMES_ARE_TRUE,
-                "a wait gives up before its time",
+                OUTCOMES_ARE_ACCURATE,
+                "a timed wait gave up before its timeout",
                 call);
         call.failure.ifPresent(failure -> checkFailure(call, failure));
     }
@@ -132,7 +132,7 @@ final class CompletionRules {
                     || (call.wasCancelled
                             && (failure instanceof WorkloadStopped || failure instanceof InterruptedException));
         }
-        checker.require(isDocumented, EVERYTHING_ENDS, "a call ends with an exception that is not documented", call);
+        checker.require(isDocumented, EVERY_CALL_TERMINATES, "a call threw an undocumented exception", call);
 
         checker.require(
                 !(failure instanceof DeadlineExceededException)
@@ -141,16 +141,16 @@ final class CompletionRules {
                                 .time()
                                 .plus(DisturbanceWindow.min(call.limit, ClientSettings.DEADLINE))
                                 .minus(EARLY)),
-                EVERYTHING_RETURNS,
-                "a call reports its deadline too early",
+                CLIENTS_RECOVER,
+                "a call timed out before its deadline",
                 call);
-        call.wasApplied.ifPresent(
-                future -> checker.require(future.isDone(), EVERYTHING_ENDS, "wasApplied() never ends", call));
+        call.wasApplied.ifPresent(future ->
+                checker.require(future.isDone(), EVERY_CALL_TERMINATES, "wasApplied() never completed", call));
         if (call.view.isOnce() && call.parts.size() == 1 && call.wasApplied.isPresent()) {
             checker.require(
                     call.settled().isPresent() || mayStayUnsettled(call),
-                    EVERYTHING_RETURNS,
-                    "an exactly-once write is not settled",
+                    CLIENTS_RECOVER,
+                    "wasApplied() did not determine the outcome of an exactly-once write",
                     call);
         }
     }

@@ -70,7 +70,7 @@ public record Disturbance(Kind kind, String name, String client, Duration from, 
 
     @Override
     public String toString() {
-        return name + (client.equals(ALL) ? "" : " of " + client) + " from " + from.toMillis() + " to " + to.toMillis()
-                + " ms";
+        return name + (client.equals(ALL) ? "" : " for client " + client) + " from " + from.toMillis() + " to "
+                + to.toMillis() + " ms";
     }
 }

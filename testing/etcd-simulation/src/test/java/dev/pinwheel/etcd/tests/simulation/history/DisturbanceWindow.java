@@ -149,6 +149,6 @@ public record DisturbanceWindow(List<Disturbance> disturbances, Duration from, D
 
     @Override
     public String toString() {
-        return "disturbances: " + disturbances;
+        return "faults and delays: " + disturbances;
     }
 }

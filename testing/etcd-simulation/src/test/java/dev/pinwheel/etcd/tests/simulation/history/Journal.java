@@ -168,7 +168,7 @@ public final class Journal {
     public record Age(Call opening, KeyRange range, Duration age, List<KeyValue> entries, Moment moment) {
         @Override
         public String toString() {
-            return "age " + age + " at " + moment + " of " + opening;
+            return "age " + age + " at " + moment + " of the mirror opened by " + opening;
         }
     }
 
@@ -251,8 +251,9 @@ public final class Journal {
 
         @Override
         public String toString() {
-            return kind + " " + id + " of " + opening + ", last believed at " + lastBelieved.orElse(Moment.NEVER)
-                    + ", doubted at " + doubted + ", reported at " + reported + ", closed at " + closing;
+            return kind + " " + id + " acquired by " + opening + "; last seen as held: "
+                    + lastBelieved.orElse(Moment.NEVER) + ", first seen as lost: " + doubted + ", onLost ran: "
+                    + reported + ", closed: " + closing;
         }
     }
 
@@ -278,7 +279,7 @@ public final class Journal {
 
         @Override
         public String toString() {
-            return key + " of " + writes + ", closed at " + closing;
+            return key + " written by " + writes + ", closed: " + closing;
         }
     }
 
@@ -308,7 +309,7 @@ public final class Journal {
 
         @Override
         public String toString() {
-            return options + " of " + range + " of " + opening;
+            return "watch on " + range + " with " + options + ", opened by " + opening;
         }
     }
 

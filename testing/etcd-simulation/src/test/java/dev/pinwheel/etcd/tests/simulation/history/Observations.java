@@ -127,7 +127,7 @@ public final class Observations {
 
         @Override
         public String toString() {
-            return "session of " + opening + ", heard " + heard + ", closed at " + closing;
+            return "session opened by " + opening + ", listener received " + heard + ", closed: " + closing;
         }
     }
 

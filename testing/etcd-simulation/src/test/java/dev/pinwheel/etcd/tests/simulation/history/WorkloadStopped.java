@@ -8,6 +8,6 @@ public final class WorkloadStopped extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     public WorkloadStopped() {
-        super("the usage has ended early", null, false, false);
+        super("the workload stopped early", null, false, false);
     }
 }

@@ -117,7 +117,7 @@ final class InterceptedExchange implements SerialExchange.Stack {
             return;
         }
         if (requestFault != RequestFault.NONE) {
-            traffic.statistics.add("mishaps", requestFault);
+            traffic.statistics.add("request faults", requestFault);
         }
         switch (requestFault.arrival()) {
             case NEVER -> {}
@@ -234,7 +234,7 @@ final class InterceptedExchange implements SerialExchange.Stack {
             }
             case MEMBER_CUT_OFF -> begin(SharedCluster.Outage.ISOLATE);
             case MEMBER_FREEZES -> begin(SharedCluster.Outage.FREEZE);
-            default -> traffic.statistics.add("not possible here", symptom);
+            default -> traffic.statistics.add("faults not supported on real etcd", symptom);
         }
     }
 

@@ -90,7 +90,7 @@ final class StoreRecorder implements AutoCloseable {
     /** Returns the changes of the keys with a prefix. A deletion has the version 0. */
     synchronized SortedMap<Long, List<KeyValue>> changes(String prefix) {
         if (!contradictions.isEmpty()) {
-            throw new AssertionError("etcd has no single history: " + contradictions);
+            throw new AssertionError("etcd reported conflicting histories: " + contradictions);
         }
         SortedMap<Long, List<KeyValue>> own = new TreeMap<>(revisions);
         own.values().removeIf(changes -> !changes.get(0).key().octets().startsWith(prefix));

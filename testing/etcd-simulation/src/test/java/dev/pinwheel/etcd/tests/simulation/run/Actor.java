@@ -74,7 +74,7 @@ public final class Actor {
             try {
                 guard(view.guards());
             } catch (WorkloadStopped stop) {
-                run.testBed.note(client + " ends " + workload + " early");
+                run.testBed.note(client + " stops workload " + workload + " early");
             } catch (Throwable failure) {
                 journal.uncaught.add(failure);
             }
@@ -216,7 +216,7 @@ public final class Actor {
         call.hasKeptInterrupt = Thread.currentThread().isInterrupted();
         call.wasApplied =
                 failure.filter(EtcdException.class::isInstance).map(thrown -> ((EtcdException) thrown).wasApplied());
-        run.testBed.note("call " + call);
+        run.testBed.note("completed: " + call);
     }
 
     public <T> T call(String name, int deadlines, Callable<T> code) {

@@ -29,7 +29,7 @@ record ClientConfigurer(ClientSettings settings) {
             case DIRECT -> builder.callbackExecutor(Runnable::run);
             case REFUSED ->
                 builder.callbackExecutor(task -> {
-                    throw new RejectedExecutionException("the executor refuses on purpose");
+                    throw new RejectedExecutionException("injected executor rejection");
                 });
         }
         builder.observer(observer(run.journal));

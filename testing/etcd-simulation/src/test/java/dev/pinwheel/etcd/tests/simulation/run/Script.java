@@ -56,7 +56,7 @@ public record Script(WorldOptions world, List<Step> steps, List<String> defaultC
     public record StartWorkload(Workload workload, View view, int variant) implements Action {
         @Override
         public String toString() {
-            return workload + " " + view + " variant " + variant;
+            return "start workload " + workload + " " + view + " variant " + variant;
         }
     }
 
@@ -64,7 +64,7 @@ public record Script(WorldOptions world, List<Step> steps, List<String> defaultC
     public record InjectFault(Fault fault, int variant) implements Action {
         @Override
         public String toString() {
-            return fault + " variant " + variant;
+            return "inject " + fault + " variant " + variant;
         }
     }
 
@@ -76,14 +76,15 @@ public record Script(WorldOptions world, List<Step> steps, List<String> defaultC
     public record InjectRequestFault(RequestFault requestFault, int spared) implements Action {
         @Override
         public String toString() {
-            return requestFault + (spared == 0 ? "" : " after " + spared + " requests");
+            return "inject " + requestFault + " into the next request"
+                    + (spared == 0 ? "" : " after skipping " + spared);
         }
     }
 
     public record Step(Trigger trigger, String client, Action action) {
         @Override
         public String toString() {
-            return trigger + ", " + client + ": " + action;
+            return trigger + ", client " + client + ": " + action;
         }
     }
 
@@ -144,7 +145,7 @@ public record Script(WorldOptions world, List<Step> steps, List<String> defaultC
     @Override
     public String toString() {
         return world
-                + (defaultClients.isEmpty() ? "" : ", default clients " + defaultClients)
+                + (defaultClients.isEmpty() ? "" : ", clients with default settings: " + defaultClients)
                 + steps.stream().map(step -> "\n  " + step).collect(Collectors.joining());
     }
 }

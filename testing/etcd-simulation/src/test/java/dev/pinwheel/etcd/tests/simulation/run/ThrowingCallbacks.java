@@ -6,7 +6,7 @@ import java.util.List;
 /** Lets callbacks throw anything, also checked exceptions, as those of Kotlin do. */
 public final class ThrowingCallbacks {
 
-    private static final String MESSAGE = "a callback fails on purpose";
+    private static final String MESSAGE = "injected callback failure";
 
     private ThrowingCallbacks() {}
 

@@ -84,7 +84,9 @@ class CallAllowancesTest extends AllowanceScenarios {
 
         result.journal().disturbances.removeIf(one -> one.kind() == cause);
 
-        assertThat(result.violations()).extracting(Checker.Violation::rule).contains("a login outlasts the faults");
+        assertThat(result.violations())
+                .extracting(Checker.Violation::rule)
+                .contains("a login was still pending long after the faults were healed");
     }
 
     @Test

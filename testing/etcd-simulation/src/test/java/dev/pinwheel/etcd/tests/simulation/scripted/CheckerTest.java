@@ -46,7 +46,7 @@ class CheckerTest {
     @Test
     void appliedPut_reportedAsNotApplied_isFound() {
         assertFinds(
-                Guarantee.OUTCOMES_ARE_TRUE,
+                Guarantee.OUTCOMES_ARE_ACCURATE,
                 "put",
                 journal -> journal.calls.get(0).failure =
                         Optional.of(new DeadlineExceededException("forged", Outcome.NOT_APPLIED)));
@@ -69,20 +69,20 @@ class CheckerTest {
     @Test
     void lock_believedAfterItsRelease_isFound() {
         assertFinds(
-                Guarantee.BELIEFS_ARE_TRUE,
+                Guarantee.OWNERSHIP_IS_ACCURATE,
                 "acquire",
                 journal -> journal.holdings.get(0).lastBelieved = Optional.of(journal.released));
     }
 
     @Test
     void call_thatEndsLate_isFound() {
-        assertFinds(Guarantee.EVERYTHING_ENDS, "get", journal -> journal.calls.get(0).end = journal.recovered);
+        assertFinds(Guarantee.EVERY_CALL_TERMINATES, "get", journal -> journal.calls.get(0).end = journal.recovered);
     }
 
     @Test
     void failure_afterTheRecovery_isFound() {
         assertFinds(
-                Guarantee.EVERYTHING_RETURNS,
+                Guarantee.CLIENTS_RECOVER,
                 "get",
                 journal -> journal.calls.get(1).failure =
                         Optional.of(new DeadlineExceededException("forged", Outcome.UNKNOWN)));
@@ -91,7 +91,7 @@ class CheckerTest {
     @Test
     void failure_beforeAnyDisturbance_isFound() {
         assertFinds(
-                Guarantee.EVERYTHING_RETURNS,
+                Guarantee.CLIENTS_RECOVER,
                 "get",
                 journal -> journal.calls.get(0).failure =
                         Optional.of(new DeadlineExceededException("forged", Outcome.NOT_APPLIED)));
@@ -100,7 +100,7 @@ class CheckerTest {
     @Test
     void requestsWithoutAPause_afterTheRecovery_areFound() {
         assertFinds(
-                Guarantee.EVERYTHING_ENDS,
+                Guarantee.EVERY_CALL_TERMINATES,
                 "get",
                 journal -> Collections.nCopies(500, new Observations.RequestTime("a", journal.current.time()))
                         .forEach(journal::note));
@@ -109,7 +109,7 @@ class CheckerTest {
     @Test
     void lock_lostWithoutAReason_isFound() {
         assertFinds(
-                Guarantee.EVERYTHING_RETURNS,
+                Guarantee.CLIENTS_RECOVER,
                 "acquire",
                 journal -> journal.holdings.get(0).doubted = journal.holdings.get(0).since);
     }
@@ -125,7 +125,7 @@ class CheckerTest {
 
     @Test
     void contender_thatIsOvertaken_isFound() {
-        assertFinds(Guarantee.BELIEFS_ARE_TRUE, "acquire", journal -> {
+        assertFinds(Guarantee.OWNERSHIP_IS_ACCURATE, "acquire", journal -> {
             Journal.Holding first = journal.holdings.get(0);
             Call later = new Call("a", "acquire", View.PLAIN, journal.recovered, journal.recovered, Call.UNLIMITED);
             later.contendsFor = first.opening.contendsFor;
@@ -137,13 +137,13 @@ class CheckerTest {
 
     @Test
     void key_thatOutlastsItsLock_isFound() {
-        assertFinds(Guarantee.NOTHING_REMAINS, "acquire", journal -> journal.released = journal.holdings.get(0).since);
+        assertFinds(Guarantee.NOTHING_LEAKS, "acquire", journal -> journal.released = journal.holdings.get(0).since);
     }
 
     @Test
     void key_withoutAContender_isFound() {
         assertFinds(
-                Guarantee.NOTHING_REMAINS,
+                Guarantee.NOTHING_LEAKS,
                 "acquireAgain",
                 journal -> journal.holdings.forEach(held -> held.closing = held.since));
     }
@@ -151,7 +151,7 @@ class CheckerTest {
     @Test
     void lateMirror_ofASmallRangeInALargeStore_isFound() {
         List<Step> steps = List.of(use(0, "b", "longScan", 0), use(3_000, "a", "keyChanges", DATA_KEYS));
-        assertFinds(Guarantee.EVERYTHING_ENDS, steps, journal -> {
+        assertFinds(Guarantee.EVERY_CALL_TERMINATES, steps, journal -> {
             Call mirror = journal.notes(MirrorListenerLog.class).get(0).opening();
             mirror.end = new Moment(
                     mirror.start.time().plus(ClientSettings.DEADLINE.multipliedBy(2)), mirror.end.revision());

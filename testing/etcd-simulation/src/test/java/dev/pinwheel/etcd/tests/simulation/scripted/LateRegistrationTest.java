@@ -80,6 +80,6 @@ class LateRegistrationTest {
                 result.storeHistory().entries().stream().map(forgery).toList(), Map.of(), 0);
         assertThat(Checker.violations(result.journal(), forged))
                 .extracting(Checker.Violation::rule)
-                .contains("an older value came back");
+                .contains("an older value was written after a newer one");
     }
 }

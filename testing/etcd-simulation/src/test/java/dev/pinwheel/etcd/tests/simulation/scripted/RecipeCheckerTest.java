@@ -47,12 +47,12 @@ class RecipeCheckerTest {
         assertThat(result.violations())
                 .extracting(Checker.Violation::rule)
                 .contains(
-                        "a hold that has ended was believed to exist",
-                        "a recipe has given what was not free",
-                        "a job goes on without its shard",
-                        "onLost of a recipe did not run",
-                        "a sequence has repeated a number, or has gone back",
-                        "a recipe has given up what was free");
+                        "a lock, permit or shard was reported as held after its key was lost",
+                        "a recipe granted a lock, permit or shard that was not free",
+                        "a job kept running after its shard was lost",
+                        "a recipe's onLost did not run",
+                        "a sequence repeated a number or went backwards",
+                        "a recipe gave up although the lock or permit was free");
     }
 
     private static RecipeHold first(Journal journal, Kind kind) {

@@ -104,13 +104,13 @@ class CoverageTest {
         assertEquals(
                 List.of(),
                 unused.stream().filter(name -> !LEFT_OUT.containsKey(name)).toList(),
-                "call these in a usage, or add the reason why not");
+                "call these methods in a workload, or list them as exempt with a reason");
         assertEquals(
                 List.of(),
                 LEFT_OUT.keySet().stream()
                         .filter(name -> !unused.contains(name))
                         .toList(),
-                "these need no reason");
+                "these exemptions are no longer needed");
     }
 
     @Test

@@ -46,7 +46,7 @@ public final class Search {
                 reports.add(report);
                 System.out.println(report); // A long search shows it at once.
             } else {
-                System.out.println("again: " + rule + ", with " + replay + "\n    "
+                System.out.println("Violated again: " + rule + "; replay with " + replay + "\n    "
                         + violation.evidence().lines().findFirst().orElse(""));
             }
         });
@@ -93,12 +93,13 @@ public final class Search {
                         .findFirst()
                         .map(String::valueOf)
                         .orElse(rule)
-                + "\nreplay: mvn test -pl :etcd-simulation -am -Dsurefire.failIfNoSpecifiedTests=false -Dtest=" + test
+                + "\nTo replay: mvn test -pl :etcd-simulation -am -Dsurefire.failIfNoSpecifiedTests=false -Dtest="
+                + test
                 + " "
                 + replay
-                + " -Dsimulation.trace=true\nshortest script, "
+                + " -Dsimulation.trace=true\nMinimized script ("
                 + shortest.steps().size() + " of " + script.steps().size()
-                + " steps: " + shortest + "\n" + trace;
+                + " steps), run with " + shortest + "\n" + trace;
     }
 
     private static Checker.CheckResult runAndCheck(Script script, Consumer<Run.Result> reader) {
@@ -108,7 +109,7 @@ public final class Search {
             return result.check();
         } catch (AssertionError stuck) {
             Checker.Violation violation = new Checker.Violation(
-                    Checker.Guarantee.EVERYTHING_ENDS, "the run does not end", stuck + "\n" + stuck.getCause());
+                    Checker.Guarantee.EVERY_CALL_TERMINATES, "the run did not finish", stuck + "\n" + stuck.getCause());
             return new Checker.CheckResult(List.of(violation), new TreeMap<>());
         }
     }

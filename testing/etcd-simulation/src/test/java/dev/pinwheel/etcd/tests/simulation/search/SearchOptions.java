@@ -41,7 +41,7 @@ record SearchOptions(
             } else if (argument.matches("-?[0-9]+") && numbers.size() < 2) {
                 numbers.add(Long.parseLong(argument));
             } else {
-                throw new IllegalArgumentException(argument + " is unknown or lacks its value; see --help");
+                throw new IllegalArgumentException(argument + " is not an option, or is missing its value; see --help");
             }
         }
         long minutes = numbers.isEmpty() ? DEFAULT_MINUTES : numbers.get(0);

@@ -45,7 +45,7 @@ final class Descriptions {
                     + (put.lease() == 0 ? "" : " lease " + Long.toHexString(put.lease()));
         } else if (operation instanceof Range range) {
             return "get " + range(range.key(), range.rangeEnd())
-                    + (range.revision() > 0 ? " at " + range.revision() : "");
+                    + (range.revision() > 0 ? " at revision " + range.revision() : "");
         } else if (operation instanceof DeleteRange deletion) {
             return "delete " + range(deletion.key(), deletion.rangeEnd());
         } else if (operation instanceof Transaction txn) {
@@ -79,7 +79,7 @@ final class Descriptions {
                 + (message.compactRevision() > 0 ? "by compaction at " + message.compactRevision() : "")
                 + (message.isFragment() ? "fragment " : "")
                 + (message.events().isEmpty() ? "" : of(message.events()));
-        return "watch " + message.watchId() + " at " + message.revision() + " "
+        return "watch " + message.watchId() + " at revision " + message.revision() + " "
                 + (kind.isEmpty() ? "progress" : kind.strip());
     }
 

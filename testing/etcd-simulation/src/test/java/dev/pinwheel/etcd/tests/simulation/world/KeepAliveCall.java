@@ -73,7 +73,7 @@ final class KeepAliveCall extends ServerCall {
         after(cluster.random().latency(), () -> {
             send(
                     member.store().revision(),
-                    Long.toHexString(id) + " lives " + ttl + " s",
+                    Long.toHexString(id) + " has TTL " + ttl + " s",
                     fields -> fields.number(2, id).number(3, ttl));
             renewals.remove();
             if (!renewals.isEmpty()) {
