@@ -12,7 +12,7 @@ public record Disturbance(Kind kind, String name, String client, Duration from, 
     public static final String ALL = "";
 
     /** The end of a disturbance that has not ended. */
-    public static final Duration LASTING = Moment.NEVER.time();
+    public static final Duration PERMANENT = Moment.NEVER.time();
 
     /** What a disturbance means for a client. */
     public enum Kind {
@@ -70,7 +70,7 @@ public record Disturbance(Kind kind, String name, String client, Duration from, 
 
     @Override
     public String toString() {
-        return name + (client.equals(ALL) ? "" : " of " + client) + " from " + from.toMillis() + " to " + to.toMillis()
-                + " ms";
+        return name + (client.equals(ALL) ? "" : " for client " + client) + " from " + from.toMillis() + " to "
+                + to.toMillis() + " ms";
     }
 }

@@ -21,7 +21,7 @@ record SearchOptions(
         long firstSeed,
         OptionalLong histories,
         int threads,
-        SearchFilter focus,
+        SearchFilter filter,
         boolean stopsAtViolation) {
 
     private static final long DEFAULT_MINUTES = 30;
@@ -41,7 +41,7 @@ record SearchOptions(
             } else if (argument.matches("-?[0-9]+") && numbers.size() < 2) {
                 numbers.add(Long.parseLong(argument));
             } else {
-                throw new IllegalArgumentException(argument + " is unknown or lacks its value; see --help");
+                throw new IllegalArgumentException(argument + " is not an option, or is missing its value; see --help");
             }
         }
         long minutes = numbers.isEmpty() ? DEFAULT_MINUTES : numbers.get(0);
@@ -52,7 +52,7 @@ record SearchOptions(
                 count(values, "--histories"),
                 (int) count(values, "--threads").orElse(Runtime.getRuntime().availableProcessors()),
                 SearchFilter.parse(
-                        values.getOrDefault("--usages", SearchFilter.EVERYTHING.usagePattern()),
+                        values.getOrDefault("--usages", SearchFilter.EVERYTHING.workloadPattern()),
                         values.getOrDefault("--days", "")),
                 stops);
     }

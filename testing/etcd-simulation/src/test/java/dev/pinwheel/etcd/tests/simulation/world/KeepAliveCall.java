@@ -70,10 +70,10 @@ final class KeepAliveCall extends ServerCall {
     private void renew(Request request, long id) {
         cluster.noteRenewal(request);
         long ttl = cluster.raft().leases().renew(id);
-        after(cluster.dice().latency(), () -> {
+        after(cluster.random().latency(), () -> {
             send(
                     member.store().revision(),
-                    Long.toHexString(id) + " lives " + ttl + " s",
+                    Long.toHexString(id) + " has TTL " + ttl + " s",
                     fields -> fields.number(2, id).number(3, ttl));
             renewals.remove();
             if (!renewals.isEmpty()) {
