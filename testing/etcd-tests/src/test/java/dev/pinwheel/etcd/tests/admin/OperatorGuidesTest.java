@@ -38,7 +38,8 @@ class OperatorGuidesTest {
                 EtcdClient operator = client(cluster.endpoints()[1]).build();
                 EtcdClient etcd = client(cluster.endpoints()[0]).build()) {
             Members members = operator.members();
-            members.moveLeader(idOf(operator, cluster.members().get(1))); // Saves the time of an election.
+            // Make a surviving member the leader, so that the test doesn't have to wait for an election.
+            members.moveLeader(idOf(operator, cluster.members().get(1)));
             String failedId = idOf(operator, cluster.members().get(0));
             RunningApplication application = RunningApplication.start(etcd);
             etcd.sync();
@@ -105,9 +106,18 @@ class OperatorGuidesTest {
             for (String user : List.of("green", "blue")) {
                 operator.auth().users().changePassword(user, "new");
                 application.assertUndisturbed();
-                secret.set(new Credentials(user, "new"));
-                relay.switchTo(endpointOf(cluster)); // The streams must also be able to reconnect.
+                String oldUser = secret.getAndSet(new Credentials(user, "new")).userName();
+                relay.switchTo(endpointOf(cluster)); // Force the watches to reconnect.
                 application.assertUndisturbed();
+
+                operator.auth().users().changePassword(oldUser, "retired");
+                // If the client were still logged in as the old user, revoking the role would make its calls fail.
+                operator.auth().users().revoke(oldUser, "shop");
+                application.assertUndisturbed();
+                relay.switchTo(endpointOf(cluster));
+                application.assertUndisturbed();
+
+                operator.auth().users().grant(oldUser, "shop"); // The next rotation switches back to this user.
             }
         }
     }
