@@ -10,7 +10,12 @@ public enum Capability {
      */
     THREAD_PER_EXCHANGE,
 
-    /** Implements {@link Transport#executeOnCaller}. */
+    /**
+     * Implements {@link Transport#executeOnCaller}.
+     *
+     * <p>This lets a blocking call run its exchange on the calling thread. Use {@code ExchangeThread} to implement
+     * {@code Transport.executeOnCaller}.
+     */
     CALLER_RUNS,
 
     /**
@@ -19,12 +24,22 @@ public enum Capability {
      */
     GRPC,
 
-    /** Chooses each request's connection according to its {@linkplain HttpRequest#route() route}. */
+    /**
+     * Chooses each request's connection according to its {@linkplain HttpRequest#route() route}.
+     *
+     * <p>This lets the client choose among a host's addresses, and abandon an unresponsive connection. Get each
+     * request's connection pool from {@code RoutePools.use}. If the route has an address, connect to it without
+     * resolving the hostname.
+     */
     ROUTES,
 
     /**
      * Applies {@link TransportConfig#serverName()}. If that option is set, the client rejects transports without this
      * capability.
+     *
+     * <p>This enables {@code Tls.withServerName}, for servers whose certificate doesn't name the host in the URL.
+     * Instead of the host, pass {@code config.serverName().orElse(host)} to the TLS engine, {@code ServerNames} and
+     * {@code CertificateNames}.
      */
     SERVER_NAME
 }

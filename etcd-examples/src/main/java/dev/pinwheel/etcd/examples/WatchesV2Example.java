@@ -11,7 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 
-/** The watch example in docs/migration/v2.md. A test runs it and checks that the page matches. */
+/** The watch example in docs/programming/v2.md. A test runs it and checks that the page matches. */
 public final class WatchesV2Example {
     private WatchesV2Example() {}
 

@@ -58,7 +58,8 @@ import java.util.Optional;
  * It cannot conclude that if a poll was redirected, or passed through a proxy that adds a {@code Via} header. In those
  * cases, a watch on a quiet directory reports a gap after 1,000 changes to other keys. The same applies behind a proxy
  * that buffers the response until a change arrives, such as {@code etcd --proxy on}, or nginx without
- * {@code proxy_buffering off}.
+ * {@code proxy_buffering off}. With password authentication, a buffering load balancer also makes watches much slower
+ * to leave a stopped member.
  *
  * <p>In four rare cases, a watch can lose a change without reporting a gap:
  *

@@ -14,6 +14,9 @@ import dev.pinwheel.etcd.v3.lock.Lock;
  * and its lease. etcd therefore also rejects guarded writes after another process overwrites the key, unless that write
  * kept the lease. If this session then registers the key, the key is reattached to the lease, and a guarded write that
  * is still in flight can succeed. It can never succeed once the key has been claimed again.
+ *
+ * <p>Every process must acquire an exclusive key through {@code claim} or {@code tryClaim}, and change its value
+ * through {@code update}.
  */
 public interface ExclusiveKey extends Lock {
 

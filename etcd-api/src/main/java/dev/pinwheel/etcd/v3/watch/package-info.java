@@ -20,6 +20,11 @@
  * watch has received an entry. It ignores puts received by watches that use
  * {@link dev.pinwheel.etcd.v3.watch.WatchOptions#withoutDeletes()}. After an undetected restore, a watch loses changes
  * without reporting a gap, so bump the revision when you restore a backup.
+ *
+ * <p>Before etcd 3.4.36 and 3.5.18, a watch loses deletes if etcd compacts at exactly the revision that the watch needs
+ * next. The client protects newly opened watches against this, unless a load balancer mixes old and new members behind
+ * one address. On those releases, the protection delays each watch's first events by up to 100 ms, which also affects
+ * processes waiting for a lock.
  */
 @NullMarked
 package dev.pinwheel.etcd.v3.watch;

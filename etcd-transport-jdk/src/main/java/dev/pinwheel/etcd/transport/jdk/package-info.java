@@ -15,6 +15,9 @@
  *   <li>If a server does not allow any streams on a new connection, requests wait until the connect timeout.
  * </ul>
  *
+ * <p>Closing the client waits up to 200 ms for this transport's connection threads to exit, so that Tomcat doesn't
+ * report a leak.
+ *
  * <p>Internally, {@code JdkTransport} finds a {@code Connection} for each request. A connection sends through its
  * {@code Output} and {@code SocketWriter}, and receives through its {@code SocketReader} and {@code FrameDispatcher}.
  */

@@ -26,7 +26,7 @@ import javax.inject.Singleton;
  *
  * <p>The JDK transport doesn't support v2, so add the Apache, OkHttp or Jetty transport to your build. To choose one
  * explicitly, bind a {@link TransportFactory} with the {@link EtcdV2} qualifier. An unqualified binding applies only to
- * the v3 client.
+ * the v3 client. If you bind no {@code TransportFactory}, both clients use the transport that you added.
  *
  * <p>Dagger doesn't close anything, so close the client when the application shuts down.
  */

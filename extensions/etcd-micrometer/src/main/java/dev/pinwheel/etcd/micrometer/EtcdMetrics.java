@@ -68,7 +68,13 @@ public final class EtcdMetrics {
         return new EtcdMetrics(meters, observations, name, convention, hasKeysInSpans);
     }
 
-    /** Returns a copy that uses the given convention to name and tag call timers and spans. */
+    /**
+     * Returns a copy that uses the given convention to name and tag call timers and spans.
+     *
+     * <p>If an SQL library registers a timer with the same name as the call timer, the Prometheus registry may drop one
+     * of them or fail. To resolve the conflict, rename Pinwheel's timer with this method, and update the alerts and
+     * dashboard to match.
+     */
     @CheckReturnValue
     public EtcdMetrics withConvention(EtcdObservationConvention convention) {
         return new EtcdMetrics(

@@ -30,6 +30,11 @@ import org.springframework.context.annotation.Import;
  * <p>The starter warns at startup about misspelled client, discovery and lock properties. It does not detect a
  * misspelled group, as in {@code pinwheel.etcd.discovry.enabled}. The client ignores an SSL bundle's {@code options},
  * and logs a warning if any are set.
+ *
+ * <p>If an SSL bundle's key store holds several keys, select one with the bundle's {@code key.alias}. If that
+ * certificate expires, new connections fail, and a warning names the alias and the date. The client falls back to
+ * another key, with a warning, only if the certificate is unsuitable for etcd, such as one that is server-only or from
+ * another CA.
  */
 @AutoConfiguration(
         afterName = {

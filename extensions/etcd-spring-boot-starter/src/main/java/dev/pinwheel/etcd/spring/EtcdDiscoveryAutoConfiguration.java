@@ -60,6 +60,19 @@ import org.springframework.context.annotation.Lazy;
  * Cloud uses its instances. To enforce that order, list an empty class in your {@code AutoConfiguration.imports} file,
  * and annotate it with {@code @AutoConfiguration(after = EtcdDiscoveryAutoConfiguration.class, before =
  * OtherRegistryAutoConfiguration.class)}.
+ *
+ * <h2 id="stored-entries">Stored entries</h2>
+ *
+ * <p>The starter uses the same format as Go's {@code clientv3/naming/endpoints}. For example, the key
+ * {@code services/shop/10.0.0.7:8443} can have the value
+ * {@code {"Op":0,"Addr":"10.0.0.7:8443","Metadata":{"secure":"true","zone":"eu"}}}.
+ *
+ * <p>{@code Addr} must have the form {@code host:port}. Spring's metadata values are strings, so other types appear as
+ * JSON text. If {@code Metadata} is not an object, it appears as a single entry named {@code metadata}.
+ *
+ * <p>The starter rewrites an instance's key just before deleting it, so that callers can tell a clean shutdown from an
+ * expiry. A Go service only deletes its key, so if it shuts down right after an etcd outage, callers keep it for
+ * {@code outage-grace}.
  */
 @AutoConfiguration(
         after = EtcdAutoConfiguration.class,

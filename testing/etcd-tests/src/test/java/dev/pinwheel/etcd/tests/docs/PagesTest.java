@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The links and the line lengths of the documentation. */
+/** Checks the documentation's links and line lengths. */
 class PagesTest {
     private static final Path ROOT = Project.ROOT;
     private static final Path BENCHMARKS = ROOT.resolve("testing/etcd-benchmarks/v3");
@@ -45,7 +45,7 @@ class PagesTest {
     void everyLink_leadsToItsFileAndHeading(Path page) throws IOException {
         for (Link link : links(page)) {
             assertThat(link.file()).as("a link in %s", page).exists();
-            // An anchor in a source file is one of its Javadoc, which bin/site checks.
+            // Anchors in links to Java files refer to the generated Javadoc, so bin/site checks them instead.
             if (!link.anchor().isEmpty() && !link.file().toString().endsWith(".java")) {
                 assertThat(anchors(link.file())).as("%s in %s", link, page).contains(link.anchor());
             }
@@ -60,7 +60,7 @@ class PagesTest {
                 .isEmpty();
     }
 
-    /** The site has no sources, so its readers could not follow such a link. */
+    /** The generated site doesn't include source files, so a link to a test would not work there. */
     @ParameterizedTest
     @ValueSource(strings = {"docs/start", "docs/programming", "docs/spring", "docs/production", "docs/migration"})
     void guides_doNotLinkToTests(String folder) throws IOException {
@@ -99,7 +99,7 @@ class PagesTest {
                 .toList();
     }
 
-    /** Returns the anchors that GitHub's Markdown gives to the headings. */
+    /** Returns the anchors that GitHub generates for the page's headings. */
     private static Set<String> anchors(Path page) throws IOException {
         Set<String> anchors = new HashSet<>();
         withoutCodeBlocks(page).lines().filter(line -> line.startsWith("#")).forEach(heading -> {
