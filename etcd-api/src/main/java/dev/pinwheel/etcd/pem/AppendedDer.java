@@ -19,15 +19,6 @@ record AppendedDer(int start, int end) {
     /** Serial number, algorithm, issuer, validity, subject and key. Signing requests and CRLs have other fields. */
     private static final List<Integer> FIELDS = List.of(INTEGER, SEQUENCE, SEQUENCE, SEQUENCE, SEQUENCE, SEQUENCE);
 
-    /** Two nested SEQUENCE headers, followed by the version field of an X.509 v3 certificate. */
-    private static final Pattern CERTIFICATE_START =
-            Pattern.compile("(?:\\x30(?:\\x81.|\\x82..)){2}\\xa0\\x03\\x02\\x01\\x02", Pattern.DOTALL);
-
-    /** Returns whether a certificate starts anywhere in {@code data}, even if it is incomplete. */
-    static boolean startsIn(byte[] data) {
-        return CERTIFICATE_START.matcher(new String(data, ISO_8859_1)).find();
-    }
-
     /** Finds all complete DER certificates in {@code data}. */
     static List<AppendedDer> in(byte[] data) {
         List<AppendedDer> found = new ArrayList<>();

@@ -34,9 +34,6 @@ final class PemText {
     /** The start of a block, or a full line of {@link EncodedPem}. */
     private static final Pattern PEM_OR_BASE64 = Pattern.compile("-----BEGIN|[A-Za-z0-9+/]{64}");
 
-    /** How the start of a block looks if UTF-16 is decoded in the wrong byte order. */
-    private static final String SWAPPED_BEGIN = new String("-----BEGIN".getBytes(UTF_16BE), UTF_16LE);
-
     private final String name;
     private final String text;
     private final boolean isOneLine;
@@ -61,11 +58,9 @@ final class PemText {
             charset = UTF_16BE;
         }
         String utf8 = new String(file, UTF_8);
-        String text = new String(file, charset);
-        // Decoding as UTF-16 would hide a block that was appended in UTF-8 or in the other byte order.
-        if (PEM_OR_BASE64.matcher(utf8).find() || text.contains(SWAPPED_BEGIN)) {
-            text = utf8.replace("\ufffd\ufffd", ""); // In UTF-8, UTF-16's byte order mark decodes to two U+FFFD.
-        }
+        // Decoding as UTF-16 would hide a block that was appended in UTF-8. UTF-16's byte order mark becomes U+FFFD.
+        String text =
+                PEM_OR_BASE64.matcher(utf8).find() ? utf8.replaceFirst("^\ufffd+", "") : new String(file, charset);
         return text.startsWith("\ufeff") ? text.substring(1) : text;
     }
 

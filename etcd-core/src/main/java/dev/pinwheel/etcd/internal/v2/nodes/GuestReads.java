@@ -9,6 +9,7 @@ import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.v2.keys.ErrorCode;
 import dev.pinwheel.etcd.v2.keys.KeysException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Lets a guest read the root of a namespace recursively with either of the patterns "/app/*" and "/app". No path
@@ -34,11 +35,19 @@ public final class GuestReads {
      * aborted read must fail with {@code CallCancelledException}.
      */
     private static <T> CompletableFuture<T> start(ApiCall<T> read, ApiCall<T> fallback, CallContext context) {
-        CompletableFuture<T> either = read.start(context)
-                .exceptionallyCompose(
-                        failure -> isDenied(failure) ? fallback.start(context) : CompletableFuture.failedFuture(failure));
+        AtomicBoolean isCancelled = new AtomicBoolean();
+        CompletableFuture<T> either = read.start(context).exceptionallyCompose(failure -> {
+            if (isDenied(failure) && !isCancelled.get()) {
+                try {
+                    return fallback.start(context);
+                } catch (IllegalStateException closed) {
+                    failure.addSuppressed(closed);
+                }
+            }
+            return CompletableFuture.failedFuture(failure);
+        });
         // Cancelling a copy aborts the request in flight, and leaves it to report its own failure.
-        CallFuture<T> result = new CallFuture<>(() -> either.copy().cancel(true));
+        CallFuture<T> result = new CallFuture<>(() -> isCancelled.set(true), () -> either.copy().cancel(true));
         Futures.whenDone(either, result::finish);
         return result;
     }
