@@ -38,8 +38,10 @@ record EncodedPem(String name, String text, boolean isEndOfFile) {
     List<PemBlock> blocks(boolean isAppended) {
         List<PemBlock> blocks = new ArrayList<>();
         String[] parts = SEPARATOR.split(text, -1);
-        boolean hasOtherBlock = text.contains("BEGIN "); // An OCSP response, for example, can embed certificates.
         for (int i = 0; i < parts.length; i++) {
+            if (parts[i].length() < BEGIN.length()) {
+                continue; // Too short to encode a marker or a certificate.
+            }
             String digits = digits(parts[i]);
             boolean isEncoded = startsWithEncodedFile(parts[i]);
             if (isEncoded) {
@@ -53,9 +55,8 @@ record EncodedPem(String name, String text, boolean isEndOfFile) {
                 throw new IllegalArgumentException(name + " mixes Base64-encoded PEM with other text."
                         + " Decode that part with base64 -d, or start each line of the other text with #");
             }
-            if ((isAppended || !blocks.isEmpty()) && !isEncoded && !hasOtherBlock && containsCertificate(digits)) {
-                throw new IllegalArgumentException(name + " contains a certificate without BEGIN and END lines."
-                        + " Add them, or start each of its lines with # to ignore it");
+            if (!isEncoded && decodings(digits, 0).anyMatch(UnreadableCertificates::hasDerStart)) {
+                UnreadableCertificates.warn(name, "a certificate lacks valid BEGIN and END lines. Add them, or comment it out with #");
             }
         }
         return blocks;
@@ -68,10 +69,6 @@ record EncodedPem(String name, String text, boolean isEndOfFile) {
 
     private static boolean containsEncodedFile(String digits, int firstOffset) {
         return decodings(digits, firstOffset).anyMatch(decoded -> new String(decoded, ISO_8859_1).contains(BEGIN));
-    }
-
-    private static boolean containsCertificate(String digits) {
-        return decodings(digits, 0).anyMatch(decoded -> !AppendedDer.in(decoded).isEmpty());
     }
 
     /** Decodes at each offset from {@code firstOffset}, because a title shifts Base64's groups of four characters. */

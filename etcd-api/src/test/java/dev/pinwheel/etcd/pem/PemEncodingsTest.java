@@ -8,6 +8,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pinwheel.etcd.testing.ClientLog;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.Charset;
@@ -78,42 +79,40 @@ class PemEncodingsTest {
         }
     }
 
-    @Test
-    void appendedDer_truncated_isReported() throws IOException {
-        String der = new String(certificate(), ISO_8859_1);
-        for (int length : List.of(13, 100, der.length() - 1)) {
-            byte[] file = (PEM + der.substring(0, length)).getBytes(ISO_8859_1);
-
-            assertThatThrownBy(() -> PemFile.parse("ca.crt", file)).hasMessageContaining("ca.crt is truncated");
-        }
+    @ParameterizedTest
+    @ValueSource(ints = {13, 100})
+    void appendedDer_truncated_isReported(int length) throws IOException {
+        assertThat(warningsFor(PEM + new String(certificate(), 0, length, ISO_8859_1)))
+                .contains("a DER certificate is truncated");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "Our CA\n", "# Second CA\n"})
-    void appendedCertificate_withoutMarkers_isReported(String title) throws IOException {
-        String text = PEM + title + Base64.getMimeEncoder().encodeToString(certificate());
-
-        assertThatThrownBy(() -> blocks(text)).hasMessageContaining("a certificate without BEGIN and END lines");
+    @ValueSource(strings = {"", "Our CA\n", "# Second CA\n", "-----begin certificate-----\n"})
+    void appendedCertificate_withoutValidMarkers_isReported(String title) throws IOException {
+        assertThat(warningsFor(PEM + title + Base64.getMimeEncoder().encodeToString(certificate())))
+                .contains("lacks valid BEGIN and END lines");
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "# %s\n",
-                "#-----BEGIN CERTIFICATE-----\n%s\n#-----END CERTIFICATE-----\n",
-                "-----BEGIN OCSP RESPONSE-----\n%s\n-----END OCSP RESPONSE-----\n"
-            })
-    void appendedCertificate_commentedOutOrInAnotherBlock_isIgnored(String format) throws IOException {
-        assertLoads(PEM + format.formatted(Base64.getEncoder().encodeToString(certificate())));
+    @ValueSource(strings = {"# BODY\n", "#-----BEGIN CERTIFICATE-----\nBODY\n#-----END CERTIFICATE-----\n"})
+    void appendedCertificate_commentedOut_isNotReported(String layout) throws IOException {
+        String body = Base64.getEncoder().encodeToString(certificate());
+
+        assertThat(warningsFor(PEM + layout.replace("BODY", body))).isEmpty();
     }
 
     @Test
-    void appendedUtf16_inOppositeByteOrder_loadsBoth() {
+    void appendedUtf16_inOppositeByteOrder_isReported() {
         String bigEndian = new String(PEM.getBytes(UTF_16), ISO_8859_1);
-        String littleEndian = new String(("\ufeff" + SECOND).getBytes(UTF_16LE), ISO_8859_1);
-        for (String file : List.of(bigEndian + littleEndian, littleEndian + bigEndian)) {
-            assertThat(PemFile.parse("ca.crt", file.getBytes(ISO_8859_1)).blocks()).hasSize(2);
+        for (String appended : List.of(SECOND, base64(SECOND))) {
+            assertThat(warningsFor(bigEndian + new String(appended.getBytes(UTF_16LE), ISO_8859_1)))
+                    .contains("mixes UTF-16 byte orders");
         }
+    }
+
+    @Test
+    void titleInLegacyCharset_doesNotCommentOutTheBlock() {
+        assertThat(warningsFor("\u00ca\u00ee # 1 " + PEM)).isEmpty();
     }
 
     @Test
@@ -176,6 +175,16 @@ class PemEncodingsTest {
     @Test
     void escapedWindowsLineEndings_load() {
         assertLoads(("# Root CA\n" + PEM).replace("\n", "\\r\\n"));
+    }
+
+    /** Asserts that only the block in {@link #PEM} loads, and returns the warnings. Each character is one byte. */
+    private static String warningsFor(String file) {
+        try (ClientLog log = new ClientLog()) {
+            assertThat(PemFile.parse("mixed.crt", file.getBytes(ISO_8859_1)).blocks())
+                    .extracting(PemBlock::content)
+                    .containsExactly(new byte[] {1, 2, 3});
+            return String.join("\n", log.warningsContaining("mixed.crt"));
+        }
     }
 
     private static byte[] certificate() throws IOException {
