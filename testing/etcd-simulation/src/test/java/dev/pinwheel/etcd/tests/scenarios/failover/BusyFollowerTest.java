@@ -20,7 +20,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A follower that runs, but applies nothing, because it defragments or because its disk hangs (F13.12, F14.5). */
+/**
+ * Tests a client whose member is a follower that is still running but has stopped applying writes. This happens during
+ * defragmentation, or when a disk hangs (F13.12, F14.5).
+ */
 @Tag("slow")
 class BusyFollowerTest {
     private static final Duration HANG = ofMinutes(1);

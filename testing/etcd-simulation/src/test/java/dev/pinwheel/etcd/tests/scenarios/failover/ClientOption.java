@@ -9,7 +9,7 @@ import dev.pinwheel.etcd.v3.kv.Kv;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 
-/** One way in which a client can differ from the default. */
+/** The client configurations under test. Each one makes a single change to the default behavior. */
 enum ClientOption {
     DEFAULT,
     WAIT_FOR_READY,

@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** E2: the exception of work with several requests also names the endpoints that have not answered. */
+/** When an operation that takes several requests fails, its exception lists the unresponsive endpoints (E2). */
 class EndpointFailuresTest {
 
     @ParameterizedTest

@@ -14,11 +14,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** How long a new client's exactly-once write waits for the first response (F11.1). */
+/** Tests how long a new client's exactly-once write waits for etcd's first response (F11.1). */
 class ExactlyOnceStartupTest {
     private static final WorldOptions ONE_MEMBER = WorldOptions.of(1).withMembers(1);
 
-    /** With the default timeout, a write sends for two thirds of the time. Its last lease grant gets at least 4 s. */
+    /**
+     * With the default startup timeout of 20 s, the write stops sending requests after two thirds of that time. A write
+     * can also overrun its timeout, because its last lease grant is always given at least 4 s.
+     */
     @ParameterizedTest
     @CsvSource({"20, 14", "21, 24", "25, 25", "60, 60"})
     void write_withoutResponse_waitsForARaisedStartupTimeout(int timeout, int waited) {

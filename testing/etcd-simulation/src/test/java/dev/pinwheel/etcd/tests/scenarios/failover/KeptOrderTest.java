@@ -12,11 +12,14 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A client that keeps the order of its endpoints leaves the first one for the second, not for the fastest (F2.1). */
+/**
+ * With {@code keepEndpointOrder}, a client fails over from the first endpoint to the second, even if the third responds
+ * faster (F2.1).
+ */
 class KeptOrderTest {
     private static final int MEMBERS = 3;
 
-    /** The seeds vary the leader, and the order of the responses to the probes. */
+    /** The seed determines which member is the leader, and the order in which probe responses arrive. */
     static IntStream seeds() {
         return IntStream.range(0, 6);
     }

@@ -20,9 +20,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
-/**
- * etcd refuses all tokens that exist, and the issuer of {@code tokenFrom} needs 20 s for the next one (K4.11, V5.9).
- */
+/** Tests a client whose auth token expires 20 s before its {@code tokenFrom} supplier has a new one (K4.11, V5.9). */
 class LateTokenTest {
     private static final WorldOptions OPTIONS = WorldOptions.of(1).withLogin(true);
     private static final Duration DELAY = ofSeconds(20);
@@ -67,7 +65,7 @@ class LateTokenTest {
     }
 
     @Test
-    void claim_outlastsIt() {
+    void claim_waitsForTheNewToken() {
         World.run(OPTIONS, world -> {
             Session session = world.keep(connect(world).leases().openSession(ofMinutes(5)));
             expire(world);
@@ -79,7 +77,7 @@ class LateTokenTest {
     }
 
     @Test
-    void acquire_outlastsIt() {
+    void acquire_waitsForTheNewToken() {
         World.run(OPTIONS, world -> {
             EtcdClient client = connect(world);
             expire(world);

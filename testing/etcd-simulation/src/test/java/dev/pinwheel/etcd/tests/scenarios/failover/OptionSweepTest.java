@@ -18,24 +18,30 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** While one member of three has a fault, no option changes a successful call's result or makes it much slower. */
+/**
+ * Compares each client option with the defaults while one of three members is faulty. If a call succeeds by default,
+ * the option must not change its result or make it much slower.
+ */
 class OptionSweepTest {
     private static final int SAMPLE_SIZE = 60;
 
-    /** Skips views (which are options here), calls that never return, and administration that is not simulated. */
+    /**
+     * Skips views such as {@code joined()}, which are tested as options. Also skips calls that never return, and
+     * administrative calls that the simulation doesn't implement.
+     */
     private static final String LEFT_OUT =
             "async.*|kv\\.(joined|exactlyOnce).*|elections.lead\\(.*|reentrantLock.lock.*"
                     + "|auth\\.(?!roles.(add|list)).*|members\\.(add|promote|update|move).*|maintenance.snapshot.*";
 
-    /** Each pattern matches differences that the Javadoc of the option describes. */
+    /** Patterns for the differences that are expected, because the option's Javadoc documents them. */
     private static final List<String> DOCUMENTED = List.of(
             // These calls wait for one member until the response timeout.
             "(NO_)?RESPONSE_TIMEOUT .*=(health|leases.renew|leases.keepAlive)\\(.*isSuccess=true.* instead of .*",
-            // A compaction has no timeout, so only probes can move it.
+            // A compaction has no timeout, so it can't fail over without probes.
             "NO_LIVENESS_PROBES .*=maintenance.compact.*",
-            // Only probes move a watch away from a member that lags.
+            // Without probes, a watch can't detect that its member is lagging.
             "NO_\\w+_PROBES .*=(kv.watch|kv.mirror|shards).*LAGGING.*",
-            // Each request of tryLock times out after 2 s, before late probes can move it.
+            // tryLock's requests time out after 2 s, before a delayed probe can trigger failover.
             "\\w+_LIVENESS_PROBES .*tryLock.*name=first.*");
 
     static Stream<PublicOperation> operations() {
@@ -75,7 +81,7 @@ class OptionSweepTest {
                 .filter(line -> DOCUMENTED.stream().noneMatch(line::matches));
     }
 
-    /** Leaves out FAIL_FAST, whose purpose is to fail calls that a default client would wait for. */
+    /** Returns the options to test. FAIL_FAST is excluded, because it is meant to fail calls early. */
     private static List<ClientOption> options(PublicOperation operation) {
         return EnumSet.complementOf(EnumSet.of(ClientOption.DEFAULT, ClientOption.FAIL_FAST)).stream()
                 .filter(option -> option.appliesTo(operation))
@@ -95,7 +101,10 @@ class OptionSweepTest {
         return cells;
     }
 
-    /** After a failure, the two stores can differ. Then later calls only have to get a response in time. */
+    /**
+     * Lists the steps that returned a different result or were much slower than expected. Once a step fails, the two
+     * runs may have different data, so later steps only need to succeed in time.
+     */
     private static List<String> compare(List<Step> expected, List<Step> actual) {
         List<String> differences = new ArrayList<>();
         boolean isSameStore = true;

@@ -20,11 +20,11 @@ import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** Events, log lines and statistics during an outage: rules O3 and O4. */
+/** Tests the listener events, log lines and statistics that a client produces during an outage (O3, O4). */
 class OutageEventsTest {
     private static final Duration TTL = Duration.ofSeconds(4);
 
-    /** How long a cluster has to fail before that is an outage (O3). */
+    /** How long the cluster must be unavailable before the client reports an outage (O3). */
     private static final Duration OUTAGE = Duration.ofSeconds(5);
 
     private final List<String> first = new ArrayList<>();
@@ -80,7 +80,7 @@ class OutageEventsTest {
                 .containsOnlyOnce("INFO \"web\" is registered again");
     }
 
-    /** Returns a listener that notes each change of the client's state, with the key or the name that it is about. */
+    /** Returns a listener that records each state change, along with the affected key or lock name. */
     private static ClientListener into(List<String> events) {
         InvocationHandler handler = (listener, method, arguments) -> {
             if (method.getName().matches("(un)?available|.*(Lost|Restored|Gap)")) {

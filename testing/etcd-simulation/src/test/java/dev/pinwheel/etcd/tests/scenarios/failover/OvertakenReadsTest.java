@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** The responses of concurrent calls arrive in any order. That says nothing against their member (F16). */
+/**
+ * Responses to concurrent calls can arrive out of order. With monotonic reads, the client must not mistake this for a
+ * stale member (F16).
+ */
 class OvertakenReadsTest {
 
     @Test

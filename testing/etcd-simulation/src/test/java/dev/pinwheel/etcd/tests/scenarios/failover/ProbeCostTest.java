@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a client that makes no calls costs a cluster that is well, slow or without a quorum (F13). */
+/** Tests how much traffic an idle client sends when the cluster is healthy, is slow, or has no quorum (F13). */
 class ProbeCostTest {
     private static final Duration MEASURED = ofSeconds(20);
 
@@ -36,7 +36,7 @@ class ProbeCostTest {
         };
         World.run(WorldOptions.of(millis), world -> {
             var unused = watch(world, world.client("client", builder -> builder.listener(counting)));
-            world.cluster().put("other", "value"); // From now on the member answers requests for progress.
+            world.cluster().put("other", "value"); // The member responds to progress requests only after a write.
             world.network().slowDown(ofMillis(millis));
 
             assertThat(requestsWithin(world, ofSeconds(5)))

@@ -21,7 +21,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A cluster that is slow but healthy fails no call, and takes no hold away. The judge demands no success there. */
+/**
+ * A slow but healthy cluster must not cause failed calls or lost locks. This needs its own test, because the
+ * simulation's checker allows calls to fail on a slow cluster.
+ */
 class SlowClusterTest {
     private static final Duration TTL = Duration.ofSeconds(5);
 

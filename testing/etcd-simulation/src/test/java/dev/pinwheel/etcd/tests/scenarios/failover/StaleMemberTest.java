@@ -33,13 +33,19 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** No traffic keeps a client on a follower with stale data, or drives it off a healthy one (F13.3, F13.12, F13.13). */
+/**
+ * Whatever other traffic it has, a client must leave a follower that serves stale data, and must stay on a healthy one
+ * (F13.3, F13.12, F13.13).
+ */
 @Tag("slow")
 class StaleMemberTest {
     private static final Duration HANG = ofMinutes(1);
     private static final Get LOCAL = Get.key("key").serializable();
 
-    /** etcd 3.4 serves the most requests from local data, including the member list. */
+    /**
+     * Uses etcd 3.4, because it serves more kinds of request from local data than later versions do. The member list is
+     * one example.
+     */
     private static final WorldOptions OPTIONS = WorldOptions.of(1).withVersion(EtcdVersion.V3_4);
 
     static Stream<PublicOperation> operations() {
@@ -72,7 +78,7 @@ class StaleMemberTest {
         });
     }
 
-    /** Without a watch, only the probes on the connection for calls can move the client. */
+    /** This client has no watch, so it can detect the lag only by probing the connection that it uses for calls. */
     @ParameterizedTest
     @ValueSource(strings = {"TTL lookups", "member lists", "empty transactions"})
     void serializableGets_besideResponsesWithoutQuorum_catchUp(String traffic) {
@@ -114,7 +120,7 @@ class StaleMemberTest {
         });
     }
 
-    /** The longest replay outlasts the timeouts of several probes. */
+    /** With 60 events, the replay congests the link for longer than several probe timeouts. */
     @ParameterizedTest
     @ValueSource(ints = {10, 20, 60})
     void replay_onCongestedLink_staysOnItsMember(int events) {
@@ -161,7 +167,10 @@ class StaleMemberTest {
         });
     }
 
-    /** Only the watch's connection has measured the latency, but outage probes use the connection for calls. */
+    /**
+     * The client has measured the high latency only on its watch connection. It probes for outages on the connection
+     * that it uses for calls, and must not mistake those slow probes for an outage.
+     */
     @ParameterizedTest
     @ValueSource(ints = {200, 900, 1500})
     void busyWatch_onSlowLink_leavesNoOutageReported(int millisBetweenEvents) {
@@ -203,7 +212,10 @@ class StaleMemberTest {
         assertThat(client.kv().get(LOCAL).entries()).hasSize(1);
     }
 
-    /** Writes a key that member 0 does not apply. Then repeats the traffic, which may fail, and a serializable get. */
+    /**
+     * Makes member 0 lag and writes a key. Then repeatedly runs {@code traffic} and a serializable get for 4 s,
+     * ignoring any failures in {@code traffic}.
+     */
     private static void lagFourSeconds(World world, EtcdClient client, Callable<?> traffic) {
         world.cluster().lag(0, HANG);
         world.cluster().put("key", "new");

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** How soon a client leaves a member that stops, wherever that falls between two probes (F13). */
+/** Tests how quickly a client fails over from a member that hangs at any point in the probe interval (F13). */
 class StoppedMemberTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final Duration LIMIT = Duration.ofSeconds(10);
@@ -28,7 +28,7 @@ class StoppedMemberTest {
         return IntStream.range(0, 10).map(step -> 100 * step);
     }
 
-    /** Enough for the usual orders of an election, its probes and the ring. */
+    /** Thirty seeds cover the common endpoint orders, and the common interleavings of an election with probes. */
     static IntStream seeds() {
         return IntStream.range(0, 30);
     }
@@ -41,7 +41,7 @@ class StoppedMemberTest {
             int member = memberOf(world, "KV/Range");
             world.cluster().freeze(member);
             world.after(Duration.ofMillis(300), () -> world.cluster().thaw(member));
-            client.kv().get(GET); // So slow that the member gets a probe.
+            client.kv().get(GET); // This read is slow enough to trigger a probe.
             world.sleep(Duration.ofMillis(10 + phase));
 
             world.cluster().freeze(member);
@@ -58,14 +58,14 @@ class StoppedMemberTest {
             EtcdClient client = connect(world, false);
             int member = memberOf(world, "KV/Range");
             CompletableFuture<?> read = readUntilMessage(world, client, member, headMillis);
-            while (read.isDone()) { // The status has arrived with the message.
+            while (read.isDone()) { // Try again if the gRPC status arrived together with the message.
                 read = readUntilMessage(world, client, member, headMillis);
             }
 
-            world.network().silenceConnections("client"); // It holds back the end of the response.
-            if (!isBalanced) { // A balancer could choose the same member again.
+            world.network().silenceConnections("client"); // The rest of the response never arrives.
+            if (!isBalanced) { // Don't freeze a member that a load balancer could pick again.
                 world.cluster().freeze(member);
-                world.network().goAway("client"); // So the other members get connections that work.
+                world.network().goAway("client"); // Force new, working connections to the other members.
             }
 
             assertThat(timeUntil(world, read)).isBetween(SECOND.dividedBy(2), Duration.ofMillis(mostMillis));
@@ -125,7 +125,8 @@ class StoppedMemberTest {
             awaitElection(world);
 
             assertThat(timeUntil(world, read))
-                    .isLessThan(Duration.ofMillis(400)); // A pause between probes, and the lead.
+                    // The limit covers the delay between two probes, plus the preferred member's head start.
+                    .isLessThan(Duration.ofMillis(400));
         });
     }
 
@@ -180,7 +181,10 @@ class StoppedMemberTest {
         }
     }
 
-    /** Starts a read that the member delays, and returns just after the message of its response has arrived. */
+    /**
+     * Starts a read that the member delays by {@code millis}. Returns as soon as the response message arrives, which
+     * may be before the gRPC status does.
+     */
     private static CompletableFuture<?> readUntilMessage(World world, EtcdClient client, int member, int millis) {
         String arrival = "#" + world.requests().size() + " client gets";
         world.cluster().freeze(member);
@@ -202,7 +206,7 @@ class StoppedMemberTest {
                 .member();
     }
 
-    /** Returns the future of the next event, when the watch has been open for some probes. */
+    /** Opens a watch, waits for a few probe intervals, and returns a future for the watch's next event. */
     private static CompletableFuture<?> watch(World world, EtcdClient client, int phase) {
         CompletableFuture<Object> event = new CompletableFuture<>();
         world.keep(client.async().kv().watch(KeyRange.key("key"), WatchOptions.fromNow(), event::complete));

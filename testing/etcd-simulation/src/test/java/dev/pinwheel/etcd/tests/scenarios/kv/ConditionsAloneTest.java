@@ -10,7 +10,10 @@ import dev.pinwheel.etcd.v3.kv.Txn;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** etcd answers a transaction without operations from the member's own copy of the data (K3). */
+/**
+ * etcd evaluates a transaction that has only conditions against the member's local data, which may be stale. The client
+ * must still return an up-to-date result (K3).
+ */
 class ConditionsAloneTest {
 
     @Test

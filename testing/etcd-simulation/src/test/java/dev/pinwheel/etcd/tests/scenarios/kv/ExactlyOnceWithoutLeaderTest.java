@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An exactly-once write waits for a leader for two thirds of a deadline that the user has set (F3.2). */
+/** If the user sets a deadline, an exactly-once write spends up to two thirds of it waiting for a leader (F3.2). */
 class ExactlyOnceWithoutLeaderTest {
     private static final Duration DEADLINE = ofSeconds(60);
 

@@ -25,7 +25,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** More puts come than a healthy member can answer, so one of the client's four queues grows (F22). */
+/**
+ * Tests load shedding when puts arrive faster than a healthy member can serve them, so that they pile up in one of the
+ * client's four queues (F22).
+ */
 @Tag("slow")
 class OverloadTest {
     private static final WorldOptions ONE = WorldOptions.of(1).withMembers(1);
@@ -58,7 +61,10 @@ class OverloadTest {
                         world, connect(world, 1_000).async().kv().joined(), 20, 4));
     }
 
-    /** The deadline is long, so the rule of three responses decides, and the client completes 40 requests a second. */
+    /**
+     * The client can complete 40 requests per second. With this long deadline, it sheds a call once the remaining time
+     * is less than three times the response latency.
+     */
     @ParameterizedTest // F22.4
     @CsvSource({"true, false, false", "true, true, false", "true, false, true", "true, true, true", "false, true, false"
     })
@@ -232,7 +238,7 @@ class OverloadTest {
         });
     }
 
-    /** Offers twice as many puts as can pass, and judges those that begin after the onset. */
+    /** Sends puts at twice the sustainable rate, and checks the ones that start after the overload has set in. */
     private void assertSteadyRate(World world, AsyncKv kv, int perSecond, int keys) {
         offer(world, kv, 2 * perSecond, keys, ofSeconds(4));
 

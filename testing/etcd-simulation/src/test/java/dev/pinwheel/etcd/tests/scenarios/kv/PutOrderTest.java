@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Which puts are applied in the order in which they were made, although their caller does not wait (F22.6). */
+/** Tests when asynchronous puts are applied in call order, even though the caller doesn't wait for each (F22.6). */
 @Tag("slow")
 class PutOrderTest {
     private static final Duration TTL = Duration.ofMinutes(10);
@@ -174,7 +174,7 @@ class PutOrderTest {
         assertThat(revisions()).hasSizeGreaterThan(10).isSorted();
     }
 
-    /** Returns those of the puts that have succeeded. */
+    /** Returns the revisions of the successful puts, in call order. */
     private List<Long> revisions() {
         return puts.stream()
                 .filter(put -> put.isDone() && !put.isCompletedExceptionally())

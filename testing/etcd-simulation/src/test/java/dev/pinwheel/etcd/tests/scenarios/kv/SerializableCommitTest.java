@@ -15,7 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Transactions at a member that has no leader (K3.9). */
+/** Tests which transactions a member can serve without a leader (K3.9). */
 class SerializableCommitTest {
     private static final Get LOCAL = Get.key("key").serializable();
 

@@ -21,7 +21,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A call that divides its deadline among several requests still reports the user's deadline, and a cause (F12). */
+/**
+ * Some calls split their deadline among several requests. Their timeout messages must still state the deadline that the
+ * user configured, and the cause (F12).
+ */
 class TimeoutMessagesTest {
     private static final WorldOptions THREE_MEMBERS = WorldOptions.of(1);
     private static final WorldOptions ONE_MEMBER = THREE_MEMBERS.withMembers(1);
@@ -144,7 +147,7 @@ class TimeoutMessagesTest {
                 .toList();
     }
 
-    /** Returns the first line of the message, which is all that an alert shows. */
+    /** Asserts that the write times out, and returns the message's first line, since alerts show only that line. */
     private static String timeoutOf(Runnable write) {
         Throwable failure = catchThrowable(write::run);
         assertThat(failure)

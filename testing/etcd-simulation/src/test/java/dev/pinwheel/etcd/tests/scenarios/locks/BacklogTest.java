@@ -21,8 +21,8 @@ import java.util.function.IntFunction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A recipe that has served a load before a backlog also serves it afterwards. */
-@SuppressWarnings("try") // Some locks are only held.
+/** Semaphores, read-write locks and shard workers must return to their normal throughput after a backlog. */
+@SuppressWarnings("try") // Some try blocks hold a lock without referencing it.
 class BacklogTest {
     private static final Duration ROUND_TRIP = ofMillis(250);
 
@@ -113,7 +113,10 @@ class BacklogTest {
             return wait.compareTo(SHORT_WAIT) < 0;
         }
 
-        /** Lets callers arrive, and returns the waits that have ended in this time. */
+        /**
+         * Starts callers at a steady rate for the given time, and returns the wait time of each lock acquired in that
+         * period.
+         */
         private List<Duration> waitsDuring(Duration time) {
             waits.clear();
             for (long left = time.dividedBy(INTERVAL); left > 0; left--) {

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A job ends after a loss, or closes its own lock (L11). */
+/** Tests jobs that lose their lock, or close it themselves (L11). */
 class JobEndsTest extends JobScenarios {
 
     @ParameterizedTest
@@ -28,10 +28,10 @@ class JobEndsTest extends JobScenarios {
         run((world, client) -> {
             Lock lost = loseDuringJob(world, kind, client);
 
-            lost.onLost(() -> events.add("told"));
+            lost.onLost(() -> events.add("notified"));
             world.sleep(ofMillis(10));
 
-            assertThat(events).containsOnlyOnce("told");
+            assertThat(events).containsOnlyOnce("notified");
         });
     }
 
@@ -42,10 +42,10 @@ class JobEndsTest extends JobScenarios {
             Lock lost = loseDuringJob(world, kind, client);
 
             lost.close();
-            lost.onLost(() -> events.add("told"));
+            lost.onLost(() -> events.add("notified"));
             world.sleep(ofMillis(10));
 
-            assertThat(events).doesNotContain("told");
+            assertThat(events).doesNotContain("notified");
         });
     }
 
@@ -87,7 +87,7 @@ class JobEndsTest extends JobScenarios {
         });
     }
 
-    /** Only the release shows the loss, and the job has ended before its response. */
+    /** The client learns of the loss only from the response to the release, which arrives after the job finishes. */
     @Test
     void whileHeld_closedByAnotherThread_stillReportsALoss() {
         run((world, client) -> {
@@ -139,7 +139,7 @@ class JobEndsTest extends JobScenarios {
         });
     }
 
-    /** Returns the lock of a job that has ended because of its loss. */
+    /** Starts a job, deletes its lock key so that the job stops, and returns the lost lock. */
     private static Lock loseDuringJob(World world, JobKind kind, EtcdClient client) {
         List<Lock> locks = new ArrayList<>();
         kind.start(world, client, "it", lock -> {

@@ -27,7 +27,7 @@ class TokensAfterRestoreTest {
     private static final WorldOptions OPTIONS = WorldOptions.of(1).withMembers(1);
     private static final Duration TTL = ofSeconds(15);
 
-    /** Every ownership of shard 1, which is the one that moves to a second worker. */
+    /** Gets a new entry each time a worker acquires shard 1, which is the shard that moves between workers. */
     private final List<Shard> owners = new ArrayList<>();
 
     private final List<Long> tokens = new ArrayList<>();
@@ -93,7 +93,7 @@ class TokensAfterRestoreTest {
         });
     }
 
-    /** Returns a revision from before the shard moved. */
+    /** Moves shard 1 to a second worker and back, and returns a revision from before the move. */
     private long moveShardAwayAndBack(World world) {
         startWorker(world, "a");
         long backup = world.commitLog().revision();

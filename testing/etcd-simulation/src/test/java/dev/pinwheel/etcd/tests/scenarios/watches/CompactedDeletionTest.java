@@ -15,7 +15,10 @@ import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Old members lose the deletions at a compaction. The client asks for the version without a token. */
+/**
+ * Older etcd versions drop delete events at the compaction revision, so the client must report a gap instead. The test
+ * enables authentication, because the client requests the member's version without a token.
+ */
 class CompactedDeletionTest {
 
     @ParameterizedTest
