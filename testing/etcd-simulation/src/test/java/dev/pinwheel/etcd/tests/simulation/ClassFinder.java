@@ -5,12 +5,12 @@ import java.util.Comparator;
 import java.util.List;
 import org.junit.platform.commons.support.ReflectionSupport;
 
-/** Finds the workloads and rules below this package, so that a new feature needs only new files. */
+/** Discovers workload and rule classes by name in this package and its subpackages. */
 public final class ClassFinder {
 
     private ClassFinder() {}
 
-    /** Returns the classes whose names end so, in the order of their names. */
+    /** Returns the classes whose names end with the suffix, sorted by simple name. */
     public static List<Class<?>> named(String suffix) {
         String prefix = ClassFinder.class.getPackageName();
         List<Class<?>> classes = ReflectionSupport.findAllClassesInPackage(

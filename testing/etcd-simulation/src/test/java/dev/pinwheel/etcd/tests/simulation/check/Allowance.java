@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.tests.simulation.check;
 
-/** What the judge accepts although it looks like a broken promise, because no client can avoid it. */
+/** Apparent violations that the checker accepts because no client could avoid them. */
 public enum Allowance {
     // Calls that fail.
     LEFT("a call failed because it was cancelled or its client was closed"),
@@ -24,7 +24,7 @@ public enum Allowance {
     LOST_FENCE("a closed key was recreated after the marker that blocks delayed writes was deleted"),
     LATE_CREATION("a delayed write recreated a key"),
 
-    // Holds.
+    // Locks, leases and registrations.
     TAKEN_AWAY("another client deleted or overwrote a held key, or revoked its lease"),
     NO_RENEWAL("faults or delays prevented a lease renewal"),
     RESTORED_KEY("a restore brought back a released key"),

@@ -12,10 +12,12 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Decides where the judge demands success: before a client's first disturbance, after one simple fault if the client
- * has several endpoints, and after the recovery. Closing and waits without a limit have to outlast all faults.
+ * Decides whether a call is allowed to fail. Calls must succeed before their client's first disturbance, and after
+ * recovery. If the client has several endpoints, they must also survive one simple fault. {@code close()} and unbounded
+ * waits must survive all faults.
  *
- * <p>If the judge objects to a failure that the contract allows, narrow these demands. Do not add an allowance.
+ * <p>If the checker reports a failure that the contract permits, narrow these requirements instead of adding an
+ * allowance.
  */
 final class AllowedFailures {
     private static final Set<String> READS = Set.of(
@@ -40,7 +42,7 @@ final class AllowedFailures {
         this.call = call;
     }
 
-    /** Returns why a call may fail, or nothing if it has to succeed. */
+    /** Returns the reason why the call may fail, or empty if it must succeed. */
     static Optional<Allowance> of(Journal journal, Call call) {
         return new AllowedFailures(journal, call).find();
     }
@@ -63,7 +65,7 @@ final class AllowedFailures {
         if (soFar.isEmpty()) {
             return Optional.empty();
         }
-        if (soFar.isOneFault() && journal.hasSeveralEndpoints && hasTimeToMove()) {
+        if (soFar.isOneFault() && journal.hasSeveralEndpoints && hasTimeToFailOver()) {
             return when(mayBeInDoubt(), Allowance.IN_DOUBT);
         }
         return Optional.of(Allowance.SUCCESS_NOT_REQUIRED);
@@ -77,7 +79,10 @@ final class AllowedFailures {
         return call.limit.compareTo(Duration.ofHours(1)) >= 0 && !call.name.equals("shards");
     }
 
-    /** A wait ends if etcd refuses it, or if the cluster has never answered its client. */
+    /**
+     * Returns whether even {@code close()} or an unbounded wait may fail. A wait may fail if etcd rejects it, or if the
+     * cluster has never responded to this client.
+     */
     private boolean cannotOutlast(DisturbanceWindow window) {
         if (window.has(Kind.OTHER) || window.has(Kind.NO_RIGHTS)) {
             return true;
@@ -88,7 +93,10 @@ final class AllowedFailures {
         return window.has(Kind.NO_SPACE) || !journal.wasServedBefore(call.client, call.start);
     }
 
-    /** Each refused put makes the client send its transaction again in halves, and each half takes a round trip. */
+    /**
+     * Returns whether a batched put timed out on a client that also had batched puts rejected. After each rejection,
+     * the client splits the batch and resends both halves, which costs extra round trips.
+     */
     private boolean isLateBehindRefusedPuts() {
         return call.view.joinsPuts()
                 && isLate()
@@ -98,12 +106,14 @@ final class AllowedFailures {
     }
 
     /**
-     * Returns whether the call has its whole deadline for a failover. A try or a wait may be shorter. A joined put
-     * waits for other puts, and a {@code transact} for its own work, as does the {@code next} of a sequence. An
-     * exactly-once write keeps a third of its time for the outcome. The rest has no room for a login, nor for the 4 s
-     * after which a dropped write is repeated.
+     * Returns whether the call can spend its whole deadline on failover. The {@code try...} and {@code await...}
+     * methods may have shorter timeouts. A batched put spends time waiting for other puts, while {@code transact} and a
+     * sequence's {@code next} need time for their own work.
+     *
+     * <p>An exactly-once write reserves a third of its time for resolving its outcome. That leaves too little to log
+     * in, or to wait the 4 s before a dropped write is retried.
      */
-    private boolean hasTimeToMove() {
+    private boolean hasTimeToFailOver() {
         return !call.name.startsWith("try")
                 && !call.name.startsWith("await")
                 && !call.name.equals("transact")
@@ -116,7 +126,9 @@ final class AllowedFailures {
         return call.failure.orElse(null) instanceof DeadlineExceededException;
     }
 
-    /** The client never repeats a plain write that a member may have received. */
+    /**
+     * A plain write may fail with an unknown outcome, because it is never retried once a member may have received it.
+     */
     private boolean mayBeInDoubt() {
         return !isRead(call) && !isOnce() && !isNotApplied();
     }
@@ -125,7 +137,10 @@ final class AllowedFailures {
         return call.outcome().equals(Optional.of(Outcome.NOT_APPLIED));
     }
 
-    /** Only calls with parts write through the view of their usage. */
+    /**
+     * Returns whether this is an exactly-once write. The view's write mode applies only to key-value calls, which are
+     * the calls that have {@code parts}.
+     */
     private boolean isOnce() {
         return call.view.isOnce() && !call.parts.isEmpty() && !isRead(call);
     }

@@ -17,9 +17,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Checks the promises of the public API. It sees the journal of the applications and the past of the store, and knows
- * neither the script nor the faults. Each class of the simulation whose name ends with {@code Rules} takes part, with a
- * static method {@code check(Judge)}.
+ * Checks the public API's guarantees by comparing the applications' journal with the store's history. The checker never
+ * sees the script.
+ *
+ * <p>It calls the static {@code check(Checker)} method of every simulation class whose name ends in {@code Rules}.
  */
 public final class Checker {
 
@@ -33,7 +34,10 @@ public final class Checker {
         NOTHING_LEAKS
     }
 
-    /** A broken promise. The rule is the same for all violations of a kind, and the evidence differs. */
+    /**
+     * A violated guarantee. {@code rule} is a fixed description, and {@code evidence} has the details of this
+     * occurrence.
+     */
     public record Violation(Guarantee guarantee, String rule, String evidence) {
         @Override
         public String toString() {
@@ -41,7 +45,7 @@ public final class Checker {
         }
     }
 
-    /** What the judge says about a run. The counts tell how often it has used each allowance, among other things. */
+    /** The violations found in a run, and statistics such as how often each allowance was used. */
     public record CheckResult(List<Violation> violations, SortedMap<String, Long> counts) {}
 
     private static final List<Class<?>> RULES = ClassFinder.named("Rules");
@@ -66,7 +70,10 @@ public final class Checker {
         return new CheckResult(List.copyOf(checker.violations), checker.counts);
     }
 
-    /** Returns whether an allowance applies, and counts it if so. Ask only after the rule itself has failed. */
+    /**
+     * Returns {@code applies}, and counts one use of the allowance if it is true. To keep the counts accurate, call
+     * this only after the rule's own check has failed.
+     */
     boolean allows(Allowance allowance, boolean applies) {
         if (applies) {
             count("allowed: " + allowance.text);
@@ -74,12 +81,12 @@ public final class Checker {
         return applies;
     }
 
-    /** Returns whether a client was closed while it could not clean up. */
+    /** Returns whether the client may leave keys or leases behind because it was closed before it had recovered. */
     boolean allowsLeftoversOf(String client) {
         return allows(Allowance.CLOSED_BEFORE_RECOVERY, journal.wasClosedBeforeRecovery(client));
     }
 
-    /** Returns whether a failure is a refusal of a user who has lacked the right at some time between two moments. */
+    /** Returns whether the failure is a permission error, and the user really lacked permission during the interval. */
     boolean allowsDenial(Throwable failure, String client, Moment from, Moment to) {
         return allows(
                 Allowance.NO_RIGHTS,
@@ -89,7 +96,10 @@ public final class Checker {
                                 .has(Disturbance.Kind.NO_RIGHTS));
     }
 
-    /** Returns whether a guard of a client was deleted, and the history was compacted before a time. */
+    /**
+     * Returns whether a write's outcome may stay unknown because the client's idempotency key was deleted and the
+     * history was compacted.
+     */
     boolean allowsLostGuard(String client, Duration until) {
         return allows(
                 Allowance.UNSETTLED_BY_COMPACTION,
@@ -99,7 +109,7 @@ public final class Checker {
                                 .anyMatch(guard -> guard.revision() <= journal.released.revision()));
     }
 
-    /** Returns whether a queue has had a key without its lease between two moments. */
+    /** Returns whether an overwritten key, which has no lease, may have blocked a lock queue during the interval. */
     boolean allowsBlockedQueue(Moment from, Moment to) {
         return allows(Allowance.FOREIGN_KEY, storeHistory.hasOverwrittenContender(from, to));
     }
@@ -108,7 +118,7 @@ public final class Checker {
         counts.merge(what, 1L, Long::sum);
     }
 
-    /** Records a violation unless the rule holds, and returns whether it does. */
+    /** Records a violation if {@code holds} is false. Returns {@code holds}. */
     boolean require(boolean holds, Guarantee guarantee, String rule, Object... evidence) {
         if (!holds) {
             violations.add(new Violation(
@@ -118,14 +128,14 @@ public final class Checker {
     }
 
     /**
-     * Returns whether the past says what a call should have seen and done. A restore takes a part of the past away, and
-     * uses its revisions again, so only the usages that began after the last one can be compared with it.
+     * Returns whether the call can be checked against the store's history. A restore erases part of the history and
+     * reuses its revisions, so the call's workload must have started after the last restore.
      */
     boolean hasStoreHistoryOf(Call call) {
         return !journal.restored.hasCome() || journal.restored.isBefore(call.workloadStart);
     }
 
-    /** Returns the past with the keys as the view of the call names them. */
+    /** Returns the store's history with keys relative to the call's namespace. */
     StoreHistory storeHistoryOf(Call call) {
         return storeHistory.within(call.view.namespace());
     }

@@ -26,7 +26,10 @@ final class CompletionRules {
 
     private static final int FIRST_PAGE = 250;
 
-    /** The grant of a short lease ends when that lease would count as lost. */
+    /**
+     * How early a call may time out. A grant with a short TTL times out as soon as its lease would be considered lost,
+     * which can be before the call's deadline.
+     */
     private static final Duration EARLY = Duration.ofMillis(600);
 
     private static final Duration TOLERANCE = Duration.ofMillis(100);
@@ -67,7 +70,10 @@ final class CompletionRules {
                 journal.remainingResources);
     }
 
-    /** Each page has a deadline, and a usage does not know how many keys others have put into its range. */
+    /**
+     * Returns how many pages the call may have read, each with its own deadline. The workload can't supply this number,
+     * because other clients may add keys to the range.
+     */
     private int pagesOf(Call call) {
         KeyRange range = ranges.get(call);
         if (range == null) {
@@ -155,7 +161,10 @@ final class CompletionRules {
         }
     }
 
-    /** A try has its own time for each request, and an exactly-once write keeps some to find out its outcome. */
+    /**
+     * Returns whether the call may time out before the client's deadline. The {@code try...} methods have their own
+     * request timeouts, and exactly-once writes reserve time for resolving their outcome.
+     */
     private static boolean hasShorterDeadline(Call call) {
         return call.name.startsWith("try")
                 || call.name.equals("next")

@@ -5,11 +5,12 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * How an application has built its client.
+ * The options that an application configures on its client.
  *
- * @param hasFewPermits whether only two calls can be in flight
- * @param hasThrowingHooks whether its listener and its observer throw
- * @param isDefault whether it sets no option, not even a deadline. It still has the listener that the judge needs
+ * @param hasFewPermits whether the client is limited to two concurrent calls
+ * @param hasThrowingHooks whether the client's listener and call observer throw exceptions
+ * @param isDefault whether the client keeps every default, including the deadline. It still gets the listener that the
+ *     checker needs
  */
 public record ClientSettings(
         Callbacks callbacks,
@@ -18,7 +19,7 @@ public record ClientSettings(
         boolean hasThrowingHooks,
         boolean isDefault) {
 
-    /** The deadline of each client that sets one. */
+    /** The call deadline for all clients except those with default settings. */
     public static final Duration DEADLINE = Duration.ofSeconds(5);
 
     public static final ClientSettings FROM_TEST_BED =

@@ -3,51 +3,51 @@ package dev.pinwheel.etcd.tests.simulation.history;
 import java.time.Duration;
 
 /**
- * Something that has happened to a client, or to all of them, and that can make calls fail.
+ * A fault or delay that affected one client or all clients, and may have caused calls to fail.
  *
- * @param name that of the fault or the mishap
+ * @param name the name of the fault or delay
  */
 public record Disturbance(Kind kind, String name, String client, Duration from, Duration to) {
-    /** Stands for every client. */
+    /** The value of {@code client} for a disturbance that affects every client. */
     public static final String ALL = "";
 
-    /** The end of a disturbance that has not ended. */
+    /** The value of {@code to} for a disturbance that is still in effect. */
     public static final Duration PERMANENT = Moment.NEVER.time();
 
-    /** What a disturbance means for a client. */
+    /** How a disturbance affects a client. */
     public enum Kind {
-        /** A request, or the open connections, have failed at once. */
+        /** A request or the client's open connections fail immediately. */
         FAILED_ATTEMPT,
         /** A request gets no response in time. */
         SILENT_ATTEMPT,
         /** Connections are dead, and the client learns that only when it uses them. */
         SILENT_CONNECTION,
-        /** The client waits for a login that gets no response. It cannot tell that from a slow one. */
+        /** A login gets no response. To the client, this looks the same as a slow login. */
         SILENT_LOGIN,
         FAULTY_MEMBER,
         NO_LEADER,
         /** A proxy answers many requests with GOAWAY. */
         GOAWAYS,
-        /** An address leads to another cluster. */
+        /** An endpoint points to a different cluster. */
         STRANGER,
         EXPIRED_TOKENS,
         /** The client cannot reach the cluster. */
         UNREACHABLE,
-        /** The client's process stands still, or all its threads for callbacks are taken. */
+        /** The client's process is paused, or all its callback threads are busy. */
         PAUSE,
         NO_SPACE,
         NO_RIGHTS,
-        /** Only one write fits into a deadline. */
+        /** The disk is so slow that only one write can complete within a call's deadline. */
         SLOW_DISK,
-        /** The client has so many calls that most of them wait for others. */
+        /** The client has so many concurrent calls that most of them are queued. */
         OVERLOAD,
         /** Everything works, but slowly. */
         SLOW,
-        /** A restore, or something else of which the judge does not know what it costs. */
+        /** A restore, or any other disturbance whose impact the checker can't estimate. */
         OTHER
     }
 
-    /** Returns whether this can make an attempt fail while the next one succeeds. */
+    /** Returns whether this is the kind of disturbance that a single retry can overcome. */
     boolean isSetback() {
         return switch (kind) {
             case FAILED_ATTEMPT, SILENT_ATTEMPT, SILENT_CONNECTION, FAULTY_MEMBER, NO_LEADER -> true;
@@ -59,7 +59,7 @@ public record Disturbance(Kind kind, String name, String client, Duration from, 
         return to.minus(from);
     }
 
-    /** Returns whether this has affected a client at some time between two others, both included. */
+    /** Returns whether this disturbance affected the given client between {@code first} and {@code last}, inclusive. */
     public boolean meets(String other, Duration first, Duration last) {
         return (client.equals(ALL) || client.equals(other)) && from.compareTo(last) <= 0 && to.compareTo(first) >= 0;
     }

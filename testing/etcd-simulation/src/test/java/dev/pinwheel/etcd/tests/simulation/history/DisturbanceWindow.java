@@ -7,27 +7,30 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The disturbances that a client has met between two times, and how much of that time they may have cost it. */
+/** Collects the disturbances that affected a client during an interval, and estimates how long they delayed it. */
 public record DisturbanceWindow(List<Disturbance> disturbances, Duration from, Duration to) {
-    /** How long a report or a handover may take while the cluster works. */
+    /** How long a notification or a lock handover may take on a healthy cluster. */
     public static final Duration SOON = Duration.ofSeconds(3);
 
-    /** How long a client waits for an election. A longer time without a leader is an outage. */
+    /** How long a client waits for a leader election. A longer period without a leader is treated as an outage. */
     private static final Duration ELECTION = Duration.ofMillis(2050);
 
     private static final Duration FAILURE = Duration.ofSeconds(1);
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(2);
 
-    /** How long after a disturbance the client may still pause between attempts, or settle an earlier write. */
+    /** How long after a disturbance the client may still be backing off, or resolving a write's outcome. */
     private static final Duration AFTER_EFFECTS = Duration.ofSeconds(3);
 
-    /** How long streams and leases take to come back. The pause before a new lease is up to 6.4 s. */
+    /** How long streams and leases may take to recover. The backoff before a new lease grant can reach 6.4 s. */
     private static final Duration COMEBACK = Duration.ofSeconds(10);
 
-    /** How long a stream can be silent before its client replaces it, if that has happened before (V2.4). */
+    /** How long a client may wait before replacing a silent stream, if earlier streams also went silent (V2.4). */
     static final Duration SILENT_STREAM = Duration.ofSeconds(35);
 
-    /** Returns the trouble of a client. After the recovery it has none, although some faults stay. */
+    /**
+     * Returns the disturbances that affected the client during the interval. The window is empty if the interval starts
+     * after recovery, even if permanent faults remain.
+     */
     public static DisturbanceWindow of(Journal journal, String client, Duration from, Duration to) {
         return new DisturbanceWindow(
                 journal.disturbances.stream()
@@ -42,7 +45,7 @@ public record DisturbanceWindow(List<Disturbance> disturbances, Duration from, D
         return of(journal, call.client, call.start.time(), call.end.time());
     }
 
-    /** Returns by when a client must have done in the background what became possible at a time. */
+    /** Returns the deadline for the client to react to an event at {@code time}. Disturbances extend the deadline. */
     public static Duration dueAfter(Journal journal, String client, Duration time) {
         Duration due = time.plus(SOON);
         for (Disturbance one : journal.disturbances.stream()
@@ -67,12 +70,18 @@ public record DisturbanceWindow(List<Disturbance> disturbances, Duration from, D
         return disturbances.stream().filter(Disturbance::isSetback).count();
     }
 
-    /** Returns whether all this is one fault of a request, a connection or a member, perhaps with a short election. */
+    /**
+     * Returns whether the window contains just one request, connection or member fault. A short leader election caused
+     * by that fault doesn't count separately.
+     */
     public boolean isOneFault() {
         return haveOneCause(disturbances) && !hasOutage();
     }
 
-    /** The fault of a leader also begins an election, at the same time. */
+    /**
+     * Returns whether the disturbances all stem from one simple fault. For example, a leader failure is recorded as
+     * both a member fault and an election, with the same start time.
+     */
     static boolean haveOneCause(List<Disturbance> disturbances) {
         long members = disturbances.stream()
                 .filter(one -> one.kind() == Kind.FAULTY_MEMBER)
@@ -89,15 +98,15 @@ public record DisturbanceWindow(List<Disturbance> disturbances, Duration from, D
 
     /** Returns whether each round trip takes hundreds of milliseconds. */
     boolean hasSlowResponses() {
-        return ofKind(Kind.SLOW).anyMatch(DisturbanceWindow::isDistance);
+        return ofKind(Kind.SLOW).anyMatch(DisturbanceWindow::isLatency);
     }
 
-    /** Other slowness is that of a login or a busy link, and costs as much time as it lasts. */
-    private static boolean isDistance(Disturbance slow) {
+    /** Returns whether the slowness comes from network latency, rather than from a slow login or a busy link. */
+    private static boolean isLatency(Disturbance slow) {
         return slow.name().equals("SLOW_RESPONSES");
     }
 
-    /** Returns whether the disturbances together may have cost more than this time. */
+    /** Returns whether the estimated total delay from all disturbances exceeds {@code time}. */
     public boolean costsMoreThan(Duration time) {
         Duration cost = disturbances.stream().map(this::costOf).reduce(Duration.ZERO, Duration::plus);
         return !cost.isZero() && cost.compareTo(time) > 0;
@@ -111,7 +120,7 @@ public record DisturbanceWindow(List<Disturbance> disturbances, Duration from, D
             case NO_LEADER -> one.length().compareTo(ELECTION) > 0 ? overlap.plus(AFTER_EFFECTS) : costOfElection(one);
             case UNREACHABLE, PAUSE -> overlap.plus(AFTER_EFFECTS);
             case SILENT_LOGIN -> overlap;
-            case SLOW -> isDistance(one) ? RESPONSE_TIMEOUT : overlap.plus(roundTripsOf(one, overlap));
+            case SLOW -> isLatency(one) ? RESPONSE_TIMEOUT : overlap.plus(roundTripsOf(one, overlap));
             case GOAWAYS, STRANGER, EXPIRED_TOKENS, NO_SPACE, NO_RIGHTS, SLOW_DISK, OTHER -> Duration.ZERO;
         };
     }
@@ -121,7 +130,10 @@ public record DisturbanceWindow(List<Disturbance> disturbances, Duration from, D
         return slow.name().equals("SLOW_LOGIN") && !overlap.isZero() ? Duration.ofMillis(300) : Duration.ZERO;
     }
 
-    /** If the leader fails, the client leaves it while the others elect a new one. */
+    /**
+     * Estimates the delay from a leader election. If a member fault caused the election, it adds little, because the
+     * client fails over while the election is running.
+     */
     private Duration costOfElection(Disturbance election) {
         boolean followsFault =
                 ofKind(Kind.FAULTY_MEMBER).anyMatch(one -> one.from().equals(election.from()));

@@ -12,14 +12,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
-/** Everything that the applications of one run have asked for and were told. The judge reads it afterwards. */
+/** Records everything that the applications did and observed during a run, for the checker to verify afterwards. */
 public final class Journal {
 
     public final List<Call> calls = new ArrayList<>();
-    /** The locks, leaderships and kept leases. */
+    /** The locks, election leaderships and kept-alive leases that the applications held. */
     public final List<Holding> holdings = new ArrayList<>();
 
-    /** The same, and the exclusive keys and the holds of recipes. */
+    /** Everything in {@code holdings}, plus exclusive keys and the locks, permits and shards held through recipes. */
     public final List<Holding> allHoldings = new ArrayList<>();
 
     public final List<KeyLog> registrations = new ArrayList<>();
@@ -29,13 +29,13 @@ public final class Journal {
     /** The leases that the applications have asked to revoke, with the time of the request. */
     public final Map<Long, Moment> revoked = new HashMap<>();
 
-    /** The times at which each client has sent a request that is no probe, until the faults have ended. */
+    /** When each client sent its requests, excluding probes. Recording stops when the faults are healed. */
     public final Map<String, List<Duration>> requests = new HashMap<>();
 
     public final Map<String, Moment> closings = new HashMap<>();
     public final Map<String, ClientSettings> settings = new HashMap<>();
 
-    /** What no thread has caught, and what has remained after all clients were closed. */
+    /** Uncaught exceptions from any thread. */
     public final List<Throwable> uncaught = new ArrayList<>();
 
     public final List<String> remainingResources = new ArrayList<>();
@@ -45,7 +45,7 @@ public final class Journal {
     /** Whether the cluster or the network has failed in any way. */
     public boolean hadDisruption;
 
-    /** To how many members a client can choose to send a request. */
+    /** The number of members that a client can choose from when it sends a request. */
     public int targets = 1;
 
     public boolean hasSeveralEndpoints;
@@ -54,33 +54,33 @@ public final class Journal {
     /** When the cluster was last restored from a backup. */
     public Moment restored = Moment.NEVER;
 
-    /** How late a thread may have been because the machine was busy. Zero in virtual time. */
+    /** How long a busy machine may have stalled a thread. This is zero in virtual time. */
     public Duration slack = Duration.ZERO;
 
-    /** When the faults have ended, apart from those that stay. */
+    /** When the temporary faults were healed. */
     public Moment healed = Moment.NEVER;
 
-    /** When the clients have had their time to recover from the last fault. */
+    /** When the recovery period ended. From then on, calls must succeed. */
     public Moment recovered = Moment.NEVER;
 
-    /** When each client has written again. What is still open must soon show these writes. */
+    /** When the clients finished their post-recovery writes. Open watches and mirrors must see these writes soon. */
     public Moment current = Moment.NEVER;
 
-    /** When the applications begin to close what is still open. */
+    /** When the applications started closing their remaining locks, watches and other resources. */
     public Moment releasing = Moment.NEVER;
 
-    /** When the clients have had their time to clean up after that. They are closed next. */
+    /** When the grace period for releasing resources ended, just before the clients themselves were closed. */
     public Moment released = Moment.NEVER;
 
     private final List<Object> notes = new ArrayList<>();
 
-    /** Keeps anything that a usage wants its rules to see, and returns it. */
+    /** Records a workload's observation for the rules to check, and returns it. */
     public <T> T note(T note) {
         notes.add(note);
         return note;
     }
 
-    /** Returns the notes of one type, in their order. */
+    /** Returns the notes of the given type, in the order they were recorded. */
     public <T> List<T> notes(Class<T> type) {
         return notes.stream().filter(type::isInstance).map(type::cast).toList();
     }
@@ -89,14 +89,14 @@ public final class Journal {
         disturbances.add(new Disturbance(kind, kind.name(), client, from, to));
     }
 
-    /** Returns whether the clients have several endpoints, and nothing but one member has failed so far. */
+    /** Returns whether the clients have several endpoints and the only fault so far is one failed member. */
     public boolean hasOnlyFaultOfMember() {
         return hasSeveralEndpoints
                 && disturbances.stream().anyMatch(one -> one.kind() == Disturbance.Kind.FAULTY_MEMBER)
                 && DisturbanceWindow.haveOneCause(disturbances);
     }
 
-    /** Returns whether the cluster has served the client, so that the client knows which one is its own. */
+    /** Returns whether the client has completed a read or write, and therefore knows its cluster's ID. */
     public boolean wasServed(String client) {
         return wasServedBefore(client, Moment.NEVER);
     }
@@ -107,7 +107,7 @@ public final class Journal {
                 .anyMatch(call -> !call.parts.isEmpty());
     }
 
-    /** Returns the longest deadline that a call can have at this moment. The default is longer for a new client. */
+    /** Returns the longest timeout that a call could have at this moment. New clients have a longer default. */
     public Duration deadlineOf(String client, Moment moment) {
         if (!settings.getOrDefault(client, ClientSettings.FROM_TEST_BED).isDefault()) {
             return ClientSettings.DEADLINE;
@@ -115,7 +115,7 @@ public final class Journal {
         return Duration.ofSeconds(wasServedBefore(client, moment) ? 10 : 20);
     }
 
-    /** Returns how long the threads of a client may have been kept from running between two times. */
+    /** Returns how long the client's threads may have been paused or stalled during the interval. */
     public Duration delayOf(String client, Duration from, Duration to) {
         return disturbances.stream()
                 .filter(one -> one.kind() == Disturbance.Kind.PAUSE && one.meets(client, from, to))
@@ -123,7 +123,7 @@ public final class Journal {
                 .reduce(slack, Duration::plus);
     }
 
-    /** Returns by when a client has had some time to run, from a moment on. */
+    /** Returns {@code from + time}, extended by any period in which the client's threads were paused or stalled. */
     public Duration afterRunning(String client, Duration from, Duration time) {
         Duration due = from.plus(time).plus(slack);
         Duration earlier;
@@ -138,10 +138,11 @@ public final class Journal {
         return closings.getOrDefault(client, Moment.NEVER);
     }
 
-    /** Returns whether the client was closed while the cluster may not have worked, so that it could not clean up. */
+    /** Returns whether the client was closed while disturbances may have prevented it from cleaning up. */
     public boolean wasClosedBeforeRecovery(String client) {
         Duration closing = closingOf(client).time();
-        boolean hasTooFewPermits = settings.containsKey(client) // For all its revocations within one deadline.
+        // With few permits and slow responses, close() may time out before it has revoked every lease.
+        boolean hasTooFewPermits = settings.containsKey(client)
                 && settings.get(client).hasFewPermits()
                 && DisturbanceWindow.of(this, client, closing, closing).hasSlowResponses();
         return (hadDisruption || hasTooFewPermits)
@@ -151,20 +152,20 @@ public final class Journal {
                                 one.meets(client, Duration.ZERO, closing.plus(deadlineOf(client, closingOf(client)))));
     }
 
-    /** Returns whether something was in use until the applications began to close everything. */
+    /** Returns whether a resource stayed open from the post-recovery writes until the final cleanup. */
     public boolean lasted(Call opening, Moment closing) {
         return opening.end.isBefore(current)
                 && !closing.isBefore(releasing)
                 && !closingOf(opening.client).isBefore(releasing);
     }
 
-    /** A call of {@code registrationLost}. The key is that of the registration's view. */
+    /** A {@code registrationLost} callback. The key is relative to the registration's namespace. */
     public record LostRegistration(String client, String key, Moment moment) {}
 
-    /** A call of {@code leaseLost}. */
+    /** A {@code leaseLost} callback. */
     public record LostLease(long id, Moment moment) {}
 
-    /** What a mirror has said about its age, and what it has shown right afterwards. */
+    /** A sample of a mirror's {@code age()}, with the entries read from the mirror immediately afterwards. */
     public record Age(Call opening, KeyRange range, Duration age, List<KeyValue> entries, Moment moment) {
         @Override
         public String toString() {
@@ -172,7 +173,7 @@ public final class Journal {
         }
     }
 
-    /** A call as a {@code CallObserver} has seen it. */
+    /** Counts how many times a {@code CallObserver} was notified that a call had ended. */
     public static final class ObserverLog {
         public final String operation;
         public int ends;
@@ -182,7 +183,7 @@ public final class Journal {
         }
     }
 
-    /** Something that an application holds. The id is the fencing token, or the id of a lease. */
+    /** A lock, lease or similar resource that an application holds. {@code id} is its fencing token or lease ID. */
     public static final class Holding {
         public enum Kind {
             LEASE,
@@ -203,16 +204,16 @@ public final class Journal {
         public Moment closing = Moment.NEVER;
         public int lossReports;
 
-        /** When the action of {@code onLost} has run. */
+        /** When the {@code onLost} callback first ran. */
         public Moment reported = Moment.NEVER;
 
-        /** The call of {@code close}, if it has to report a loss that nothing else has shown. */
+        /** The {@code close()} call, for resources that must throw on close if a loss went unnoticed. */
         public Optional<Call> closingCall = Optional.empty();
 
-        /** Whether a job holds it, which the client has to interrupt at a loss. */
+        /** Whether a job runs under this lock. The client must interrupt the job if the lock is lost. */
         public boolean hasJob;
 
-        /** Whether it was no longer held when its job ended. */
+        /** Whether the lock had already been lost when its job finished. */
         public boolean isLostAtEndOfJob;
 
         public Holding(Kind kind, Call opening, long id, Duration ttl, BooleanSupplier belief) {
@@ -232,7 +233,7 @@ public final class Journal {
             reported = reported.hasCome() ? reported : now;
         }
 
-        /** Returns when the application has first learned of a loss. */
+        /** Returns when the application first learned of the loss, either by polling or through {@code onLost}. */
         public Moment lost() {
             return reported.isBefore(doubted) ? reported : doubted;
         }
@@ -257,13 +258,13 @@ public final class Journal {
         }
     }
 
-    /** A registration, or a leadership: a key whose owner gives it one value after the other. */
+    /** Records the successive writes to a registration's or an election leader's key. */
     public static final class KeyLog {
         public final String key;
         public final List<Call> writes = new ArrayList<>();
         public Moment closing = Moment.NEVER;
 
-        /** The key has its namespace. That of a leadership is the name of the election. */
+        /** Takes the full key, including its namespace. For an election leader, pass the election's name. */
         public KeyLog(String key) {
             this.key = key;
         }
@@ -272,7 +273,7 @@ public final class Journal {
             return writes.get(0);
         }
 
-        /** Returns the number of the call that has asked for the value; -1 if none has. */
+        /** Returns the index of the call that tried to write this value, or -1 if there is none. */
         public int indexOf(Optional<String> value) {
             return writes.stream().map(call -> call.announces).toList().indexOf(value);
         }
@@ -283,10 +284,10 @@ public final class Journal {
         }
     }
 
-    /** What a watch has given the application: an event, or only a position. */
+    /** An event or a position update that a watch delivered to the application. */
     public record Delivery(Optional<WatchEvent> event, long position, Moment moment) {}
 
-    /** A watch. One that is not blocking can make its first read after the call has returned. */
+    /** Records a watch's deliveries. A non-blocking watch may do its initial read after the opening call returns. */
     public static final class DeliveryLog {
         public final Call opening;
         public final KeyRange range;
@@ -313,13 +314,13 @@ public final class Journal {
         }
     }
 
-    /** A value that must be that of the store at a revision between the two, both included. */
+    /** A value that must match the store at some revision from {@code first} to {@code last}, inclusive. */
     public record ObservedValue(Object value, long first, long last) {}
 
-    /** What a mirror, an observation or a read shows of the store. Its sights never go back in time. */
+    /** The successive values returned by a mirror, election observer or read. They must never go back in time. */
     public record ObservedValues(Call opening, ExpectedValue expected, List<ObservedValue> values) {}
 
-    /** Computes what a copy must show. */
+    /** Computes the value that the application should observe at a given revision. */
     public interface ExpectedValue {
         Object at(StoreHistory storeHistory, long revision);
     }

@@ -5,7 +5,7 @@ import java.time.Duration;
 /** A point in a run: the virtual time, and the revision that the store had then. */
 public record Moment(Duration time, long revision) {
 
-    /** The end of something that has not ended. */
+    /** A placeholder for an event that hasn't happened. It is later than every real moment. */
     public static final Moment NEVER = new Moment(Duration.ofDays(365), Long.MAX_VALUE);
 
     public boolean isBefore(Moment other) {

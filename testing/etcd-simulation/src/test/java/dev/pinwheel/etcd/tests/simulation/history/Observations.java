@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** What workloads and faults record with {@link Journal#note}, for the rules to check. */
+/** The types of observation that workloads and faults record with {@link Journal#note} for the rules to check. */
 public final class Observations {
 
     /** The most pages that a long scan may need. */
@@ -26,7 +26,7 @@ public final class Observations {
 
     private Observations() {}
 
-    /** A call of {@code awaitAvailable}, whose limit is the time that it was given. */
+    /** A call to {@code awaitAvailable}. {@code call.limit} holds its timeout argument. */
     public record AvailabilityWait(Call call) {}
 
     public record AvailabilityEvent(boolean isAvailable, Moment moment) {}
@@ -54,7 +54,7 @@ public final class Observations {
         }
     }
 
-    /** One claim. Its writes are those of the key, and the holding has the fencing token. */
+    /** Records one claim on an exclusive key, including the writes to the key and its fencing token. */
     public static final class ClaimLog {
         public final KeyLog key;
         public final List<Call> guarded = new ArrayList<>();
@@ -71,47 +71,47 @@ public final class Observations {
         }
     }
 
-    /** A call with the limit of one page, which reads all entries of a range. */
+    /** A call that reads a whole range in pages. Its time limit applies to each page. */
     public record PagedRead(Call call, KeyRange range) {}
 
-    /** A member has refused a read of a client, because its revision was compacted. */
+    /** Records that a member rejected a client's read because the revision had been compacted. */
     public record CompactedRead(String client, Duration time) {}
 
-    /** A value that the application has asked to keep on a lease with this time to live. */
+    /** The lease TTL that the application requested when it wrote this value. */
     public record RequestedTtl(String value, Duration ttl) {}
 
-    /** What a lease has said about its time to live. */
+    /** The TTL that the client reported for a lease. */
     public record ReportedTtl(long id, Duration ttl) {}
 
-    /** A call of {@code revoke} that has returned. */
+    /** A successful call to {@code revoke}. */
     public record RevokedLease(long id, Moment moment) {}
 
-    /** The recovery has waited for a login that a client sent before the faults ended. */
+    /** A login that was sent before the faults were healed, and was still pending during recovery. */
     public record PendingLogin(String client, Duration sentAt) {}
 
     /** A lock that was lost before the application could ask for its fencing token. */
     public record ImmediateLoss(Call opening, Duration ttl) {}
 
-    /** One call of a listener. */
+    /** One invocation of a mirror listener. */
     public record MirrorCallback(Mirror.Changes changes, Moment moment) {}
 
-    /** A listener, with the future that ends it. */
+    /** Records a mirror listener's invocations. The {@code end} future completes when its subscription ends. */
     public record MirrorListenerLog(
             Call opening, KeyRange range, List<MirrorCallback> calls, CompletableFuture<Void> end) {}
 
-    /** A read without a quorum, and the highest revision that its thread had been told before. */
+    /** A serializable read. {@code seen} is the highest revision that the calling thread had seen before the read. */
     public record SerializableRead(Call call, long seen, long revision) {}
 
-    /** A request of a client, a probe, or a message on one of its streams. */
+    /** Records when a client sent a request, probe or stream message. */
     public record RequestTime(String client, Duration time) {}
 
-    /** A restore of a store that had this revision. */
+    /** A restore from backup. {@code before} is the store's revision just before the restore. */
     public record Restore(long before, boolean isBumped) {}
 
-    /** A result of {@code state()}. */
+    /** A session's state at one moment. */
     public record StateSample(State state, Moment moment) {}
 
-    /** A session, with what the application has seen of it. */
+    /** Records a session's keys and the states that the application observed. */
     public static final class SessionRecord {
         public final Call opening;
         public final Duration ttl;
@@ -131,10 +131,10 @@ public final class Observations {
         }
     }
 
-    /** A lease of which {@code detach} has said that it was handed over. */
+    /** A lease that was successfully detached from its client. */
     public record DetachedLease(long id, Call opening, Moment moment) {}
 
-    /** Returns the entries of an application that has applied these calls. */
+    /** Replays the changes from these callbacks, and returns the resulting entries. */
     public static List<KeyValue> entriesAfter(List<MirrorCallback> calls) {
         SortedMap<Bytes, KeyValue> entries = new TreeMap<>();
         calls.stream()

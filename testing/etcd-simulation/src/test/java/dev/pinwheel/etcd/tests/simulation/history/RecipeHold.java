@@ -5,22 +5,22 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A lock, a permit or a shard of a recipe, as its holder has seen it.
+ * Records a lock, permit or shard that an application held through a recipe.
  *
- * @param number that of a permit or a shard
- * @param writes the values that the holder has tried to write, guarded by the hold
+ * @param number the permit or shard number
+ * @param writes the values that the holder tried to write with {@code guardedBy}
  */
 public record RecipeHold(Kind kind, int number, Journal.Holding holding, List<String> writes) {
 
     public static final int PERMITS = 2;
     public static final int SHARDS = 5;
 
-    /** The key of the guarded writes. */
+    /** The key that holders write to with {@code guardedBy}. */
     public static final String RESULT = "results/recipes";
 
     public static final String SEQUENCE = "sequence";
 
-    /** What can be held, with the name of its recipe. */
+    /** The kinds of hold. {@code recipe} is the prefix under which the recipe stores its keys. */
     public enum Kind {
         REENTRANT(Keys.LOCK),
         READ(Keys.QUEUES + "readWrite"),
@@ -34,7 +34,7 @@ public record RecipeHold(Kind kind, int number, Journal.Holding holding, List<St
             this.recipe = recipe;
         }
 
-        /** Returns the keys of the recipe with this beginning, the oldest first. */
+        /** Returns the recipe's keys under the given sub-prefix, oldest first. */
         public List<KeyValue> keys(StoreHistory storeHistory, long revision, String beginning) {
             return storeHistory.queue(revision, View.ROOT + recipe).stream()
                     .filter(key -> key.key().startsWith(View.ROOT + recipe + "/" + beginning))
@@ -42,13 +42,13 @@ public record RecipeHold(Kind kind, int number, Journal.Holding holding, List<St
         }
     }
 
-    /** A call that waits for a hold. */
+    /** A call that tries to acquire a lock or permit. */
     public record Request(Kind kind, Call call) {}
 
-    /** A worker that has joined. Its call closes it. */
+    /** A shard worker, with the calls that started and closed it. */
     public record Joined(Call opening, List<Call> closings) {}
 
-    /** The numbers that one thread has drawn. */
+    /** The numbers that one thread received from a sequence. */
     public record SequenceNumbers(String client, List<Long> numbers) {}
 
     /** Returns the holder's key at a revision, if it is there. */

@@ -20,13 +20,16 @@ import java.util.function.Function;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/** What has really happened in the store, in the types of the public API. The guards of clients are left out. */
+/**
+ * The changes that etcd actually committed, expressed in public API types. The clients' internal keys under
+ * {@link #GUARDS} are excluded.
+ */
 public final class StoreHistory {
 
-    /** The prefix of the keys that are left out. */
+    /** The prefix of the clients' internal keys, such as the idempotency keys for exactly-once writes. */
     public static final String GUARDS = "pinwheel/";
 
-    /** Why the store has changed. */
+    /** The cause of a change to the store. */
     public enum Origin {
         WRITE,
         REVOCATION,
@@ -47,7 +50,7 @@ public final class StoreHistory {
         }
     }
 
-    /** An entry of the log. The client is empty unless one has sent it. */
+    /** A committed log entry. {@code client} is empty if none of the clients under test sent it. */
     public record Entry(
             long revision, Duration time, Origin origin, String client, Duration sentAt, List<Change> changes) {
 
@@ -62,13 +65,13 @@ public final class StoreHistory {
         }
     }
 
-    /** The deletion of a key below {@link #GUARDS}, such as the fence of a session's key. */
+    /** The deletion of an internal key, such as the marker that blocks delayed writes to a closed session key. */
     public record GuardDeletion(long lease, long revision) {}
 
     /**
-     * A lease that a client has asked for.
+     * A lease that a client requested.
      *
-     * @param renewals when its grants and renewals were sent
+     * @param renewals when the client sent the lease's grant and keep-alive requests
      */
     public record Granted(String client, Duration ttl, NavigableSet<Duration> renewals) {}
 
@@ -81,19 +84,19 @@ public final class StoreHistory {
     private final Map<Bytes, List<Entry>> byValue = new HashMap<>();
     private final Map<String, StoreHistory> namespaces = new HashMap<>();
 
-    // Only the simulated stage knows the following.
+    // The requested leases, by ID. Only the simulated test bed populates this field and the next three.
     public final Map<Long, Granted> leases = new HashMap<>();
 
-    /** When etcd has last renewed each lease that has then expired. */
+    /** For each expired lease, the time when etcd last renewed it. */
     public final Map<Long, Duration> lastRenewals = new HashMap<>();
 
-    /** When the grants of each lease were sent, and the renewals that have reached a leader. */
+    /** For each lease, when its grants and renewals were sent. Renewals that never reached a leader are excluded. */
     public final Map<Long, NavigableSet<Duration>> extensions = new HashMap<>();
 
-    /** The keys below {@link #GUARDS} that exist after all clients were closed. */
+    /** The keys under {@link #GUARDS} that still existed after all clients were closed. */
     public final List<KeyValue> remainingGuards = new ArrayList<>();
 
-    /** Creates a past of which only the revision of the last compaction is known, and not its time. */
+    /** Creates a history without compaction times. The last compaction is treated as having happened at time zero. */
     public StoreHistory(List<Entry> entries, Map<Long, Entry> leaseEnds, long compacted) {
         this(entries, leaseEnds, new TreeMap<>(Map.of(Duration.ZERO, compacted)));
     }
@@ -114,7 +117,7 @@ public final class StoreHistory {
         }
     }
 
-    /** Returns the past as a view with this namespace must see it. */
+    /** Returns the history of the keys in this namespace, with the namespace prefix removed. */
     public StoreHistory within(String namespace) {
         return namespaces.computeIfAbsent(
                 namespace,
@@ -144,7 +147,10 @@ public final class StoreHistory {
         return entries;
     }
 
-    /** Returns at least the entries that a transaction may have made. A single put is found by its value. */
+    /**
+     * Returns the log entries that the transaction may have produced. A single put is looked up by its value. For any
+     * other transaction, this returns all entries.
+     */
     public List<Entry> entriesThatMayBe(Txn txn) {
         boolean isPut = txn.conditions().isEmpty() && txn.thenBranch().size() == 1;
         return isPut && txn.thenBranch().get(0) instanceof Put put
@@ -173,7 +179,7 @@ public final class StoreHistory {
                 .toList();
     }
 
-    /** Returns one revision for each state that the store has had between two revisions, both included. */
+    /** Returns one revision for each state of the store from {@code first} to {@code last}, inclusive. */
     public LongStream between(long first, long last) {
         return first > last
                 ? LongStream.empty()
@@ -183,7 +189,7 @@ public final class StoreHistory {
                                 .mapToLong(r -> r));
     }
 
-    /** Returns the contenders for a lock or an election, the oldest first. */
+    /** Returns the contenders for a lock or election, oldest first. */
     public List<KeyValue> queue(long revision, String name) {
         return at(revision, KeyRange.prefix(name + "/")).stream()
                 .filter(entry -> entry.leaseId() != 0)
@@ -191,7 +197,7 @@ public final class StoreHistory {
                 .toList();
     }
 
-    /** Returns whether a contender has lost its key against its will between two moments. */
+    /** Returns whether any contender's key expired or was changed by an external client during the interval. */
     public boolean hasLostContender(Moment from, Moment to) {
         return entries.stream()
                 .filter(entry -> entry.origin == Origin.OTHERS || entry.origin == Origin.EXPIRY)
@@ -200,7 +206,7 @@ public final class StoreHistory {
                 .anyMatch(change -> change.previous.filter(Keys::isQueued).isPresent());
     }
 
-    /** Returns whether the key of a contender has existed without its lease between two moments. */
+    /** Returns whether a contender's key was overwritten, leaving it without a lease during the interval. */
     public boolean hasOverwrittenContender(Moment from, Moment to) {
         return changes()
                 .filter(change -> change.revision <= to.revision()
@@ -214,12 +220,12 @@ public final class StoreHistory {
         return Optional.ofNullable(leases.get(id));
     }
 
-    /** Returns false if it is known that another client has asked for a lease. */
+    /** Returns true unless the lease is known to belong to a different client. */
     public boolean mayBeLeaseOf(String client, long id) {
         return lease(id).map(lease -> lease.client.equals(client)).orElse(true);
     }
 
-    /** Returns whether a lease of a client has expired, or was revoked by others, between two times. */
+    /** Returns whether one of the client's leases expired or was revoked externally during the interval. */
     public boolean hasLostLease(String client, Duration from, Duration to) {
         return leaseEnds.keySet().stream()
                 .filter(id -> mayBeLeaseOf(client, id))
@@ -228,7 +234,7 @@ public final class StoreHistory {
                 .anyMatch(end -> end.time.compareTo(from) >= 0 && end.time.compareTo(to) <= 0);
     }
 
-    /** Returns the revision that the store had just before a time. */
+    /** Returns the store's revision just before the given time. */
     public long revisionBefore(Duration time) {
         return entries.stream()
                 .filter(entry -> entry.time.compareTo(time) < 0)
@@ -237,7 +243,7 @@ public final class StoreHistory {
                 .orElse(0);
     }
 
-    /** Returns the key that was created at a revision; one of them if there are several. */
+    /** Returns any key that was created at the given revision. */
     public Optional<KeyValue> keyCreatedAt(long revision) {
         return at(revision).values().stream()
                 .filter(key -> key.createRevision() == revision)
@@ -248,7 +254,7 @@ public final class StoreHistory {
         return Optional.ofNullable(leaseEnds.get(id));
     }
 
-    /** Returns the entry of the log that has deleted the key with this create revision. */
+    /** Returns the log entry that deleted the key with this create revision. */
     public Optional<Entry> endOfKey(long createRevision) {
         return changes()
                 .filter(change ->
@@ -257,7 +263,7 @@ public final class StoreHistory {
                 .map(this::entryOf);
     }
 
-    /** Returns the revision of the last compaction until a moment; 0 for none. */
+    /** Returns the store's compaction revision at the given moment, or 0 if it had not been compacted yet. */
     public long compactedAt(Moment moment) {
         return Optional.ofNullable(compactions.floorEntry(moment.time()))
                 .map(Map.Entry::getValue)

@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.tests.simulation.history;
 
 import java.io.Serial;
 
-/** Ends a usage after a call has failed or was cancelled. The journal has the reason. */
+/** Thrown to stop a workload after one of its calls fails or is cancelled. The journal records the cause. */
 public final class WorkloadStopped extends RuntimeException {
     @Serial
     private static final long serialVersionUID = 1L;

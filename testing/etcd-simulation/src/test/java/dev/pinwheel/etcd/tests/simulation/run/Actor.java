@@ -29,10 +29,10 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** One thread of an application. It runs a usage in a view, and notes each call in the journal. */
+/** An application thread that runs one workload through a {@link View}, and records each call in the journal. */
 public final class Actor {
 
-    /** Two times to live that a fault can outlast, the default of locks, and one that outlasts the run. */
+    /** Leases of 3 s and 5 s can expire during a fault, 15 s is the default for locks, and 90 s outlasts the run. */
     private static final List<Integer> TTL_SECONDS = List.of(3, 5, 15, 90);
 
     public final Run run;
@@ -53,7 +53,7 @@ public final class Actor {
     private boolean isCancelled;
     private boolean hasBriefHolds;
 
-    /** The latest call of the actor's own thread. */
+    /** The most recent call made on the actor's own thread. */
     private Optional<Call> latest = Optional.empty();
 
     Actor(Run run, String client, EtcdClient root, Script.StartWorkload use) {
@@ -97,7 +97,7 @@ public final class Actor {
         return end;
     }
 
-    /** Ends the future that the actor waits for, or else interrupts its thread. */
+    /** Cancels the actor by applying {@code ending} to its pending future. If there is none, interrupts its thread. */
     void cancel(Consumer<CompletableFuture<?>> ending) {
         isCancelled = true;
         calls.stream().filter(call -> !call.end.hasCome()).forEach(call -> {
@@ -143,12 +143,16 @@ public final class Actor {
         return view.joined() ? kv.joined() : kv;
     }
 
-    @SuppressWarnings("deprecation") // Applications still give the option.
+    @SuppressWarnings("deprecation") // Existing applications still pass JOIN_PUTS.
     private OnceOption[] onceOptions() {
         return view.writes() == View.Writes.JOINED ? new OnceOption[] {OnceOption.JOIN_PUTS} : new OnceOption[0];
     }
 
-    /** Notes that a call begins, which may take so many deadlines; 0 for no limit. */
+    /**
+     * Records the start of a call.
+     *
+     * @param deadlines the call's time limit as a multiple of the client's deadline, or 0 for no limit
+     */
     public Call begin(String name, int deadlines) {
         Call call = new Call(
                 client,
@@ -173,7 +177,7 @@ public final class Actor {
         return call;
     }
 
-    /** Notes that the application holds something from now on. */
+    /** Records that the application has just acquired a lock, lease or similar resource. */
     public Journal.Holding hold(
             Journal.Holding.Kind kind, Call opening, long id, Duration ttl, BooleanSupplier belief) {
         Journal.Holding held = new Journal.Holding(kind, opening, id, ttl, belief);
@@ -183,7 +187,9 @@ public final class Actor {
         return held;
     }
 
-    /** Notes a lock of any kind, unless it is lost already. Some of the actions for its loss throw. */
+    /**
+     * Records a newly acquired lock, unless it is already lost. Some of the {@code onLost} callbacks throw on purpose.
+     */
     public Optional<Journal.Holding> hold(Journal.Holding.Kind kind, Call opening, Duration ttl, Lock lock) {
         try {
             Journal.Holding held = hold(kind, opening, lock.fencingToken(), ttl, lock::isHeld);
@@ -198,7 +204,7 @@ public final class Actor {
         }
     }
 
-    /** Makes the call and notes its end. If it fails, the usage stops. */
+    /** Runs the call and records its result. Stops the workload if the call fails. */
     public <T> T make(Call call, Callable<T> code) {
         try {
             T value = code.call();
@@ -227,12 +233,12 @@ public final class Actor {
         make(begin(name, deadlines), Executors.callable(code));
     }
 
-    /** Makes a call, and returns false if it has failed. */
+    /** Runs the call, and returns whether it succeeded. */
     public boolean attempt(Call call, Runnable code) {
         return goOnAfter(() -> make(call, Executors.callable(code)));
     }
 
-    /** Runs a part of a usage, and returns false if one of its calls has failed. */
+    /** Runs part of a workload. If a call fails, returns false instead of stopping the whole workload. */
     public boolean goOnAfter(Runnable part) {
         try {
             part.run();
@@ -242,7 +248,7 @@ public final class Actor {
         }
     }
 
-    /** Closes a resource in the way of the view. */
+    /** Closes a resource through the blocking or asynchronous API, depending on the view. */
     public void close(Call call, AutoCloseable resource, Runnable blocking) {
         make(call, () -> {
             if (view.futures() && !isCancelled && !journal.closingOf(client).hasCome()) {
@@ -253,7 +259,7 @@ public final class Actor {
         });
     }
 
-    /** Waits for a future as an application does that may cancel it, and throws what it has failed with. */
+    /** Waits for a future and rethrows its failure. A fault may cancel the future during the wait. */
     public <T> T await(CompletableFuture<T> started) throws Exception {
         CompletableFuture<T> future = cancelsStages ? started.thenApply(value -> value) : started;
         futures.add(future);
@@ -270,13 +276,13 @@ public final class Actor {
         }
     }
 
-    /** Lets this actor keep things open only for a {@link #briefTime} from now on, and returns it. */
+    /** Makes this actor hold resources only for a {@link #briefTime}. */
     public Actor withBriefHolds() {
         hasBriefHolds = true;
         return this;
     }
 
-    /** Returns how long to keep something open. That is often until the end of the run. */
+    /** Picks how long to keep a resource open, which is often until the end of the run. */
     public Duration holdingTime() {
         if (hasBriefHolds) {
             return briefTime();
@@ -285,12 +291,12 @@ public final class Actor {
                 .get(random.nextInt(3));
     }
 
-    /** Returns up to a second, and often much less. */
+    /** Returns a random duration of up to a second, biased toward short ones. */
     public Duration briefTime() {
         return Duration.ofMillis(1 + (random.nextInt(1000) >> random.nextInt(4)));
     }
 
-    /** Waits for some time, but not past the end of the run or an interrupt. Returns whether the time has passed. */
+    /** Sleeps for the given time. Returns false early if the final cleanup starts or the thread is interrupted. */
     public boolean rest(Duration time) {
         return !run.testBed.await(run.releasing, time)
                 && !Thread.currentThread().isInterrupted();

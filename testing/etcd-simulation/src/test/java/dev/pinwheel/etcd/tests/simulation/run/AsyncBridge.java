@@ -15,12 +15,15 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** Lets a usage that is written for a blocking interface run on its twin with futures. */
+/** Runs a blocking workload against the asynchronous API. */
 public final class AsyncBridge {
 
     private AsyncBridge() {}
 
-    /** Returns an object that calls the twin of each method that has one, and waits for its future. */
+    /**
+     * Returns a proxy that calls each method's asynchronous counterpart and waits for the result. Methods without a
+     * counterpart are forwarded to {@code blocking}.
+     */
     public static <T> T of(Class<T> type, T blocking, Object async, Actor actor) {
         Class<?> asyncType = twinOf(type).orElseThrow();
         return type.cast(Proxy.newProxyInstance(

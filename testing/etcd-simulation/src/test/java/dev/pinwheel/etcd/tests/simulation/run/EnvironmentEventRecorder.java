@@ -13,18 +13,18 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 
-/** Notes in the journal what the kind of day has meant for the clients of a simulated world. */
+/** Records the delays and failures caused by the simulated environment, such as slow logins, in the journal. */
 final class EnvironmentEventRecorder {
 
-    /** A link that is busy for less than this delays no probe beyond its time. */
+    /** Link congestion shorter than this is ignored, because it can't make a probe time out. */
     private static final Duration NOTICEABLE = Duration.ofMillis(100);
 
-    /** Behind a link that is busy for longer, a call has too little of its deadline left. */
+    /** Link congestion longer than this is treated as an outage, because it uses up most of a call's deadline. */
     private static final Duration SATURATED = Duration.ofSeconds(3);
 
     private EnvironmentEventRecorder() {}
 
-    /** Runs after the script, because only then the world knows how long each hindrance has lasted. */
+    /** Call this after the script has finished, when the duration of every event is known. */
     static void record(World world, Journal journal) {
         if (world.options().has(EnvironmentProfile.SLOW_RESPONSES)) {
             journal.disturbances.add(new Disturbance(
@@ -49,7 +49,10 @@ final class EnvironmentEventRecorder {
                 .forEach(request -> journal.note(new Observations.RequestTime(request.client(), request.sentAt())));
     }
 
-    /** A client revokes and checks up to 128 unanswered grants at once (L1.8, C10.8). Only a repetition is a loop. */
+    /**
+     * Returns whether this is the first revoke or TTL request for its lease. These are exempt from the rate limit,
+     * because a client may clean up as many as 128 unanswered grants in one burst (L1.8, C10.8).
+     */
     private static boolean isFirstCleanup(Request request, Set<String> seen) {
         return Set.of("Lease/LeaseRevoke", "Lease/LeaseTimeToLive").contains(request.method())
                 && seen.add(request.method() + request.message().number(1));
@@ -66,7 +69,8 @@ final class EnvironmentEventRecorder {
                         : Optional.of(length.compareTo(SATURATED) > 0 ? Kind.UNREACHABLE : Kind.SLOW);
             case UNANSWERED_UPLOAD -> length.compareTo(NOTICEABLE) < 0 ? Optional.empty() : Optional.of(Kind.SLOW);
             case CUT_MESSAGE -> Optional.of(Kind.FAILED_ATTEMPT);
-            case EXPIRED_TOKEN, DENIAL -> Optional.empty(); // Only a role that is away excuses a denial.
+            // A permission error is allowed only during ROLE_AWAY, which records its own disturbance.
+            case EXPIRED_TOKEN, DENIAL -> Optional.empty();
             case COMPACTED_READ -> Optional.empty();
         };
     }

@@ -9,7 +9,7 @@ import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 
-/** Keeps the log of simulated clients from the console, and collects the failures of their own steps. */
+/** Suppresses the simulated clients' console logging, and collects the exceptions that their internal tasks log. */
 public final class InternalErrorLog extends Handler implements AutoCloseable {
 
     private final Logger log = Logger.getLogger("dev.pinwheel.etcd");
@@ -17,8 +17,8 @@ public final class InternalErrorLog extends Handler implements AutoCloseable {
     private final boolean usedParents = log.getUseParentHandlers();
     private final List<Throwable> failures = new ArrayList<>();
 
-    /** Tells the threads of this handler's world from those of worlds that run at the same time. */
-    @SuppressWarnings("ThreadLocalUsage") // Each world needs its own.
+    /** Identifies the threads that belong to this handler's simulation, because several can run concurrently. */
+    @SuppressWarnings("ThreadLocalUsage") // Not static, because each simulation needs its own instance.
     private final ThreadLocal<InternalErrorLog> opener = new InheritableThreadLocal<>();
 
     private InternalErrorLog() {}

@@ -52,7 +52,7 @@ public final class LockCalls {
         }
     }
 
-    /** Notes a lock in the journal, unless it is lost already. */
+    /** Records a lock in the journal, unless it is already lost. */
     public static Optional<Holding> note(Actor actor, Call opening, Duration ttl, Lock lock) {
         Optional<Holding> held = actor.hold(Holding.Kind.LOCK, opening, ttl, lock);
         held.ifPresent(actor.journal.holdings::add);

@@ -12,9 +12,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What happens in one run. Steps do not depend on each other, so any of them can be left out.
+ * The workloads and faults for one run. Steps are independent, so any of them can be removed.
  *
- * @param defaultClients the simulated clients that set no options; the seed picks the options of the others
+ * @param defaultClients the simulated clients that use default options. The seed picks the other clients' options
  */
 public record Script(WorldOptions world, List<Step> steps, List<String> defaultClients) {
 
@@ -25,7 +25,7 @@ public record Script(WorldOptions world, List<Step> steps, List<String> defaultC
     /** When a step happens. */
     public sealed interface Trigger {}
 
-    /** At a time from the start of the run. */
+    /** Fires at a fixed time after the run starts. */
     public record At(int millis) implements Trigger {
         @Override
         public String toString() {
@@ -33,7 +33,7 @@ public record Script(WorldOptions world, List<Step> steps, List<String> defaultC
         }
     }
 
-    /** At a request of the step's client, counted from 0. Probes do not count. */
+    /** Fires when the client sends the request with this zero-based number. Probes aren't counted. */
     public record AtRequest(int number) implements Trigger {
         @Override
         public String toString() {
@@ -41,7 +41,7 @@ public record Script(WorldOptions world, List<Step> steps, List<String> defaultC
         }
     }
 
-    /** At a request of the step's client, counted from 0 at a time. */
+    /** Like {@link AtRequest}, but only starts counting requests {@code millis} milliseconds into the run. */
     public record AtRequestAfter(int millis, int number) implements Trigger {
         @Override
         public String toString() {
@@ -52,7 +52,7 @@ public record Script(WorldOptions world, List<Step> steps, List<String> defaultC
     /** What a step does. */
     public sealed interface Action {}
 
-    /** Starts a thread of the application. The variant chooses the arguments. */
+    /** Starts a workload on a new application thread. The variant seeds the workload's random choices. */
     public record StartWorkload(Workload workload, View view, int variant) implements Action {
         @Override
         public String toString() {
@@ -69,9 +69,9 @@ public record Script(WorldOptions world, List<Step> steps, List<String> defaultC
     }
 
     /**
-     * Lets something happen to the request that triggers the step, or to the client's next one.
+     * Injects a fault into the request that triggered the step. A timed step affects the client's next request.
      *
-     * @param spared how many requests pass before
+     * @param spared how many requests to skip first
      */
     public record InjectRequestFault(RequestFault requestFault, int spared) implements Action {
         @Override
@@ -88,7 +88,7 @@ public record Script(WorldOptions world, List<Step> steps, List<String> defaultC
         }
     }
 
-    /** Returns this script on other days. With least rights, an application stays within its namespace. */
+    /** Returns a copy with the given profiles. With {@code LEAST_RIGHTS}, every workload uses a namespaced view. */
     public Script on(Set<EnvironmentProfile> profiles) {
         return new Script(
                 world.withProfiles(profiles),
@@ -107,7 +107,7 @@ public record Script(WorldOptions world, List<Step> steps, List<String> defaultC
         return step;
     }
 
-    /** Counts the mishaps, and the faults that trouble the clients wherever they happen. */
+    /** Counts the steps that inject a request fault or a disruptive {@link Fault}. */
     public long disruptionCount() {
         return steps.stream()
                 .map(Step::action)
@@ -121,7 +121,7 @@ public record Script(WorldOptions world, List<Step> steps, List<String> defaultC
         return new Script(world, Stream.concat(steps.stream(), Stream.of(step)).toList(), defaultClients);
     }
 
-    /** Returns a script that still fails, and does not if any one step is left out. */
+    /** Minimizes a failing script, until removing any one step would make it pass. */
     public Script shrink(Predicate<Script> fails) {
         Script shortest = this;
         for (int size = Math.max(1, steps.size() / 2); ; size = Math.max(1, size / 2)) {

@@ -13,7 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The writes of other programs that hit a held key, or what the latest request of a client is about. */
+/** Simulates external clients that change keys and leases while the client under test is using them. */
 final class TargetedFaults {
 
     private TargetedFaults() {}
@@ -23,7 +23,7 @@ final class TargetedFaults {
                 .ifPresent(entry -> world.cluster().delete(entry.key().toString()));
     }
 
-    /** Writes only keys that other programs write anyway. */
+    /** Overwrites a data or service key from the client's latest request. External clients write those keys anyway. */
     static void putItsKey(World world, FaultContext at) {
         List<String> keys = latestRequest(world, at).stream()
                 .flatMap(request -> request.keys().stream())
@@ -56,7 +56,10 @@ final class TargetedFaults {
         at.one(leases).ifPresent(world.cluster()::revoke);
     }
 
-    /** An operator writes a key without its lease. Nothing would remove that key, so the operator deletes it later. */
+    /**
+     * Simulates an operator overwriting a held key, which detaches it from its lease. The key would never expire, so
+     * the operator deletes it later.
+     */
     static void overwriteHeldKey(World world, FaultContext at) {
         List<String> held = world.commitLog().current().values().stream()
                 .filter(entry -> entry.lease() != 0)

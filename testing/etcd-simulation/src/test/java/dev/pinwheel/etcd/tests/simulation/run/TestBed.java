@@ -13,39 +13,42 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Where a script runs: in the simulated world, or on a real cluster. Usages and rules know nothing else of either.
+ * The environment in which a script runs, either simulated or a real cluster. This interface hides the difference from
+ * workloads and rules.
  *
- * <p>On each stage only one thread of a run works at a time, and threads switch only where they wait.
+ * <p>Every test bed runs only one thread at a time, and switches threads only when one waits.
  */
 public interface TestBed {
 
     /** Returns the time since the start. */
     Duration now();
 
-    /** Returns a revision that the store has reached. No client has been told of a later one. */
+    /** Returns a revision that the store has reached and that is at least as high as any that a client has seen. */
     long revision();
 
-    /** Builds the client of the application with this name. */
+    /** Builds the named application's client. */
     EtcdClient client(String name, Consumer<EtcdClient.Builder> settings);
 
-    /** Returns how an application builds its client. */
+    /** Returns the options for the named client. */
     default ClientSettings settingsOf(String client) {
         return ClientSettings.FROM_TEST_BED;
     }
 
-    /** Closes the client of an application. */
     void close(String client);
 
-    /** Starts a thread of an application. */
+    /** Starts an application thread for the named client. */
     void spawn(String client, Runnable work);
 
-    /** Stops the threads of an application, while its clock goes on. */
+    /** Pauses an application's threads while its clock keeps running. */
     void pause(String client, Duration time);
 
-    /** Runs a task later. It must not block. */
+    /** Schedules a task, which must not block. */
     void after(Duration delay, Runnable task);
 
-    /** Waits until a future has ended in any way. Returns false at the limit, or at an interrupt, which stays set. */
+    /**
+     * Waits for a future to complete, normally or exceptionally. Returns false on timeout or interrupt, and preserves
+     * the interrupt flag.
+     */
     boolean await(CompletableFuture<?> future, Duration limit);
 
     default void sleep(Duration time) {
@@ -55,16 +58,18 @@ public interface TestBed {
     /** Adds a line to the trace. */
     void note(String line);
 
-    /** Sets what decides the mishap of the request that a client is sending. It is not asked about probes. */
+    /** Sets the function that picks a fault for each request, given the client's name. It isn't called for probes. */
     void requestFaults(Function<String, RequestFault> ofClient);
 
-    /** Causes a fault of the cluster or the network, or a write of another program. */
+    /** Injects a cluster fault, a network fault or an external write. */
     void cause(Fault fault, Fault.FaultContext at);
 
-    /** Ends all faults, and waits until all late requests have arrived and the cluster works. */
+    /** Heals the faults, and waits until all delayed requests have arrived and the cluster is healthy. */
     void settle();
 
-    /** Returns when a client sent the login for which it waits, if any. A stage need not know that. */
+    /**
+     * Returns when the client sent its pending login, or empty if there is none or the test bed doesn't track logins.
+     */
     default Optional<Duration> openLoginOf(String client) {
         return Optional.empty();
     }
@@ -72,38 +77,38 @@ public interface TestBed {
     /** Returns the exchanges, threads and timers that the clients still have. */
     List<String> remainingResources();
 
-    /** Returns what no thread has caught. */
+    /** Returns the uncaught exceptions from all threads. */
     List<Throwable> uncaught();
 
-    /** Returns what has happened in the store. It is called once, at the end. */
+    /** Returns the store's history. Called once, at the end of the run. */
     StoreHistory storeHistory();
 
     /**
-     * How the cluster is at one time.
+     * A snapshot of the cluster's health.
      *
-     * @param faultyMembers those that are stopped, frozen, cut off, learners, lagging or given up
+     * @param faultyMembers the members that are stopped, frozen, partitioned, learners, lagging or permanently lost
      */
     record Condition(boolean hasLeader, Set<Integer> faultyMembers) {}
 
-    /** Sets what is told when the condition of the cluster may have changed. A stage need not know that. */
+    /** Registers a listener for possible changes in the cluster's health. Test beds don't have to support this. */
     default void onCondition(Consumer<Condition> listener) {}
 
-    /** Returns to how many members a client can choose to send a request. Behind a balancer it cannot choose. */
+    /** Returns how many members a client can choose from for a request. Behind a load balancer, this is 1. */
     default int targets() {
         return 1;
     }
 
-    /** Returns whether each member has an endpoint of its own, and there are several. */
+    /** Returns whether the cluster has several members, each with its own endpoint. */
     default boolean hasSeveralEndpoints() {
         return false;
     }
 
-    /** Returns whether the cluster may have failed in ways that the script has not asked for. */
+    /** Returns whether the cluster may have suffered faults that weren't in the script. */
     default boolean hadOtherDisruption() {
         return false;
     }
 
-    /** Returns how late a thread may have been because the machine was busy. */
+    /** Returns how long a busy machine may have stalled a thread. */
     default Duration slack() {
         return Duration.ZERO;
     }

@@ -3,7 +3,7 @@ package dev.pinwheel.etcd.tests.simulation.run;
 import java.io.IOException;
 import java.util.List;
 
-/** Lets callbacks throw anything, also checked exceptions, as those of Kotlin do. */
+/** Makes callbacks throw errors and exceptions. This includes checked exceptions, which Kotlin callbacks can throw. */
 public final class ThrowingCallbacks {
 
     private static final String MESSAGE = "injected callback failure";

@@ -6,20 +6,23 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * One way in which an application uses the API, from the first call to the last {@code close}. Each class of the
- * simulation whose name ends with {@code Workloads} lists some in a static method {@code all()}.
+ * A pattern of API use, from the first call to the last {@code close()}. Workloads are discovered through the static
+ * {@code all()} method of every simulation class whose name ends in {@code Workloads}.
  */
 public record Workload(String name, Kind kind, Consumer<Actor> code) {
 
-    /** Which parts of a view change what the usage does. */
+    /** Determines which {@link View}s a workload runs with. */
     public enum Kind {
-        /** All of them. */
+        /** Runs with every view. */
         WRITE,
-        /** All of them, but the usage is only for joined views. */
+        /** Runs only with views that call {@code joined()}. */
         JOINED,
-        /** Futures and the namespace. */
+        /** Runs with the blocking and asynchronous APIs, with and without a namespace. */
         OTHER,
-        /** Futures and the kind of writes. The usage is so expensive that scripts have it rarely. */
+        /**
+         * Runs with namespaced views that have no guards. These workloads are expensive, so scripts rarely include
+         * them.
+         */
         LOAD
     }
 

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The failures and results of calls that no client can prevent. */
+/** Tests the checker's allowances for call failures that no client could prevent. */
 class CallAllowancesTest extends AllowanceScenarios {
     private static final WorldOptions LOGINS = WorldOptions.of(1).withLogin(true);
 
@@ -97,7 +97,10 @@ class CallAllowancesTest extends AllowanceScenarios {
         assertThat(result.journal().notes(Observations.PendingLogin.class)).isEmpty();
     }
 
-    /** The connection of a login gets a GOAWAY, and falls silent for good. Probes take a new one, which works. */
+    /**
+     * Returns steps that lose a login: its connection gets a GOAWAY and then goes silent permanently. Probes still
+     * succeed, because they use a new connection.
+     */
     private static Step[] lostLogin() {
         StartWorkload get = new StartWorkload(Workload.named("get"), View.PLAIN, 0);
         return new Step[] {

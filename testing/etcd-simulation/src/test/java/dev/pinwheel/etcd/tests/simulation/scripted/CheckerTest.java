@@ -36,10 +36,10 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The judge objects if the journal of a correct run is falsified. */
+/** Tampers with the journal of a correct run, and verifies that the checker reports a violation. */
 @Tag("slow")
 class CheckerTest {
-    // Variants of the usage "keyChanges".
+    // This constant and the next are variants of the "keyChanges" workload.
     private static final int DATA_KEYS = 8;
     private static final int ALL_KEYS_FOR_LONG = 9;
 

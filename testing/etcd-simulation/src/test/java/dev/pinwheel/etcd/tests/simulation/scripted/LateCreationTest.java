@@ -20,7 +20,7 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The request of a {@code putIfAbsent} arrives after the call has ended and others have deleted the key (K3.8). */
+/** Tests a {@code putIfAbsent} request that arrives after the call has failed and the key has been deleted (K3.8). */
 class LateCreationTest {
 
     @ParameterizedTest

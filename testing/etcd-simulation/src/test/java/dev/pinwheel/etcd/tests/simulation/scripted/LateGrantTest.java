@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A grant that arrives after its repetition must not bring back a lease that the client has used. */
+/** Tests delayed and lost lease grants. A grant that arrives after its retry must not revive a revoked lease. */
 class LateGrantTest {
 
     @Test
@@ -48,7 +48,8 @@ class LateGrantTest {
     void grant_answeredWhileTheClientCloses_isRevoked() {
         World.run(WorldOptions.of(1), world -> {
             EtcdClient client = world.client("a");
-            world.keep(client.leases().grant(Duration.ofMinutes(1))); // Its revocation keeps close() waiting.
+            // Revoking this lease keeps close() busy until the second grant's response arrives.
+            world.keep(client.leases().grant(Duration.ofMinutes(1)));
             world.network().slowDown(Duration.ofMillis(100));
             var late = client.async().leases().grant(Duration.ofMinutes(1));
             world.sleep(Duration.ofMillis(50));
@@ -150,7 +151,9 @@ class LateGrantTest {
         });
     }
 
-    /** The first request of each usage, often a grant, and a later one both arrive when the usage is over. */
+    /**
+     * Delays two requests until the workload has finished: the first, which is often a lease grant, and a later one.
+     */
     @Test
     @Tag("slow")
     void grantAndWrite_bothLate_breakNoGuarantee() {

@@ -24,7 +24,10 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
-/** A copy of a registration's first write arrives after two updates, when another program has deleted the key. */
+/**
+ * Tests a delayed duplicate of a registration's first write. It arrives after the key has been updated twice and then
+ * deleted by an external client.
+ */
 class LateRegistrationTest {
     private final Run.Result result = Run.of(new Script(
             WorldOptions.of(1),

@@ -19,7 +19,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Writes with times to live can have many grants under way. Simulated threads have small stacks. */
+/**
+ * Tests writes with TTLs that put many lease grants in flight at the same time. Simulated threads have small stacks, so
+ * deep recursion shows up as a stack overflow.
+ */
 class ManyGrantsTest {
 
     @Test

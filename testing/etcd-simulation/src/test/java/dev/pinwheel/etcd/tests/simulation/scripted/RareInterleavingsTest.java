@@ -29,9 +29,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Histories that a random search meets only rarely, and that each leave one rule something to check. */
+/** Reproduces interleavings that a random search rarely reaches. Each one exercises a specific checker rule. */
 class RareInterleavingsTest {
-    /** A seed with which the applications ask about their holds, but not about their sessions. */
+    /** With this seed, the applications poll {@code isHeld()} but not their sessions' states. */
     private static final long ONLY_HOLDS_SAMPLED = 2;
 
     /** The variant of a fault that lasts 7 s. */
@@ -56,7 +56,8 @@ class RareInterleavingsTest {
 
     @Test // V5.11
     void mirror_afterABumpedRestore_dropsRolledBackUpdates() {
-        for (int seed = 1; seed <= 30; seed++) { // In some runs, the mirror compares before its watch reconnects.
+        // Try many seeds, because only some make the mirror check itself against the store before its watch reconnects.
+        for (int seed = 1; seed <= 30; seed++) {
             Stream<Step> puts = IntStream.range(0, 24).mapToObj(key -> fault(key, Fault.OTHERS_PUT, key));
             Stream<Step> rest = Stream.of(use(100, "mirror", seed), fault(2_500, Fault.RESTORE, BUMPED));
 
@@ -131,7 +132,8 @@ class RareInterleavingsTest {
         Run.Result result = play(
                 WorldOptions.of(1).withLogin(true),
                 new Step(
-                        new AtRequest(0), "a", new InjectRequestFault(RequestFault.REQUEST_SWALLOWED, 0)), // The login.
+                        // Request 0 is the login.
+                        new AtRequest(0), "a", new InjectRequestFault(RequestFault.REQUEST_SWALLOWED, 0)),
                 new Step(new At(110), "a", new StartWorkload(Workload.named("put"), ONCE, 0)),
                 new Step(new At(3_900), "a", new StartWorkload(Workload.named("put"), ONCE, 1)),
                 fault(5_500, Fault.RESET_CONNECTIONS, 0));

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** The judge objects if the journal of a correct run with recipes is falsified. */
+/** Tampers with the journal of a correct run of the recipes, and verifies that the checker reports each violation. */
 class RecipeCheckerTest {
     private static final List<String> WORKLOADS =
             List.of("reentrantLock", "readWriteLock", "semaphore", "shards", "sequence");

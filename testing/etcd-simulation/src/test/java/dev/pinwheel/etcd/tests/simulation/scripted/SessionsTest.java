@@ -23,11 +23,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Sessions in situations that need time, or an exact order of events. */
+/** Tests session behavior that depends on elapsed time or an exact order of events. */
 class SessionsTest {
     private static final Duration TTL = Duration.ofSeconds(10);
 
-    /** The holder is cut off, so only etcd can notice. Another client writes with its guard. */
+    /**
+     * The holder is partitioned and can't see that its key was overwritten. A second client sends the guarded write, so
+     * etcd itself has to reject it.
+     */
     @ParameterizedTest
     @CsvSource({"PLAIN, false", "PLAIN, true", "ONCE, false", "ONCE, true", "JOINED, false", "JOINED, true"})
     void guard_ofOverwrittenKey_isRefusedByEtcd(View.Writes writes, boolean hasLock) {
