@@ -8,14 +8,12 @@ import dev.pinwheel.etcd.embedded.wire.proto.ProtoMessage;
 import dev.pinwheel.etcd.embedded.wire.proto.ProtoWriter.Content;
 import java.util.Optional;
 
-/**
- * Lets the simulated world use the embedded cluster's messages of the KV service, which are private to this package.
- */
+/** Exposes the embedded cluster's package-private KV message codecs to the simulation. */
 public final class KvCodec {
 
     private KvCodec() {}
 
-    /** Decodes the request of a method such as {@code KV/Put}; empty for other services. */
+    /** Decodes a request for a KV method such as {@code KV/Put}. Returns empty for other services. */
     public static Optional<StoreRequest<?>> request(String method, ProtoMessage message) throws RequestException {
         return switch (method) {
             case "KV/Range" -> Optional.of(KvRequests.range(message));

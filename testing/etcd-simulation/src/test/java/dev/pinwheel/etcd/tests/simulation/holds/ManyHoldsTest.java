@@ -21,7 +21,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Three applications use all recipes without a rest, while they are stopped and killed, and requests have mishaps. */
+/**
+ * Runs all recipes continuously in three simulated applications, while pausing and killing the applications and
+ * injecting request faults.
+ */
 class ManyHoldsTest {
     private static final int HOLDS_OF_A_WORLD = 1000;
 
@@ -37,9 +40,10 @@ class ManyHoldsTest {
     @Test
     @Tag("slow")
     @Tag("nightly")
-    @Timeout(value = 10, unit = TimeUnit.MINUTES) // For a busy machine.
+    @Timeout(value = 10, unit = TimeUnit.MINUTES) // Allows for a busy machine.
     void withoutTheGuard_theLedgerFindsAViolation() {
-        // Not each pause meets a hold, and the others make about a thousand holds during one.
+        // Allow many acquisitions, because a pause does not always catch an application holding a lock, and the other
+        // applications complete about 1,000 acquisitions per pause.
         Ledger ledger =
                 run(1, false, 10, done -> !done.violations().isEmpty() || done.holds() >= 20 * HOLDS_OF_A_WORLD);
 
@@ -98,7 +102,7 @@ class ManyHoldsTest {
                 world.releaseHeld();
                 int index = random.nextInt(names.size());
                 if (fault % 4 == 1) {
-                    world.network().cutOff(names.get(index)); // To the cluster, that is a crash.
+                    world.network().cutOff(names.get(index)); // To the cluster, this looks like a crash.
                     workloads.get(names.get(index)).stop();
                     names.set(index, start());
                 } else {

@@ -22,7 +22,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Passes one exchange between a client and its real transport. It notes each request, and applies its mishap. */
+/** Forwards one exchange between a client and its real transport, recording each request and injecting faults. */
 final class InterceptedExchange implements SerialExchange.Stack {
     private static final Headers GRPC = Headers.of("content-type", "application/grpc");
     private static final String TIMEOUT = "etcdserver: request timed out";
@@ -39,7 +39,7 @@ final class InterceptedExchange implements SerialExchange.Stack {
     private final Queue<SentRequest> unanswered = new ConcurrentLinkedQueue<>();
     private final List<SentRequest> requests = new ArrayList<>();
 
-    // Each direction keeps its order, also behind something that is late.
+    // These future chains keep each direction in order, even when a message is delayed.
     private CompletableFuture<Void> toMember = CompletableFuture.completedFuture(null);
     private CompletableFuture<Void> toClient = CompletableFuture.completedFuture(null);
 
@@ -77,7 +77,7 @@ final class InterceptedExchange implements SerialExchange.Stack {
         return inbox.hasEnded();
     }
 
-    /** Resets the exchange if a mishap has left it silent. */
+    /** Resets the exchange if an injected fault left it hanging. */
     void heal() {
         if (isCut) {
             inbox.fail(connectionLost());
@@ -100,13 +100,14 @@ final class InterceptedExchange implements SerialExchange.Stack {
     @Override
     public void abort(TransportException reason) {
         far.cancel();
-        instead = Symptom.NONE; // The client reads no response any more, so the exchange has to fail.
+        // Drop any pending fault. The client has stopped reading, so the exchange must fail instead of responding.
+        instead = Symptom.NONE;
         TransportException aborted = new TransportException(reason.kind(), false, "aborted", null);
         if (isCut || !isConnected || far.end.isDone() || !toClient.isDone()) {
             fail(aborted);
         } else {
-            var unused =
-                    far.end.thenRun(() -> traffic.scheduler.post(() -> fail(aborted))); // The response was quicker.
+            // Fail the exchange even if the response completes before the cancellation takes effect.
+            var unused = far.end.thenRun(() -> traffic.scheduler.post(() -> fail(aborted)));
         }
     }
 
@@ -159,7 +160,7 @@ final class InterceptedExchange implements SerialExchange.Stack {
         connect.accept(far);
     }
 
-    /** Runs on a thread of the transport. */
+    /** Handles a response message from etcd. Runs on a transport thread. */
     private void arrive(byte[] bytes) {
         ProtoMessage message = new ProtoMessage(bytes);
         traffic.cluster.storeRecorder.see(message);
@@ -192,7 +193,7 @@ final class InterceptedExchange implements SerialExchange.Stack {
         pass(() -> inbox.complete(far.head.join(), trailers));
     }
 
-    /** Passes something on to the client, unless a symptom has waited to take its place. */
+    /** Forwards a response to the client, unless a pending fault replaces it. */
     private void pass(Runnable delivery) {
         Symptom symptom = instead;
         instead = Symptom.NONE;
@@ -270,7 +271,7 @@ final class InterceptedExchange implements SerialExchange.Stack {
         traffic.scheduler.post(() -> inbox.complete(head, trailers));
     }
 
-    /** Lets nothing pass any more. */
+    /** Cancels the real exchange and stops forwarding its responses. */
     private void cut() {
         isCut = true;
         far.cancel();

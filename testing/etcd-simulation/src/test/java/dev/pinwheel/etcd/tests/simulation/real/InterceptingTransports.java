@@ -18,7 +18,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** The transports of one client: real ones, with a {@link InterceptedExchange} in front of each exchange. */
+/** Creates real transports for one client, and wraps each exchange in an {@link InterceptedExchange}. */
 final class InterceptingTransports implements TransportFactory {
     private final TransportFactory real;
     private final Traffic traffic;
@@ -57,7 +57,7 @@ final class InterceptingTransports implements TransportFactory {
                 .build()));
     }
 
-    /** Returns the exchanges that have not ended. */
+    /** Returns the exchanges that are still open. */
     List<InterceptedExchange> open() {
         exchanges.removeIf(InterceptedExchange::hasEnded);
         return List.copyOf(exchanges);

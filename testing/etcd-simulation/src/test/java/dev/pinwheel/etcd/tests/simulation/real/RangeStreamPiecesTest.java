@@ -23,14 +23,14 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The embedded cluster divides a stream as etcd does. */
+/** Checks that the embedded cluster splits a RangeStream response into the same chunks as real etcd. */
 @Tag("real-etcd")
 @Tag("slow")
 class RangeStreamPiecesTest {
     private static final Content ALL = request -> request.text(1, "key").text(2, "kez");
     private static final List<Content> REQUESTS = List.of(
             ALL,
-            request -> ALL.writeTo(request.number(3, 30)), // A limit at the end of a piece.
+            request -> ALL.writeTo(request.number(3, 30)), // The limit falls on a chunk boundary.
             request -> ALL.writeTo(request.number(3, 45)),
             request -> ALL.writeTo(request.number(4, 3)), // An earlier revision.
             request -> ALL.writeTo(request.flag(8, true)), // Keys only.
@@ -51,7 +51,10 @@ class RangeStreamPiecesTest {
         }
     }
 
-    /** The values grow, so that the pieces have to shrink. */
+    /**
+     * Writes test data and describes the chunks returned for each request. Later keys have larger values, which forces
+     * fewer entries per chunk.
+     */
     private static List<String> responses(URI endpoint) {
         try (EtcdClient etcd = EtcdClient.builder()
                         .transport(new JdkTransportFactory())

@@ -11,18 +11,18 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** Reads the messages of one gRPC exchange. It shares no code with the core of the client. */
+/** Reads the messages of one gRPC exchange, without relying on the client's own gRPC code. */
 final class Rpc implements ResponseListener {
     static final String SERVICES = "/etcdserverpb.";
 
     private static final int PREFIX_LENGTH = 5;
 
-    /** The start of the exchange. */
+    /** Completes when the exchange starts. */
     final CompletableFuture<Exchange> exchange = new CompletableFuture<>();
 
     final CompletableFuture<ResponseHead> head = new CompletableFuture<>();
 
-    /** The trailers, or a {@link TransportException}. */
+    /** Completes with the trailers, or fails with a {@link TransportException}. */
     final CompletableFuture<Headers> end = new CompletableFuture<>();
 
     private final Consumer<byte[]> reader;
@@ -41,7 +41,7 @@ final class Rpc implements ResponseListener {
                 .array();
     }
 
-    /** Takes the whole messages from a buffer. */
+    /** Consumes all complete messages from the buffer. */
     static List<byte[]> unframe(ByteBuffer data) {
         List<byte[]> messages = new ArrayList<>();
         while (data.remaining() >= PREFIX_LENGTH
@@ -54,7 +54,7 @@ final class Rpc implements ResponseListener {
         return messages;
     }
 
-    /** Returns the gRPC status and its text, once the exchange has ended. */
+    /** Returns the gRPC status code and message, or "open" if the exchange is still running. */
     String status() {
         return end.handle((last, failure) -> {
                     if (failure != null) {

@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Counts what the runs on one version of etcd have done, and what they could not do. Thread-safe. */
+/** Counts the calls, faults and skipped checks of all runs on one etcd version. Thread-safe. */
 final class RunStatistics {
     private final Map<String, Map<String, Long>> groups = new TreeMap<>();
 

@@ -8,7 +8,10 @@ import dev.pinwheel.etcd.embedded.wire.proto.ProtoMessage;
 import java.time.Duration;
 import java.util.Optional;
 
-/** A request, or one message on a stream, and what is known of its fate. The client is empty for another program. */
+/**
+ * A request or stream message, and its outcome if known. {@code client} is empty if it was sent on behalf of another
+ * application.
+ */
 final class SentRequest {
     final String client;
     final String method;
@@ -34,7 +37,7 @@ final class SentRequest {
         this.sentAt = storeRecorder.now();
     }
 
-    /** Notes that the request is now really on its way. */
+    /** Records that the request is now being forwarded to etcd. */
     void depart() {
         departure = Optional.of(storeRecorder.now());
     }
@@ -47,12 +50,12 @@ final class SentRequest {
         }
     }
 
-    /** Notes that the request has certainly changed nothing. */
+    /** Records that etcd rejected the request, so it changed nothing. */
     void refuse() {
         isRefused = true;
     }
 
-    /** Returns when the request has left. Empty if it cannot have changed anything. */
+    /** Returns when the request was forwarded to etcd, or empty if it was rejected or never forwarded. */
     Optional<Duration> departure() {
         return departure.filter(time -> !isRefused);
     }
@@ -74,12 +77,12 @@ final class SentRequest {
         return method.equals("Lease/LeaseRevoke") && message.number(1) == lease;
     }
 
-    /** Returns the lease of a grant or a renewal; 0 if it is unknown. */
+    /** Returns the lease ID of a grant or renewal, or 0 if it is unknown. */
     long lease() {
         return response.map(answer -> answer.message().number(2)).orElse(isGrant() ? message.number(2) : 0);
     }
 
-    /** Returns whether etcd has promised, in its response to this request, that a lease lives at that time. */
+    /** Returns whether the TTL in etcd's response guarantees that the lease is still alive at the given time. */
     boolean promises(long lease, Duration time) {
         return (isGrant() || method.equals("Lease/LeaseKeepAlive"))
                 && lease() == lease
@@ -88,7 +91,7 @@ final class SentRequest {
                         .isPresent();
     }
 
-    /** Returns what the request asks of the keys. */
+    /** Returns the decoded KV operation, or empty for other services. */
     Optional<StoreRequest<?>> operation() {
         return operation;
     }
@@ -101,7 +104,7 @@ final class SentRequest {
         }
     }
 
-    /** Returns whether the response says that the request has made this revision. */
+    /** Returns whether the response shows that this request created the given revision. */
     boolean hasMade(long revision) {
         return response.map(Response::message)
                 .filter(answer -> answer.message(1).number(3) == revision)

@@ -18,8 +18,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Lets the threads of one run work one at a time, as in the simulation. Usages and the journal therefore need no locks.
- * The threads of the transports run freely, and {@linkplain #post post} what they have to say.
+ * Runs threads one at a time, as the simulation does, so that workloads and the journal don't need locks. Transport
+ * threads run concurrently, and hand over their results through {@link #post}.
  */
 final class SerialScheduler implements AutoCloseable {
     private static final Duration TICK = Duration.ofMillis(100);
@@ -45,7 +45,7 @@ final class SerialScheduler implements AutoCloseable {
         timer.start();
     }
 
-    /** Returns the runtime of an application. Its threads give up their turn only while they wait. */
+    /** Returns a runtime for an application. Its threads hold the scheduler's lock except while they wait. */
     ClientRuntime runtime(String owner) {
         return new SystemRuntime() {
             @Override
@@ -71,7 +71,7 @@ final class SerialScheduler implements AutoCloseable {
         };
     }
 
-    /** Returns a factory of threads that need no turn. */
+    /** Returns a factory for threads that run without the scheduler's lock. */
     ThreadFactory freeThreads(String owner, String prefix) {
         ThreadFactory threads = new SystemRuntime().threads(prefix);
         return task -> {
@@ -82,7 +82,7 @@ final class SerialScheduler implements AutoCloseable {
         };
     }
 
-    /** Waits for a turn, and runs a task in it. */
+    /** Runs a task while holding the scheduler's lock. */
     void run(Runnable task) {
         take();
         try {
@@ -92,7 +92,7 @@ final class SerialScheduler implements AutoCloseable {
         }
     }
 
-    /** Lets the other threads work while this one blocks. */
+    /** Runs a blocking task without the scheduler's lock, so that other threads can run. */
     void outside(Runnable blocking) {
         if (!turn.isHeldByCurrentThread()) {
             blocking.run();
@@ -115,7 +115,7 @@ final class SerialScheduler implements AutoCloseable {
         LockSupport.unpark(timer);
     }
 
-    /** Returns a future that completes in a turn, after a delay. */
+    /** Returns a future that completes after a delay, under the scheduler's lock. */
     CompletableFuture<Void> delay(Duration delay) {
         CompletableFuture<Void> over = new CompletableFuture<>();
         after(delay, () -> over.complete(null));
@@ -126,7 +126,7 @@ final class SerialScheduler implements AutoCloseable {
         pauseEnds.merge(owner, System.nanoTime() + time.toNanos(), Math::max);
     }
 
-    /** Runs a task of an application now, or after its pause. */
+    /** Runs a task now or, if its application is paused, when the pause ends. */
     void unlessPaused(String owner, Runnable task) {
         long rest = restOfPause(owner);
         if (rest > 0) {
@@ -136,7 +136,7 @@ final class SerialScheduler implements AutoCloseable {
         }
     }
 
-    /** Returns the threads of the applications and their transports that have not ended. */
+    /** Returns the names of the application and transport threads that are still alive. */
     List<String> liveThreads() {
         return owners.keySet().stream()
                 .filter(Thread::isAlive)
@@ -148,7 +148,7 @@ final class SerialScheduler implements AutoCloseable {
         return List.copyOf(uncaught);
     }
 
-    /** Returns the longest time for which a task or a thread has lately waited for a processor and its turn. */
+    /** Returns the longest time that a task or thread waited to run during the given recent period. */
     Duration longestStall(Duration lately) {
         return Duration.ofNanos(stalls.tailMap(System.nanoTime() - lately.toNanos()).values().stream()
                 .reduce(0L, Math::max));
@@ -160,7 +160,10 @@ final class SerialScheduler implements AutoCloseable {
         LockSupport.unpark(timer);
     }
 
-    /** Runs all tasks that are due in one turn. With a turn for each, the timer would fall behind on a busy machine. */
+    /**
+     * Runs the timer loop. It takes the lock once for all due tasks, because locking for each task would make it fall
+     * behind on a busy machine.
+     */
     private void keepTime() {
         while (!isClosed) {
             long wait = untilNextTask();
@@ -183,7 +186,10 @@ final class SerialScheduler implements AutoCloseable {
         }
     }
 
-    /** There is always a next task, because each measurement of stalls adds another. */
+    /**
+     * Returns the nanoseconds until the next task. The queue is never empty, because {@link #measureStalls} reschedules
+     * itself.
+     */
     private long untilNextTask() {
         return tasks.element().due() - System.nanoTime();
     }

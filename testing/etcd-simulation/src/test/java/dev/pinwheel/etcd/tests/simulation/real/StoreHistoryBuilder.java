@@ -21,11 +21,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Builds the past of one run. etcd says what has changed, but not who has asked for it, so each revision is matched
- * with a request: the one whose response names it, or else the latest unanswered one that would make these changes.
+ * Builds the {@link StoreHistory} for one run. etcd does not report who made a change, so this class matches each
+ * revision to a request. It prefers a request whose response carries that revision, and falls back to the latest
+ * unanswered request that would make the same changes.
  */
 final class StoreHistoryBuilder {
-    /** How far the end of a lease and the deletion of its keys may be seen apart. */
+    /** The maximum gap between observing that a lease is gone and observing that its keys were deleted. */
     private static final Duration CLOSE = Duration.ofSeconds(1);
 
     private final StoreRecorder storeRecorder;
@@ -99,7 +100,7 @@ final class StoreHistoryBuilder {
         return entry;
     }
 
-    /** Returns the lease whose end would make exactly these changes; 0 for none. */
+    /** Returns the lease whose expiry or revocation would cause exactly these changes, or 0 if there is none. */
     private long leaseWithOnly(List<KeyValue> changes) {
         if (!changes.stream().allMatch(KeyValue::isDeletion)) {
             return 0;
@@ -112,7 +113,10 @@ final class StoreHistoryBuilder {
         return attached.equals(changes.stream().map(KeyValue::key).collect(Collectors.toSet())) ? lease : 0;
     }
 
-    /** A request that has long been without a response is probably lost, if the lease has just ended. */
+    /**
+     * Returns whether lease expiry explains a deletion better than the unanswered request does. If the request is old
+     * and the lease just ended, the request was probably lost.
+     */
     private boolean isRatherExpiry(SentRequest request, long lease, Duration time) {
         return !request.revokes(lease)
                 && hasLeft(request, time.minus(CLOSE))
@@ -144,7 +148,10 @@ final class StoreHistoryBuilder {
         return new Entry(revision, time, origin, request.client, request.sentAt, changes);
     }
 
-    /** An expiry that breaks etcd's own promise surprises a client as much as a revocation by others. */
+    /**
+     * Creates the entry for a lease expiry. An expiry before the confirmed TTL is recorded as an external revocation,
+     * because the client could not have predicted it.
+     */
     private Entry expiry(long lease, long revision, Duration time, List<Change> changes) {
         boolean isEarly =
                 requests.stream().anyMatch(request -> hasLeft(request, time) && request.promises(lease, time));

@@ -20,11 +20,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
 /**
- * Learns the history of a cluster from etcd itself: it watches all keys on each member, and lists the leases.
+ * Records a real cluster's history by watching all keys on each member and polling the lease list. Thread-safe.
  *
- * <p>A client cannot see when etcd commits a revision. The time of a revision is therefore the first moment at which
- * any response, to the witness or to a client, has shown it or a later one. That lies between the request and the
- * response of its write, which is all that the judge needs. Thread-safe.
+ * <p>Commit times are not observable, so a revision is timestamped when any response first shows it or a later
+ * revision. That time falls between the write's request and its response, which is all that the checker needs.
  */
 final class StoreRecorder implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofMillis(250);
@@ -51,7 +50,7 @@ final class StoreRecorder implements AutoCloseable {
         return Duration.ofNanos(System.nanoTime() - start);
     }
 
-    /** Notes the header of a response. It must be called before a client gets the response. */
+    /** Records a response's revision and term. Must be called before the client receives the response. */
     synchronized void see(ProtoMessage response) {
         ProtoMessage header = response.message(1);
         term = Math.max(term, header.number(4));
@@ -73,7 +72,7 @@ final class StoreRecorder implements AutoCloseable {
         return term;
     }
 
-    /** Returns the revision up to which all changes are known. A compaction must not pass it. */
+    /** Returns the revision up to which all changes are recorded. Tests must not compact beyond it. */
     synchronized long complete() {
         return revisions.isEmpty() ? 1 : revisions.lastKey();
     }
@@ -82,12 +81,12 @@ final class StoreRecorder implements AutoCloseable {
         return firstSeen.ceilingEntry(revision).getValue();
     }
 
-    /** Returns when a member first lacked a lease that had existed. */
+    /** Returns when the lease was first found missing from a member's lease list. */
     synchronized Optional<Duration> endOf(long lease) {
         return Optional.ofNullable(leaseEnds.get(lease));
     }
 
-    /** Returns the changes of the keys with a prefix. A deletion has the version 0. */
+    /** Returns the changes under a prefix, by revision. Deletions have version 0. */
     synchronized SortedMap<Long, List<KeyValue>> changes(String prefix) {
         if (!contradictions.isEmpty()) {
             throw new AssertionError("etcd reported conflicting histories: " + contradictions);
@@ -122,8 +121,9 @@ final class StoreRecorder implements AutoCloseable {
 
     private void record(ProtoMessage response) {
         if (response.flag(4)) {
+            // Throwing ends the stream, and follow() then opens a new one at a later revision.
             throw new IllegalStateException(
-                    "the watch is compacted"); // Ends the stream, and the next one starts later.
+                    "the watch is compacted");
         }
         see(response);
         response.messages(11).stream()
@@ -134,7 +134,10 @@ final class StoreRecorder implements AutoCloseable {
                 .forEach(this::record);
     }
 
-    /** Each revision changes a key, so a missing one is noticed. */
+    /**
+     * Records a revision's changes and checks for gaps and conflicts. Every revision changes a key, so revisions must
+     * be consecutive.
+     */
     private synchronized void record(long revision, List<KeyValue> changes) {
         if (revision > complete() + 1) {
             contradictions.add("revision " + revision + " follows " + complete());

@@ -48,8 +48,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Each public method of the v3 API is called by a usage, or has a reason here why it is not. Each kind of day and each
- * fault is drawn, and those that need the right moment do happen.
+ * Checks that every public v3 method is either called by a workload or exempted with a reason. Also checks that random
+ * scripts cover every environment profile and fault, and that timing-dependent faults take effect.
  */
 @Tag("slow")
 class CoverageTest {
@@ -131,7 +131,8 @@ class CoverageTest {
             assertThat(script.steps().stream().map(Step::action).filter(Script.StartWorkload.class::isInstance))
                     .extracting(
                             action -> ((Script.StartWorkload) action).workload().name())
-                    .filteredOn(name -> !name.equals("sync") && !name.equals("watch")) // Any history may have these.
+                    // Any script may include these workloads.
+                    .filteredOn(name -> !name.equals("sync") && !name.equals("watch"))
                     .isSubsetOf(names);
         }
     }
@@ -185,7 +186,10 @@ class CoverageTest {
                 .contains(expected);
     }
 
-    /** The second request of an acquisition creates the key, and it is sent again because its response is lost. */
+    /**
+     * Request 1 of {@code acquire} (counting from 0) creates the lock key. Its response is dropped, so request 2 is the
+     * retry that the fault targets.
+     */
     @ParameterizedTest
     @CsvSource({
         "OTHERS_DELETE_ITS_KEY, acquire, 2, others: delete app/queues/lock/",
@@ -220,7 +224,7 @@ class CoverageTest {
         return Run.of(new Script(WorldOptions.of(1), steps).on(profiles));
     }
 
-    /** Collects the methods of an interface, and of all that its methods lead to. */
+    /** Collects an interface's methods, and recurses into their parameter and return types. */
     private static void collect(Type type, Set<Type> seen, Set<String> methods) {
         if (type instanceof ParameterizedType generic) {
             collect(generic.getRawType(), seen, methods);
@@ -239,7 +243,10 @@ class CoverageTest {
         }
     }
 
-    /** Values and the application's own jobs and listeners do nothing that the client answers for. */
+    /**
+     * Returns whether the type is an interface that the client implements. Value types and application callbacks are
+     * excluded.
+     */
     private static boolean isApi(Class<?> type) {
         return type.isInterface()
                 && type.getName().startsWith("dev.pinwheel.")

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 
-/** Three clients use all features on a few keys, while the world fails at random. */
+/** Runs three clients that use all features on a few keys, while injecting random faults. */
 class RandomHistoriesTest {
     private static final int SAMPLE = Feature.ROTATION;
 
@@ -28,7 +28,7 @@ class RandomHistoriesTest {
 
     @Test
     @Tag("slow")
-    @Timeout(value = 10, unit = TimeUnit.MINUTES) // For a busy machine.
+    @Timeout(value = 10, unit = TimeUnit.MINUTES) // Allows for a busy machine.
     @DisabledIfSystemProperty(named = "simulation.seed", matches = ".+")
     void moreHistories_keepAllGuarantees() {
         search(1001, 6L * SAMPLE);

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Disturbs the reads of {@code ScanWorkloads}. A sample of {@link SweepTest} mostly hits the writes before them. */
+/** Injects faults into the reads in {@code ScanWorkloads}, because {@link SweepTest} mostly hits the setup writes. */
 @Tag("slow")
 @Tag("nightly")
 class ScanSweepTest {

@@ -32,8 +32,8 @@ public final class Search {
     }
 
     /**
-     * Runs a script, and returns its result if it has ended. {@code replay} is the option with which the test runs only
-     * this one.
+     * Runs a script and returns its result, or empty if it did not finish. {@code replay} is the command-line option
+     * that reruns only this script.
      */
     public Optional<Run.Result> run(Script script, String replay) {
         List<Run.Result> results = new ArrayList<>();
@@ -44,7 +44,7 @@ public final class Search {
             if (addFailure(rule, replay)) {
                 String report = report(script, rule, replay);
                 reports.add(report);
-                System.out.println(report); // A long search shows it at once.
+                System.out.println(report); // Print immediately, because the search may run for a long time.
             } else {
                 System.out.println("Violated again: " + rule + "; replay with " + replay + "\n    "
                         + violation.evidence().lines().findFirst().orElse(""));
@@ -114,7 +114,7 @@ public final class Search {
         }
     }
 
-    /** Prints what was searched, and fails if a promise was broken. */
+    /** Prints the search statistics, and fails if any guarantee was violated. */
     public synchronized void conclude() {
         System.out.printf(
                 Locale.ROOT,

@@ -14,7 +14,7 @@ import java.util.Set;
 /**
  * The arguments of {@code bin/simulate}.
  *
- * @param histories how many random histories to run, without cases of the sweep; empty for both until the time is over
+ * @param histories the number of random scripts to run, or empty to run both scripts and sweep cases until time is up
  */
 record SearchOptions(
         Duration time,

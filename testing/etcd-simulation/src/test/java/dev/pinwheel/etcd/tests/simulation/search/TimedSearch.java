@@ -14,8 +14,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /**
- * Runs random histories and random cases of the sweep in turn, on several threads. {@code bin/simulate} starts it. The
- * seeds alone decide what runs, so the number of threads changes only how soon.
+ * The entry point for {@code bin/simulate}. Alternates between random scripts and random {@link Sweep} cases on several
+ * threads. The thread count affects only speed, because the seeds determine what runs.
  */
 final class TimedSearch {
 
@@ -32,7 +32,7 @@ final class TimedSearch {
         this.options = options;
     }
 
-    /** Takes the {@link SearchOptions}. Ends with an error if a promise was broken. */
+    /** Runs a search with the given {@link SearchOptions}, and exits with an error if any guarantee is violated. */
     public static void main(String[] arguments) {
         SearchOptions options;
         try {
@@ -47,8 +47,9 @@ final class TimedSearch {
 
     private void run() {
         ExecutorService threads = Executors.newFixedThreadPool(options.threads());
+        // Capture the log for the whole search, so that a finishing run does not re-enable logging for the others.
         InternalErrorLog log =
-                InternalErrorLog.open(); // Otherwise the end of one run would switch the log on for the others.
+                InternalErrorLog.open();
         try {
             CompletableFuture.allOf(Stream.generate(() -> CompletableFuture.runAsync(this::work, threads))
                             .limit(options.threads())

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executors;
 
-/** Waits for the cluster, and listens for its outages for some time. */
+/** Exercises {@code awaitAvailable} and outage listeners. */
 final class AvailabilityWorkloads {
 
     private AvailabilityWorkloads() {}

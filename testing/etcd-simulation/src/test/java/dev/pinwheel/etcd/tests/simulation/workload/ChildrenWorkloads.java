@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Lists the names below a prefix. The judge compares them with one revision, as it does a copy. */
+/** Lists the children of a prefix. The checker requires each listing to match the store at a single revision. */
 final class ChildrenWorkloads {
 
     private static final String TREE = Keys.BULK + "tree/";

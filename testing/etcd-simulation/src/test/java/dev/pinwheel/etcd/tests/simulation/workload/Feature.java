@@ -4,8 +4,8 @@ import dev.pinwheel.etcd.tests.simulation.run.Workload;
 import java.util.List;
 
 /**
- * A group of usages that share code of the client. A history with only one feature meets the races of that feature much
- * more often than a history with usages of all kinds.
+ * A group of workloads that exercise the same client code. A run that focuses on one feature hits its race conditions
+ * much more often than a mixed run does.
  */
 public enum Feature {
     KEYS,
@@ -15,13 +15,13 @@ public enum Feature {
     RECIPES,
     WATCHES;
 
-    /** After one history for each feature, so many mix the usages of all. */
+    /** The number of seeds per rotation that mix workloads from all features. */
     private static final int MIXED = 2;
 
-    /** So many seeds in a row have each feature once. */
+    /** The number of consecutive seeds that it takes to cover every feature once. */
     public static final int ROTATION = values().length + MIXED;
 
-    /** Returns the usages of the feature whose turn it is, or all usages. */
+    /** Returns the workloads of the feature that the seed selects, or all workloads if it selects a mixed run. */
     public static List<Workload> workloadsOf(long seed) {
         int turn = Math.floorMod(seed, ROTATION);
         return turn < values().length ? values()[turn].workloads() : Workload.all();

@@ -29,7 +29,10 @@ import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
-/** The reads and writes of keys. Each says as a transaction what the Javadoc promises that it does. */
+/**
+ * Reads and writes keys. Each workload describes its call's documented behavior as an equivalent transaction, which the
+ * checker verifies.
+ */
 final class KeyWorkloads {
 
     private KeyWorkloads() {}
@@ -55,7 +58,10 @@ final class KeyWorkloads {
                 Workload.write("transact", KeyWorkloads::transact));
     }
 
-    /** Makes a call that stands for {@code txn}. {@code fits} says whether its result is that of the model. */
+    /**
+     * Makes a call that should be equivalent to {@code txn}. The {@code fits} predicate checks the call's result
+     * against the model's.
+     */
     private static <T> T call(Actor actor, Call call, Txn txn, Callable<T> code, BiPredicate<T, TxnModel> fits) {
         call.parts = List.of(txn);
         T result = actor.make(call, code);
@@ -137,12 +143,15 @@ final class KeyWorkloads {
                 (result, model) -> result.previous().stream().toList().equals(model.first()));
     }
 
-    /** The grant for a time to live is a request of its own. */
+    /**
+     * Returns how many deadline periods a put may take. A put with a TTL gets two, because the lease grant is a
+     * separate request.
+     */
     private static int deadlines(Put put) {
         return put.ttl().isPresent() ? 2 : 1;
     }
 
-    /** Goes on writing one key, whatever becomes of each put. */
+    /** Writes the same key three times, even if some of the puts fail. */
     private static void putsInARow(Actor actor) {
         String key = actor.dataKey();
         for (int i = 0; i < 3; i++) {
@@ -150,7 +159,7 @@ final class KeyWorkloads {
         }
     }
 
-    /** Starts more puts than the client sends at once, so that it can join them. */
+    /** Starts more puts than the client sends concurrently, so that it can batch them. */
     private static void putsAtOnce(Actor actor) {
         putsAtOnce(
                 actor,
@@ -177,7 +186,7 @@ final class KeyWorkloads {
                 "awaitPuts", 2, () -> actor.await(CompletableFuture.allOf(ends.toArray(CompletableFuture<?>[]::new))));
     }
 
-    /** A key that comes twice needs a second batch. */
+    /** Calls {@code putAll} with a duplicate key, which forces a second batch. */
     private static void putAll(Actor actor) {
         List<Put> puts = IntStream.range(0, 4)
                 .mapToObj(i -> Put.of(actor.view.key(Keys.data(i)), actor.run.newValue()))
@@ -264,7 +273,7 @@ final class KeyWorkloads {
                 (result, model) -> model.agreesWith(result));
     }
 
-    /** Returns a transaction of any shape on the keys from {@code first} on. */
+    /** Returns a random transaction whose operations use the keys with index {@code first} or higher. */
     private static Txn newTxn(Actor actor, int first) {
         String key = actor.dataKey();
         Condition[] conditions = switch (actor.random.nextInt(4)) {
@@ -296,7 +305,10 @@ final class KeyWorkloads {
         return branch.toArray(Operation[]::new);
     }
 
-    /** Reads two keys and writes one or two. The journal has what the last run of the work has asked for. */
+    /**
+     * Reads two keys and writes one or two in {@code transact}. If the callback is retried, the journal keeps only the
+     * last attempt's operations.
+     */
     private static void transact(Actor actor) {
         int first = actor.random.nextInt(3);
         int shape = actor.random.nextInt(4);

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 
-/** Leases and registrations. */
+/** Exercises leases and registrations. */
 final class LeaseWorkloads {
 
     private LeaseWorkloads() {}
@@ -95,7 +95,7 @@ final class LeaseWorkloads {
         }
     }
 
-    /** Gives the call a new value for the key. */
+    /** Generates a unique value for the call to write, and adds the call to the key's log. */
     static Call announce(Actor actor, KeyLog registered, Call call) {
         call.announces = Optional.of(actor.run.newValue());
         registered.writes.add(call);

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Listeners of the changes of a mirror. Some throw, and some are removed early. */
+/** Exercises mirror change listeners, including ones that throw or are removed early. */
 final class MirrorWorkloads {
 
     private MirrorWorkloads() {}
@@ -36,7 +36,7 @@ final class MirrorWorkloads {
             }
             write(actor, "commit");
             actor.rest(actor.holdingTime());
-            actor.call("entries", 1, mirror::entries); // Stops the usage if the mirror has ended.
+            actor.call("entries", 1, mirror::entries); // Aborts the workload if the mirror has stopped.
             ObservedValue last = WatchWorkloads.finalValue(actor, Observations.entriesAfter(second.calls()));
             WatchWorkloads.newObservedValues(
                             actor, opening, (storeHistory, revision) -> storeHistory.at(revision, range))

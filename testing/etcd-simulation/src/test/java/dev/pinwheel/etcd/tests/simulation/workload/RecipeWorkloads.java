@@ -25,10 +25,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** The recipes. They have no futures, so a view with futures changes only their guarded writes. */
+/**
+ * Exercises the recipes. They have no asynchronous API, so asynchronous runs differ only in how they make guarded
+ * writes.
+ */
 final class RecipeWorkloads {
 
-    /** How long the job of a shard goes on after its interrupt. */
+    /** How long a shard's job keeps running after it is interrupted. */
     private static final Duration TIME_TO_STOP = Duration.ofMillis(20);
 
     private RecipeWorkloads() {}
@@ -46,7 +49,7 @@ final class RecipeWorkloads {
         return Recipes.of(actor.etcd()).withTtl(ttl);
     }
 
-    /** Returns no time, some time, or nothing for a wait without a limit. */
+    /** Returns a random timeout: zero, 3 s, or empty to wait indefinitely. */
     private static Optional<Duration> atMost(Actor actor) {
         int choice = actor.random.nextInt(4);
         return choice < 2 ? Optional.of(Duration.ofSeconds(choice * 3L)) : Optional.empty();
@@ -74,7 +77,7 @@ final class RecipeWorkloads {
             } else if (actor.random.nextBoolean()) {
                 lock.lockInterruptibly();
             } else {
-                call.limit = Duration.ofHours(1); // A cancellation does not end it.
+                call.limit = Duration.ofHours(1); // lock() ignores cancellation.
                 lock.lock();
             }
             return true;
@@ -113,7 +116,10 @@ final class RecipeWorkloads {
         hold(actor, Kind.PERMIT, ttl, semaphore::acquire, semaphore::tryAcquire, () -> {});
     }
 
-    /** Often asks for a second permit, so that two applications already have to wait. */
+    /**
+     * Acquires a permit and usually requests a second one, so that two applications are enough to exhaust the
+     * semaphore.
+     */
     private static void semaphore(Actor actor) {
         Duration ttl = actor.ttl();
         EtcdSemaphore semaphore = semaphoreOf(actor, ttl);
@@ -180,7 +186,10 @@ final class RecipeWorkloads {
         actor.close(closing, worker, worker::close);
     }
 
-    /** The write of a job that has to stop. A loss interrupts it, so it is no call of the journal. */
+    /**
+     * Makes a shard job's final write. The write is not recorded as a call in the journal, because losing the shard can
+     * interrupt it.
+     */
     private static void save(Actor actor, RecipeHold hold, Shard shard) {
         String value = actor.run.newValue();
         hold.writes().add(value);
@@ -196,7 +205,7 @@ final class RecipeWorkloads {
         }
     }
 
-    /** Writes before and after a rest, without asking whether the lock is held. */
+    /** Writes before and after a pause, without checking whether the lock is still held. */
     private static void work(Actor actor, RecipeHold hold, Lock lock, Duration time) {
         write(actor, hold, lock);
         actor.rest(time);
@@ -211,7 +220,7 @@ final class RecipeWorkloads {
                 () -> actor.kv().guardedBy(lock).put(actor.view.key(RecipeHold.RESULT), value));
     }
 
-    /** Notes a hold in the journal, unless it is lost already. */
+    /** Records the acquired lock in the journal, unless it has already been lost. */
     private static Optional<RecipeHold> note(Actor actor, Kind kind, int number, Call call, Duration ttl, Lock lock) {
         return actor.hold(kind == Kind.SHARD ? Holding.Kind.SHARD : Holding.Kind.RECIPE, call, ttl, lock)
                 .map(held -> actor.journal.note(new RecipeHold(kind, number, held, new ArrayList<>())));

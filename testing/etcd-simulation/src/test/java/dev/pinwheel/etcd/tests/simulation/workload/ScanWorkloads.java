@@ -12,15 +12,19 @@ import dev.pinwheel.etcd.v3.watch.Mirror;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Reads a range that is so long that the client bounds the ranges of its pages (K5.3). */
+/** Reads a range large enough that the client narrows the key range of each page request (K5.3). */
 final class ScanWorkloads {
     private static final String LONG = Keys.BULK + "long/";
 
-    /** After a first page of 250 such values, a page has 104. The rest is more than four pages. */
+    /**
+     * With values of this size, each page after the first holds 104 entries, so the remaining keys take more than four
+     * pages.
+     */
     private static final String PADDING = " ".repeat(10_000);
 
     private static final int FIRST_PAGE = 250;
-    private static final int IN_DIRECTORY = 260; // So the second page of a bounded range is short.
+    // This directory size leaves the second page only partly full when the client narrows its key range.
+    private static final int IN_DIRECTORY = 260;
     private static final int KEYS = 800;
 
     private ScanWorkloads() {}
@@ -31,7 +35,7 @@ final class ScanWorkloads {
                 Workload.load("longMirror", actor -> mirror(actor, write(actor))));
     }
 
-    /** Either all values are large, or only those of the first page. */
+    /** Writes the keys and returns their range. Randomly pads either all values or only those on the first page. */
     private static KeyRange write(Actor actor) {
         int large = actor.random.nextBoolean() ? KEYS : FIRST_PAGE;
         String prefix = actor.view.key(LONG);

@@ -22,7 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.BiConsumer;
 
-/** Sessions with registered keys, and leases that are handed over. */
+/** Exercises sessions with registered keys, and detached leases. */
 final class SessionWorkloads {
 
     private SessionWorkloads() {}
@@ -54,7 +54,10 @@ final class SessionWorkloads {
         }
     }
 
-    /** Asks for the state ten times a second: always, or only after the recovery. */
+    /**
+     * Polls the session state ten times a second. Some runs poll from the start, and others only after the cluster
+     * recovers.
+     */
     private static void sample(Run run, Session session, SessionRecord opened) {
         if (!opened.closing.hasCome() && !run.journal.released.hasCome()) {
             if (run.samplesSessions() || run.journal.recovered.hasCome()) {
@@ -65,7 +68,8 @@ final class SessionWorkloads {
     }
 
     /**
-     * Keeps three keys, so that the client can write them together. Closes one for good, and one to register it again.
+     * Leaves three keys registered, so that the client can batch their writes. Along the way, it closes two
+     * registrations and registers one of those keys again.
      */
     private static void register(Actor actor, Session session, SessionRecord opened) {
         String own = "sessions/" + actor.run.newValue() + "/";
@@ -86,7 +90,8 @@ final class SessionWorkloads {
         Call opening = LeaseWorkloads.announce(actor, key, actor.begin("register", 3));
         Put put = Put.of(actor.view.key(name), opening.announces.orElseThrow());
         actor.journal.note(new Observations.RequestedTtl(opening.announces.orElseThrow(), opened.ttl));
-        key.closing = opening.start; // A session deletes what a failed call has written.
+        // Treat the key as closed until register() succeeds, because the session deletes the key if the call fails.
+        key.closing = opening.start;
         Registration registration = actor.make(opening, () -> session.register(put));
         key.closing = Moment.NEVER;
         if (actor.random.nextBoolean()) {

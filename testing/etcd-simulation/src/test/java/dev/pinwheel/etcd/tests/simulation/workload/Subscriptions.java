@@ -9,7 +9,9 @@ public final class Subscriptions {
 
     private Subscriptions() {}
 
-    /** Returns a future that ends with the publisher. Ending it early cancels the subscription. */
+    /**
+     * Returns a future that completes when the publisher does. Completing the future early cancels the subscription.
+     */
     public static <T> CompletableFuture<Void> consume(Flow.Publisher<T> publisher, Consumer<T> consumer) {
         CompletableFuture<Void> end = new CompletableFuture<>();
         CompletableFuture<Flow.Subscription> subscribed = new CompletableFuture<>();

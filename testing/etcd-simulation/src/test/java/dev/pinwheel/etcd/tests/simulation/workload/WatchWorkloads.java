@@ -26,7 +26,10 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Watches and mirrors. Most write a key as soon as it is open, and some of their callbacks throw. */
+/**
+ * Exercises watches and mirrors. Most workloads write a key right after opening the watch, and some use callbacks that
+ * throw.
+ */
 final class WatchWorkloads {
 
     private WatchWorkloads() {}
@@ -78,7 +81,7 @@ final class WatchWorkloads {
         iterate(actor, range, WatchOptions.from(WatchPosition.parse(position.toString())), actor.holdingTime());
     }
 
-    /** Opens one watch after the other, while a mirror on the same stream waits for each write. */
+    /** Opens a series of short-lived watches, while a mirror on the same stream waits for each write. */
     private static void shortWatches(Actor actor) {
         KeyRange range = newRange(actor);
         try (Mirror mirror =
@@ -86,11 +89,11 @@ final class WatchWorkloads {
             for (int i = 0; i < 6 && !actor.run.releasing.isDone(); i++) {
                 Optional<WatchPosition> written = write(actor);
                 Duration delay = Duration.ofMillis(actor.random.nextInt(1 << actor.random.nextInt(8)));
-                KeyRange deliveryLog = newRange(actor);
+                KeyRange watched = newRange(actor);
                 WatchOptions options = newOptions(actor);
                 actor.run.testBed.spawn(actor.client, () -> {
                     actor.rest(delay);
-                    actor.goOnAfter(() -> iterate(actor, deliveryLog, options, Duration.ofMillis(300), () -> {}));
+                    actor.goOnAfter(() -> iterate(actor, watched, options, Duration.ofMillis(300), () -> {}));
                 });
                 written.ifPresent(position -> actor.run("await", 1, () -> mirror.await(position)));
                 actor.rest(Duration.ofMillis(300));
@@ -98,7 +101,10 @@ final class WatchWorkloads {
         }
     }
 
-    /** Watches that can share one at the member open, lag and close at different times. Each of them writes. */
+    /**
+     * Opens several watchers on one range, so that they can share a server-side watch. They open, write keys, lag and
+     * close at different times.
+     */
     private static void watchesOfOneRange(Actor actor) {
         KeyRange range = actor.dataRange();
         iterate(actor, range, WatchOptions.fromNow(), actor.holdingTime(), () -> {
@@ -123,7 +129,7 @@ final class WatchWorkloads {
         }
     }
 
-    /** Returns a time that is often much shorter. */
+    /** Returns a random duration below {@code millis}, skewed toward short values. */
     private static Duration upTo(Actor actor, int millis) {
         return Duration.ofMillis(actor.random.nextInt(millis) >> actor.random.nextInt(8));
     }
@@ -170,8 +176,10 @@ final class WatchWorkloads {
                         ? Subscriptions.consume(
                                 actor.asyncKv().watch(range, options), event -> watch.add(event, actor.run.now()))
                         : actor.asyncKv().watch(range, options, event -> {
+                            // Delay the first event, so that the second would overtake it if callbacks ran
+                            // concurrently.
                             if (mayBlock.getAndSet(
-                                    false)) { // A second event that did not wait would overtake this one.
+                                    false)) {
                                 actor.run.testBed.sleep(Duration.ofMillis(20));
                             }
                             watch.add(event, actor.run.now());
@@ -230,7 +238,8 @@ final class WatchWorkloads {
         try {
             actor.journal.note(new Journal.Age(opening, range, mirror.age(), mirror.entries(), actor.run.now()));
         } catch (EtcdException | IllegalStateException ended) {
-            actor.run.testBed.note("the mirror has ended: " + ended); // The judge sees that at the call of entries().
+            // Only trace the failure here. The checker sees it when the workload later calls entries().
+            actor.run.testBed.note("the mirror has ended: " + ended);
         }
     }
 
@@ -254,7 +263,10 @@ final class WatchWorkloads {
         return observedValues.values();
     }
 
-    /** At the end of a run a copy must be current. */
+    /**
+     * Returns the last value that a mirror or observer saw. If the run is ending and the client is still open, the
+     * checker requires that value to be up to date.
+     */
     static ObservedValue finalValue(Actor actor, Object value) {
         boolean mustBeCurrent = actor.run.releasing.isDone()
                 && !actor.journal.closingOf(actor.client).hasCome();

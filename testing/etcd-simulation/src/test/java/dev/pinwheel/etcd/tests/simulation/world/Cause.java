@@ -2,15 +2,17 @@ package dev.pinwheel.etcd.tests.simulation.world;
 
 import java.time.Duration;
 
-/** Why the cluster has committed an operation. */
+/** The reason that the cluster committed an operation. */
 public sealed interface Cause {
 
-    /** A client has asked for it. */
+    /** A client requested the operation. */
     record Client(Request request) implements Cause {}
 
-    /** A lease has expired. Its grant and each new term also count as a renewal. */
+    /**
+     * A lease expired. {@code lastRenewal} is when its TTL last started, due to a grant, renewal or leader election.
+     */
     record Expiry(long lease, Duration lastRenewal) implements Cause {}
 
-    /** The scenario has asked for it through {@link Cluster}. */
+    /** The test scenario ran the operation directly on the {@link Cluster}. */
     record Others() implements Cause {}
 }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What the simulated members do, seen without a client. */
+/** Tests the simulated cluster with raw requests instead of a client. */
 class ClusterTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final long LEASE = 7;

@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An entry of the cluster's log.
+ * An entry in the cluster's log.
  *
- * @param index from 0
- * @param revision that of the store after the operation
- * @param result empty if the store has refused the operation
- * @param changes each with the previous value of its key
+ * @param index the zero-based position in the log
+ * @param revision the store's revision after the operation
+ * @param result the operation's result, or empty if the store rejected it
+ * @param changes the resulting events, each including the key's previous value
  */
 public record Commit(
         int index,

@@ -32,7 +32,7 @@ public final class CommitLog {
     private static final long FIRST_REVISION = 2;
     private static final Bytes ALL = new Bytes("\0");
 
-    /** A bump uses up revisions by writing this key, which the judge ignores. */
+    /** The key that {@link #bump} writes repeatedly to raise the revision. The checker ignores it. */
     private static final Bytes FILLER = Bytes.utf8("pinwheel/bump");
 
     private final Scheduler scheduler;
@@ -61,10 +61,10 @@ public final class CommitLog {
         watches = new Watches(store);
         changes = watches.open();
         changes.create(new WatchRequest(ALL, ALL, 0, 0, false, false, true, false, false));
-        var unused = changes.poll(); // Says that the watch was created.
+        var unused = changes.poll(); // Discard the "watch created" response.
     }
 
-    /** Returns the whole log, also grants, compactions, and operations that have changed nothing. */
+    /** Returns the whole log, including lease grants, compactions and operations that changed nothing. */
     public List<Commit> commits() {
         return List.copyOf(commits);
     }
@@ -74,7 +74,7 @@ public final class CommitLog {
         return List.copyOf(revisions);
     }
 
-    /** Returns the commits that restores have taken out of the log. */
+    /** Returns the commits that were rolled back by restoring a backup. */
     public List<Commit> lost() {
         return List.copyOf(lost);
     }
@@ -83,7 +83,7 @@ public final class CommitLog {
         return store.revision();
     }
 
-    /** Returns the revision of the last compaction; 0 for none. */
+    /** Returns the last compacted revision, or 0 if there has been no compaction. */
     public long compacted() {
         return compacted;
     }
@@ -110,7 +110,7 @@ public final class CommitLog {
                 .toList();
     }
 
-    /** Returns the leases that some clients have granted, and that still exist. */
+    /** Returns the leases that the given clients created and that still exist. */
     List<Long> leasesOf(List<String> clients) {
         return commits.stream()
                 .filter(commit -> commit.cause() instanceof Cause.Client by
@@ -144,7 +144,10 @@ public final class CommitLog {
         return Optional.ofNullable(refusals.get(commit.index()));
     }
 
-    /** Keeps only the commits up to a revision. An earlier bump is atomic, so it is never kept in part. */
+    /**
+     * Discards all commits after the given revision. If that revision falls inside an earlier {@link #bump}, the whole
+     * bump is kept, because a real bump is atomic.
+     */
     void restore(long backup) {
         long revision = backup;
         while (revision < revision() && at(revision).containsKey(FILLER)) {

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 
-/** A connection of one client to one member. */
+/** A simulated connection between a client and a member. */
 final class Connection {
     private final String client;
     private final Cluster cluster;
@@ -32,7 +32,7 @@ final class Connection {
                 network.scheduler().nanos() + network.timeToConnect(cluster).toNanos();
     }
 
-    /** Returns the time before which nothing leaves for the member. */
+    /** Returns the time at which the connection is established and can start sending. */
     long connectedAt() {
         return connectedAt;
     }
@@ -61,7 +61,10 @@ final class Connection {
         return !hasGoAway && !isReset;
     }
 
-    /** Returns whether it is silent, and no probe can show that, because probes use a new connection. */
+    /**
+     * Returns whether this connection is hung in a way that health probes cannot detect. After a GOAWAY, probes use a
+     * new connection.
+     */
     boolean isBeyondProbes() {
         return hasGoAway && (isSilent || (member.isGivenUp && (member.isFrozen() || member.isCutOff)));
     }
@@ -82,9 +85,11 @@ final class Connection {
         relays.remove(relay);
     }
 
-    /** Delivers something in either direction, now or when the silence ends. */
+    /** Delivers data in either direction. If the connection is dropping packets, delivery waits until it recovers. */
     void carry(Runnable delivery) {
-        if (isSilent && !isReset) { // The client avoids a connection from its reset on, so it has to learn of that.
+        // Deliver immediately after a reset. The transport has stopped using this connection, so its open exchanges
+        // must see the failure.
+        if (isSilent && !isReset) {
             stalled.add(delivery);
         } else {
             delivery.run();
@@ -95,7 +100,7 @@ final class Connection {
         isSilent = true;
     }
 
-    /** Lets the connection fall silent for good. */
+    /** Drops all packets permanently, as if a NAT had forgotten the connection. */
     void forget() {
         isSilent = true;
         isForgotten = true;
@@ -105,7 +110,7 @@ final class Connection {
         return isForgotten;
     }
 
-    /** Ends the silence without a loss, as TCP does after a short outage. */
+    /** Resumes delivery without losing data, as TCP does after a short outage. */
     void resume() {
         if (isForgotten) {
             return;
@@ -117,7 +122,10 @@ final class Connection {
         }
     }
 
-    /** Resets the connection, but a silent one only when its silence ends. */
+    /**
+     * Resets the connection because its member is gone. If the connection is dropping packets, the reset waits until it
+     * recovers.
+     */
     void loseMember() {
         hasLostMember = true;
         if (!isSilent) {
@@ -136,7 +144,7 @@ final class Connection {
         hasGoAway = true;
     }
 
-    /** Ends all exchanges. Requests that are under way may still arrive. */
+    /** Fails all exchanges on this connection. Requests in flight may still reach the member. */
     void reset() {
         isReset = true;
         relays().forEach(Relay::reset);

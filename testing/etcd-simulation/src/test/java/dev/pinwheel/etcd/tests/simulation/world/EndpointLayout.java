@@ -9,13 +9,16 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** How clients reach the members. No address or name here is ever contacted or looked up. */
+/**
+ * The ways that client endpoints can map to members. The addresses and hostnames are never really contacted or
+ * resolved.
+ */
 public enum EndpointLayout {
     /** One endpoint for each member. */
     MEMBERS,
-    /** One endpoint, which passes each new connection to any member that runs. */
+    /** A single load balancer, which routes each new connection to a random running member. */
     BALANCER,
-    /** One endpoint, whose name has the addresses of three members. */
+    /** A single hostname that resolves to all three members. */
     NAME;
 
     private static final String NETWORK = "192.0.2.";
@@ -45,7 +48,7 @@ public enum EndpointLayout {
         throw new UnknownHostException(host);
     }
 
-    /** Returns the members that a new connection for a request may reach, in the order in which it tries them. */
+    /** Returns the members that the request's endpoint routes to, in the order that a new connection tries them. */
     static List<Member> targets(HttpRequest request, List<Member> members, SeededRandom random) {
         String host = hostOf(request);
         if (host.equals(HOST)) {

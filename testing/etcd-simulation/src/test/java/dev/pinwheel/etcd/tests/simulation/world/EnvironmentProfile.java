@@ -3,15 +3,15 @@ package dev.pinwheel.etcd.tests.simulation.world;
 import java.util.EnumSet;
 import java.util.Set;
 
-/** What a cluster can be like without any fault. All slowness ends when the world heals. */
+/** A condition that can occur on a healthy cluster, such as a slow network. {@link World#heal} removes any slowness. */
 public enum EnvironmentProfile {
-    /** Each client logs in as a user of its own, whose role has only the prefixes of {@link Roles}. */
+    /** Each client logs in as a separate user, who can access only the prefixes listed in {@link Roles}. */
     LEAST_RIGHTS,
     /** A simple token expires on each member that has not seen it for 3 s. */
     SIMPLE_TOKENS,
-    /** A JWT expires after 8 s, and with each change of a role. */
+    /** A JWT expires after 8 s, or whenever a role changes. */
     SIGNED_TOKENS,
-    /** A login takes 0.8 s of the member's only processor, even if its client has given it up. */
+    /** A login occupies the member's only CPU for 0.8 s, even if the client abandons it. */
     SLOW_LOGINS,
     /** A round trip takes 40 to 80 ms. */
     DISTANT,
@@ -19,12 +19,12 @@ public enum EnvironmentProfile {
     SLOW_RESPONSES,
     /** A connection carries 3, 12 or 50 Mbit/s in each direction. */
     NARROW_LINKS,
-    /** After the loss of a leader, votes are split for 5 to 10 s. */
+    /** Electing a new leader takes 5 to 10 s because of split votes. */
     LONG_ELECTIONS,
-    /** The clients have {@code waitForReady}. */
+    /** Clients use {@code waitForReady()}. */
     WAITING_CALLS;
 
-    /** Lets the seed decide. Half of the seeds have an ideal day, and the others up to three kinds at once. */
+    /** Picks the profiles for a seed. Half of all seeds get none, and the rest get one to three. */
     public static Set<EnvironmentProfile> random(long seed) {
         SeededRandom random = new SeededRandom(Long.reverse(seed) + 1);
         Set<EnvironmentProfile> profiles = EnumSet.noneOf(EnvironmentProfile.class);

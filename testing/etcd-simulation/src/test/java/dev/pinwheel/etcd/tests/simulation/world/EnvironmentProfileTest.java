@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What each kind of day does, seen without a client. */
+/** Tests the effects of environment profiles with raw requests instead of a client. */
 class EnvironmentProfileTest {
     private static final String SERVED = "message status 0";
     private static final String DENIED = "status 7 etcdserver: permission denied";

@@ -2,5 +2,5 @@ package dev.pinwheel.etcd.tests.simulation.world;
 
 import java.util.concurrent.CompletableFuture;
 
-/** Work of an application on a thread of its own. The thread may be interrupted, but not joined. */
+/** An application task that runs on its own simulated thread. Tests may interrupt the thread, but must not join it. */
 public record Job<T>(Thread thread, CompletableFuture<T> result) {}

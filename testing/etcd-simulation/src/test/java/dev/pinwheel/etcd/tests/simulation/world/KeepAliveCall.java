@@ -8,7 +8,7 @@ import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.Queue;
 
-/** Renews the leases of one stream, one after the other. */
+/** Serves a LeaseKeepAlive stream, processing one renewal at a time. */
 final class KeepAliveCall extends ServerCall {
     private final Queue<Request> renewals = new ArrayDeque<>();
     private boolean isFinished;

@@ -7,7 +7,7 @@ import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A renewal that reaches a follower right after the leader has failed. */
+/** Tests a lease renewal that reaches a follower right after the leader fails. */
 class KeepAliveCallTest {
     private static final long LEASE = 7;
 

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Gives all simulated processes one name. The recipes write the id and the host of the real process into their keys,
- * which would make the trace of a seed differ in another JVM.
+ * Replaces the real process name in requests with a fixed one. Recipes store the PID and hostname in etcd, which would
+ * make the same seed produce a different trace in another JVM.
  */
 final class ProcessName {
     private static final Bytes REAL = Bytes.utf8(

@@ -18,11 +18,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A unary request, or one message of a client on a stream.
+ * A unary request, or one client message on a stream.
  *
- * @param number counts the requests of all clients, from 0
- * @param method such as {@code KV/Txn} or {@code Watch/Watch}
- * @param operation what it asks of the store; empty for watches, renewals and questions about leases and members
+ * @param number a zero-based sequence number, shared by all clients
+ * @param method the gRPC method, such as {@code KV/Txn} or {@code Watch/Watch}
+ * @param operation the store operation, or empty for watches, renewals, and lease or member queries
  */
 public record Request(
         int number,
@@ -37,7 +37,9 @@ public record Request(
         return operation.filter(StoreRequest::isWrite).isPresent();
     }
 
-    /** Returns whether this looks like a probe. Some probes read a key of the application, and are not recognized. */
+    /**
+     * Returns whether this request looks like a health probe. Probes that read an application key are not recognized.
+     */
     public boolean isProbe() {
         return method.equals("Cluster/MemberList")
                 || isEmptyTransaction()
@@ -51,7 +53,7 @@ public record Request(
                 && txn.failure().isEmpty();
     }
 
-    /** Returns the keys that this request names. A range counts as its first key. */
+    /** Returns the keys that this request refers to. For a range, only the start key is included. */
     public List<Bytes> keys() {
         if (method.equals("Watch/Watch")) {
             return message.has(1) ? List.of(message.message(1).bytes(1)) : List.of();

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Sends one put without a client, so that no retry hides what a mishap does. */
+/** Tests each request fault with raw requests, because a client's retries would hide the fault's effect. */
 class RequestFaultTest {
 
     @ParameterizedTest

@@ -11,7 +11,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Threads and time in a world. */
+/** Tests simulated threads and virtual time. */
 class SchedulerTest {
     private static final Duration HOUR = Duration.ofHours(1);
 

@@ -4,11 +4,14 @@ import java.io.Serial;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
-/** A real thread that runs only when the {@link Scheduler} gives it the turn. */
+/** A real thread that runs only when the {@link Scheduler} selects it. */
 final class SimulatedThread extends Thread {
     private static final int MAX_IGNORED_ENDS = 5;
 
-    /** A quarter of the usual size, so that hundreds of calls show a recursion that would take thousands. */
+    /**
+     * A quarter of the default stack size, so that unbounded recursion overflows after hundreds of calls instead of
+     * thousands.
+     */
     private static final long STACK_SIZE = 256 * 1024;
 
     private final Scheduler scheduler;
@@ -19,7 +22,7 @@ final class SimulatedThread extends Thread {
     private boolean isInterruptPending;
     private final AtomicInteger ignoredEnds = new AtomicInteger();
 
-    /** Unwinds the threads that still wait when their world ends. */
+    /** Thrown to unwind threads that are still waiting when the simulation ends. */
     private static final class WorldEnded extends Error {
         @Serial
         private static final long serialVersionUID = 1;
@@ -39,7 +42,7 @@ final class SimulatedThread extends Thread {
     }
 
     @Override
-    @SuppressWarnings("UnsynchronizedOverridesSynchronized") // Only the thread that has the turn calls it.
+    @SuppressWarnings("UnsynchronizedOverridesSynchronized") // Only one simulated thread runs at a time.
     public void start() {
         if (scheduler.add(this)) {
             super.start();
@@ -60,7 +63,10 @@ final class SimulatedThread extends Thread {
         }
     }
 
-    /** Sets the real flag only when this thread has the turn, because it would end the wait for the turn. */
+    /**
+     * Defers the real interrupt until this thread is next scheduled, because the interrupt flag would wake it too
+     * early.
+     */
     @Override
     public void interrupt() {
         if (currentThread() == this) {
@@ -106,7 +112,7 @@ final class SimulatedThread extends Thread {
         wakeAt = 0;
     }
 
-    /** Lets other threads run, even if this one need not wait. */
+    /** Parks until the given time. Always yields to the scheduler, even if this thread could continue immediately. */
     void parkUntil(long time) {
         isInterruptPending |= interrupted();
         wakeAt = hasPermit || isInterruptPending ? 0 : time;
@@ -117,7 +123,7 @@ final class SimulatedThread extends Thread {
     }
 
     private void awaitTurn() {
-        // A loop that catches everything would spin after the end.
+        // Park forever if this thread keeps catching WorldEnded, because it would otherwise spin.
         while (!scheduler.hasTurn(this) || ignoresEnd()) {
             LockSupport.park(this);
         }

@@ -15,7 +15,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Rough watch streams show the orders that etcd may send, and no others. */
+/**
+ * Checks that simulated watch streams with random delays produce exactly the message orderings that etcd can produce.
+ */
 @Tag("slow")
 class WatchOrdersTest {
     private static final int SEEDS = 100;
@@ -100,7 +102,10 @@ class WatchOrdersTest {
         });
     }
 
-    /** Starts three watches from the first revision while others write, asks for progress, and cancels the first. */
+    /**
+     * Returns all responses from a stream with three watches that start at the first write. The scenario writes keys
+     * and requests progress while it creates the watches, then cancels the first one.
+     */
     private static List<Message> stream(long seed, EtcdVersion version) {
         List<Message> messages = new ArrayList<>();
         World.run(WorldOptions.of(seed).withVersion(version).withRoughWatches(true), world -> {
