@@ -47,8 +47,9 @@ public interface ClusterClient extends AutoCloseable {
      *       guard, the client treats the write as missing, and may apply it again.
      * </ul>
      *
-     * <p>Close your watches and mirrors before such a move, and reopen them afterwards. Otherwise, if both clusters
-     * have the same ID, your new watches can also report a gap.
+     * <p>Close your watches and mirrors before such a move, and reopen them afterwards. Otherwise they can deliver the
+     * old cluster's events until they reconnect, and if both clusters have the same ID, your new watches can also
+     * report a gap.
      *
      * <p>etcd's errors don't include a cluster ID. If an address that clients still use starts pointing to another
      * cluster, they can receive that cluster's errors until a successful response reveals the change. The client does

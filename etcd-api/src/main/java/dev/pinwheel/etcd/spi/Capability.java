@@ -13,8 +13,7 @@ public enum Capability {
     /**
      * Implements {@link Transport#executeOnCaller}.
      *
-     * <p>This lets a blocking call run its exchange on the calling thread. Use {@code ExchangeThread} to implement
-     * {@code Transport.executeOnCaller}.
+     * <p>This lets a blocking call run its exchange on the calling thread. Use {@code ExchangeThread} to implement it.
      */
     CALLER_RUNS,
 

@@ -33,7 +33,7 @@ public interface Leases {
      * <p>The client watches the key. If the lease is lost, or the key is deleted or reverts to an older value (as after
      * a restore), the client calls {@link dev.pinwheel.etcd.ClientListener#registrationLost} and rewrites the key. If
      * another process overwrites the key, the client reports that and waits until the key is deleted. If etcd rejects
-     * the write, the client logs a warning and keeps trying.
+     * the write, the client logs a warning and keeps trying. To remove the key, close the registration.
      *
      * <p>Watching requires read permission for the key. Without it, the client logs one warning, and rewrites the key
      * only after losing its lease. It does so even if another process has written the key.
