@@ -19,7 +19,10 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Tests writes that are issued while an asynchronous watch is still starting. The watch's initial read hangs. */
+/**
+ * Tests writes that are issued while an asynchronous watch from the current revision is still starting. The watch's
+ * initial read hangs.
+ */
 class WatchStartTest {
     private static final Duration SOON = Duration.ofSeconds(10);
 
