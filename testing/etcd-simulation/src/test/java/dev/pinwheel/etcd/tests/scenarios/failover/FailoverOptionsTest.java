@@ -112,7 +112,7 @@ class FailoverOptionsTest {
             EtcdClient client = atFollower(world, EtcdClient.Builder::monotonicReads);
             List<URI> members = client.endpoints();
             client.setEndpoints(members.get(1).toString(), members.get(0).toString());
-            world.network().replaceByStranger(2);
+            world.network().replaceByOtherCluster(2);
             world.cluster().lag(0, ofSeconds(60));
             client.kv().put("key", "new");
 

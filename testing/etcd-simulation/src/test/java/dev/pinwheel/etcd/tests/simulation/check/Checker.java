@@ -11,6 +11,7 @@ import dev.pinwheel.etcd.tests.simulation.history.StoreHistory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -23,6 +24,11 @@ import java.util.stream.Stream;
  * <p>It calls the static {@code check(Checker)} method of every simulation class whose name ends in {@code Rules}.
  */
 public final class Checker {
+    static final String MISSED_DEADLINE = "a call completed after its deadline";
+    static final String EARLY_TIMEOUT = "a call timed out before its deadline";
+
+    /** The rules that compare a call's duration with its deadline. They are unreliable on an overloaded machine. */
+    public static final Set<String> DEADLINE_RULES = Set.of(MISSED_DEADLINE, EARLY_TIMEOUT);
 
     public enum Guarantee {
         OUTCOMES_ARE_ACCURATE,

@@ -103,7 +103,7 @@ final class CompletionRules {
         checker.require(
                 !call.end.isAfter(call.start.time().plus(limit)),
                 EVERY_CALL_TERMINATES,
-                "a call completed after its deadline",
+                Checker.MISSED_DEADLINE,
                 call);
         Duration afterCancellation = journal.deadlineOf(call.client, call.start)
                 .multipliedBy(2)
@@ -148,7 +148,7 @@ final class CompletionRules {
                                 .plus(DisturbanceWindow.min(call.limit, ClientSettings.DEADLINE))
                                 .minus(EARLY)),
                 CLIENTS_RECOVER,
-                "a call timed out before its deadline",
+                Checker.EARLY_TIMEOUT,
                 call);
         call.wasApplied.ifPresent(future ->
                 checker.require(future.isDone(), EVERY_CALL_TERMINATES, "wasApplied() never completed", call));

@@ -29,7 +29,7 @@ public record Disturbance(Kind kind, String name, String client, Duration from, 
         /** A proxy answers many requests with GOAWAY. */
         GOAWAYS,
         /** An endpoint points to a different cluster. */
-        STRANGER,
+        WRONG_CLUSTER,
         EXPIRED_TOKENS,
         /** The client cannot reach the cluster. */
         UNREACHABLE,
@@ -60,7 +60,7 @@ public record Disturbance(Kind kind, String name, String client, Duration from, 
     }
 
     /** Returns whether this disturbance affected the given client between {@code first} and {@code last}, inclusive. */
-    public boolean meets(String other, Duration first, Duration last) {
+    public boolean affects(String other, Duration first, Duration last) {
         return (client.equals(ALL) || client.equals(other)) && from.compareTo(last) <= 0 && to.compareTo(first) >= 0;
     }
 

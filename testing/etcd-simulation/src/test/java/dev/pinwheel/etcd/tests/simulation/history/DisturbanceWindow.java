@@ -35,7 +35,7 @@ public record DisturbanceWindow(List<Disturbance> disturbances, Duration from, D
         return new DisturbanceWindow(
                 journal.disturbances.stream()
                         .filter(one -> journal.recovered.isAfter(from))
-                        .filter(one -> one.meets(client, from.minus(afterEffectsOf(one)), to))
+                        .filter(one -> one.affects(client, from.minus(afterEffectsOf(one)), to))
                         .toList(),
                 from,
                 to);
@@ -51,7 +51,7 @@ public record DisturbanceWindow(List<Disturbance> disturbances, Duration from, D
         for (Disturbance one : journal.disturbances.stream()
                 .sorted(Comparator.comparing(Disturbance::from))
                 .toList()) {
-            if (one.meets(client, Duration.ZERO, due)) {
+            if (one.affects(client, Duration.ZERO, due)) {
                 due = max(due, one.to().plus(one.kind() == Kind.SILENT_ATTEMPT ? SILENT_STREAM : COMEBACK));
             }
         }
@@ -121,7 +121,7 @@ public record DisturbanceWindow(List<Disturbance> disturbances, Duration from, D
             case UNREACHABLE, PAUSE -> overlap.plus(AFTER_EFFECTS);
             case SILENT_LOGIN -> overlap;
             case SLOW -> isLatency(one) ? RESPONSE_TIMEOUT : overlap.plus(roundTripsOf(one, overlap));
-            case GOAWAYS, STRANGER, EXPIRED_TOKENS, NO_SPACE, NO_RIGHTS, SLOW_DISK, OTHER -> Duration.ZERO;
+            case GOAWAYS, WRONG_CLUSTER, EXPIRED_TOKENS, NO_SPACE, NO_RIGHTS, SLOW_DISK, OTHER -> Duration.ZERO;
         };
     }
 

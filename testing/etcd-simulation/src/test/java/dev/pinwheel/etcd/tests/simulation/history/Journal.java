@@ -118,7 +118,7 @@ public final class Journal {
     /** Returns how long the client's threads may have been paused or stalled during the interval. */
     public Duration delayOf(String client, Duration from, Duration to) {
         return disturbances.stream()
-                .filter(one -> one.kind() == Disturbance.Kind.PAUSE && one.meets(client, from, to))
+                .filter(one -> one.kind() == Disturbance.Kind.PAUSE && one.affects(client, from, to))
                 .map(Disturbance::length)
                 .reduce(slack, Duration::plus);
     }
@@ -148,8 +148,8 @@ public final class Journal {
         return (hadDisruption || hasTooFewPermits)
                 && recovered.isAfter(closing)
                 && disturbances.stream()
-                        .anyMatch(one ->
-                                one.meets(client, Duration.ZERO, closing.plus(deadlineOf(client, closingOf(client)))));
+                        .anyMatch(one -> one.affects(
+                                client, Duration.ZERO, closing.plus(deadlineOf(client, closingOf(client)))));
     }
 
     /** Returns whether a resource stayed open from the post-recovery writes until the final cleanup. */
@@ -197,10 +197,10 @@ public final class Journal {
         public final Call opening;
         public final long id;
         public final Duration ttl;
-        final BooleanSupplier belief;
+        final BooleanSupplier isHeld;
         public Moment since = Moment.NEVER;
-        public Optional<Moment> lastBelieved = Optional.empty();
-        public Moment doubted = Moment.NEVER;
+        public Optional<Moment> lastSeenHeld = Optional.empty();
+        public Moment firstSeenLost = Moment.NEVER;
         public Moment closing = Moment.NEVER;
         public int lossReports;
 
@@ -216,12 +216,12 @@ public final class Journal {
         /** Whether the lock had already been lost when its job finished. */
         public boolean isLostAtEndOfJob;
 
-        public Holding(Kind kind, Call opening, long id, Duration ttl, BooleanSupplier belief) {
+        public Holding(Kind kind, Call opening, long id, Duration ttl, BooleanSupplier isHeld) {
             this.kind = kind;
             this.opening = opening;
             this.id = id;
             this.ttl = ttl;
-            this.belief = belief;
+            this.isHeld = isHeld;
         }
 
         public boolean isLock() {
@@ -235,25 +235,25 @@ public final class Journal {
 
         /** Returns when the application first learned of the loss, either by polling or through {@code onLost}. */
         public Moment lost() {
-            return reported.isBefore(doubted) ? reported : doubted;
+            return reported.isBefore(firstSeenLost) ? reported : firstSeenLost;
         }
 
         public void ask(Moment now) {
-            if (belief.getAsBoolean()) {
-                lastBelieved = Optional.of(now);
-            } else if (!doubted.hasCome()) {
-                doubted = now;
+            if (isHeld.getAsBoolean()) {
+                lastSeenHeld = Optional.of(now);
+            } else if (!firstSeenLost.hasCome()) {
+                firstSeenLost = now;
             }
         }
 
-        public boolean isBelievedAfter(Duration time) {
-            return lastBelieved.filter(last -> last.isAfter(time)).isPresent();
+        public boolean wasSeenHeldAfter(Duration time) {
+            return lastSeenHeld.filter(last -> last.isAfter(time)).isPresent();
         }
 
         @Override
         public String toString() {
             return kind + " " + id + " acquired by " + opening + "; last seen as held: "
-                    + lastBelieved.orElse(Moment.NEVER) + ", first seen as lost: " + doubted + ", onLost ran: "
+                    + lastSeenHeld.orElse(Moment.NEVER) + ", first seen as lost: " + firstSeenLost + ", onLost ran: "
                     + reported + ", closed: " + closing;
         }
     }

@@ -83,7 +83,7 @@ final class SentRequest {
     }
 
     /** Returns whether the TTL in etcd's response guarantees that the lease is still alive at the given time. */
-    boolean promises(long lease, Duration time) {
+    boolean guaranteesLeaseAt(long lease, Duration time) {
         return (isGrant() || method.equals("Lease/LeaseKeepAlive"))
                 && lease() == lease
                 && response.map(answer -> answer.message().number(3))

@@ -154,7 +154,7 @@ final class StoreHistoryBuilder {
      */
     private Entry expiry(long lease, long revision, Duration time, List<Change> changes) {
         boolean isEarly =
-                requests.stream().anyMatch(request -> hasLeft(request, time) && request.promises(lease, time));
+                requests.stream().anyMatch(request -> hasLeft(request, time) && request.guaranteesLeaseAt(lease, time));
         statistics.add("expiries", isEarly ? "before the TTL that etcd had confirmed" : "when due");
         return new Entry(revision, time, isEarly ? Origin.OTHERS : Origin.EXPIRY, "", time, changes);
     }

@@ -41,7 +41,7 @@ final class StoreRecorder implements AutoCloseable {
 
     StoreRecorder(DirectClient directClient, List<URI> members) {
         this.directClient = directClient;
-        ThreadFactory factory = new SystemRuntime().threads("witness");
+        ThreadFactory factory = new SystemRuntime().threads("store-recorder");
         members.forEach(member -> threads.add(factory.newThread(() -> follow(member))));
         threads.forEach(Thread::start);
     }

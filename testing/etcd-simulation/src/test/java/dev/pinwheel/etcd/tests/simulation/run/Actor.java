@@ -179,8 +179,8 @@ public final class Actor {
 
     /** Records that the application has just acquired a lock, lease or similar resource. */
     public Journal.Holding hold(
-            Journal.Holding.Kind kind, Call opening, long id, Duration ttl, BooleanSupplier belief) {
-        Journal.Holding held = new Journal.Holding(kind, opening, id, ttl, belief);
+            Journal.Holding.Kind kind, Call opening, long id, Duration ttl, BooleanSupplier isHeld) {
+        Journal.Holding held = new Journal.Holding(kind, opening, id, ttl, isHeld);
         held.since = run.now();
         held.ask(held.since);
         journal.allHoldings.add(held);
@@ -235,11 +235,11 @@ public final class Actor {
 
     /** Runs the call, and returns whether it succeeded. */
     public boolean attempt(Call call, Runnable code) {
-        return goOnAfter(() -> make(call, Executors.callable(code)));
+        return tryRun(() -> make(call, Executors.callable(code)));
     }
 
     /** Runs part of a workload. If a call fails, returns false instead of stopping the whole workload. */
-    public boolean goOnAfter(Runnable part) {
+    public boolean tryRun(Runnable part) {
         try {
             part.run();
             return true;

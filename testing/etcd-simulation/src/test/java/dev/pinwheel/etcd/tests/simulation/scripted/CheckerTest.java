@@ -67,11 +67,11 @@ class CheckerTest {
     }
 
     @Test
-    void lock_believedAfterItsRelease_isFound() {
+    void lock_reportedHeldAfterItsRelease_isFound() {
         assertFinds(
                 Guarantee.OWNERSHIP_IS_ACCURATE,
                 "acquire",
-                journal -> journal.holdings.get(0).lastBelieved = Optional.of(journal.released));
+                journal -> journal.holdings.get(0).lastSeenHeld = Optional.of(journal.released));
     }
 
     @Test
@@ -111,7 +111,7 @@ class CheckerTest {
         assertFinds(
                 Guarantee.CLIENTS_RECOVER,
                 "acquire",
-                journal -> journal.holdings.get(0).doubted = journal.holdings.get(0).since);
+                journal -> journal.holdings.get(0).firstSeenLost = journal.holdings.get(0).since);
     }
 
     @Test

@@ -70,10 +70,10 @@ class RareInterleavingsTest {
     }
 
     @Test
-    void exclusiveKey_inAPause_isDoubtedWithoutItsSession() {
+    void exclusiveKey_inAPause_isSeenAsLostWithoutItsSession() {
         Run.Result result = play(ONLY_HOLDS_SAMPLED, use(100, "claim", 26), fault(500, Fault.PAUSE, LONG));
 
-        assertThat(result.journal().allHoldings).anyMatch(held -> held.doubted.isBefore(held.reported));
+        assertThat(result.journal().allHoldings).anyMatch(held -> held.firstSeenLost.isBefore(held.reported));
     }
 
     @Test
@@ -86,7 +86,7 @@ class RareInterleavingsTest {
                 use(140, "grant", 2),
                 use(170, "grant", 2));
 
-        assertThat(result.journal().holdings).allMatch(held -> held.doubted.isBefore(held.reported));
+        assertThat(result.journal().holdings).allMatch(held -> held.firstSeenLost.isBefore(held.reported));
     }
 
     @Test

@@ -35,9 +35,9 @@ class RecipeCheckerTest {
         RecipeHold permit = first(journal, Kind.PERMIT);
         RecipeHold reentrant = first(journal, Kind.REENTRANT);
 
-        permit.holding().lastBelieved = Optional.of(journal.released);
+        permit.holding().lastSeenHeld = Optional.of(journal.released);
         journal.note(reentrant);
-        first(journal, Kind.SHARD).holding().doubted = new Moment(Duration.ofSeconds(-9), 0);
+        first(journal, Kind.SHARD).holding().firstSeenLost = new Moment(Duration.ofSeconds(-9), 0);
         journal.notes(RecipeHold.SequenceNumbers.class).get(0).numbers().add(1L);
         journal.notes(RecipeHold.Request.class).forEach(request -> {
             request.call().hasGivenUp = true;

@@ -20,7 +20,7 @@ final class AvailabilityWorkloads {
 
     private static void awaitAndListen(Actor actor) {
         OutageListener early = listen(actor);
-        actor.goOnAfter(() -> await(actor, Duration.ofSeconds(actor.random.nextBoolean() ? 2 : 8)));
+        actor.tryRun(() -> await(actor, Duration.ofSeconds(actor.random.nextBoolean() ? 2 : 8)));
         OutageListener late = listen(actor);
         if (actor.random.nextBoolean()) {
             remove(actor, early);

@@ -155,7 +155,7 @@ final class KeyWorkloads {
     private static void putsInARow(Actor actor) {
         String key = actor.dataKey();
         for (int i = 0; i < 3; i++) {
-            actor.goOnAfter(() -> put(actor, newPut(actor, key)));
+            actor.tryRun(() -> put(actor, newPut(actor, key)));
         }
     }
 

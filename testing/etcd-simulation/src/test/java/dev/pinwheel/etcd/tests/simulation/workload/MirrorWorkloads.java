@@ -58,6 +58,6 @@ final class MirrorWorkloads {
     }
 
     private static void write(Actor actor, String workload) {
-        actor.goOnAfter(() -> Workload.named(workload).code().accept(actor));
+        actor.tryRun(() -> Workload.named(workload).code().accept(actor));
     }
 }

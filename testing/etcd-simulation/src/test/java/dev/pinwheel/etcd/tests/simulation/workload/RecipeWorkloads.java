@@ -127,7 +127,7 @@ final class RecipeWorkloads {
             if (actor.random.nextInt(4) != 0) {
                 Duration atMost = Duration.ofSeconds(3);
                 Call call = request(actor, Kind.PERMIT, Optional.of(atMost));
-                actor.goOnAfter(() -> use(actor, Kind.PERMIT, ttl, call, () -> semaphore.tryAcquire(atMost), () -> {}));
+                actor.tryRun(() -> use(actor, Kind.PERMIT, ttl, call, () -> semaphore.tryAcquire(atMost), () -> {}));
             }
         });
     }

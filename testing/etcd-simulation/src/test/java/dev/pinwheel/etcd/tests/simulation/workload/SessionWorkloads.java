@@ -75,10 +75,10 @@ final class SessionWorkloads {
         String own = "sessions/" + actor.run.newValue() + "/";
         int service = actor.random.nextInt();
         for (String name : List.of(own + "brief", own + "again", Keys.service(service))) {
-            actor.goOnAfter(() -> keep(actor, session, opened, name, name.startsWith(own)));
+            actor.tryRun(() -> keep(actor, session, opened, name, name.startsWith(own)));
         }
         for (String name : List.of(own + "again", Keys.service(service + 1))) {
-            actor.goOnAfter(() -> keep(actor, session, opened, name, false));
+            actor.tryRun(() -> keep(actor, session, opened, name, false));
         }
         actor.rest(actor.random.nextInt(4) == 0 ? actor.holdingTime() : Duration.ofHours(1));
     }

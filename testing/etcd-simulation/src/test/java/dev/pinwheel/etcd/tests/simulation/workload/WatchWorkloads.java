@@ -93,7 +93,7 @@ final class WatchWorkloads {
                 WatchOptions options = newOptions(actor);
                 actor.run.testBed.spawn(actor.client, () -> {
                     actor.rest(delay);
-                    actor.goOnAfter(() -> iterate(actor, watched, options, Duration.ofMillis(300), () -> {}));
+                    actor.tryRun(() -> iterate(actor, watched, options, Duration.ofMillis(300), () -> {}));
                 });
                 written.ifPresent(position -> actor.run("await", 1, () -> mirror.await(position)));
                 actor.rest(Duration.ofMillis(300));
@@ -111,7 +111,7 @@ final class WatchWorkloads {
             for (int i = 0; i < 5; i++) {
                 WatchOptions options = newOptions(actor);
                 actor.run.testBed.spawn(
-                        actor.client, () -> actor.goOnAfter(() -> watchForAWhile(actor, range, options)));
+                        actor.client, () -> actor.tryRun(() -> watchForAWhile(actor, range, options)));
                 actor.rest(upTo(actor, 500));
             }
         });

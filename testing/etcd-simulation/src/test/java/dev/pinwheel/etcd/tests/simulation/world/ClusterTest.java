@@ -118,19 +118,19 @@ class ClusterTest {
     }
 
     @Test
-    void put_onLearnerOrStranger_missesTheCluster() {
+    void put_onLearnerOrOtherCluster_missesTheCluster() {
         World.run(WorldOptions.of(1), world -> {
             world.cluster().setLearner(0, true);
-            world.network().replaceByStranger(1);
+            world.network().replaceByOtherCluster(1);
             RawCall learner = RawCall.put(world, 0);
-            RawCall stranger = RawCall.put(world, 1);
+            RawCall misrouted = RawCall.put(world, 1);
             world.sleep(SECOND);
 
             assertThat(learner.outcome()).isEqualTo("status 9 etcdserver: rpc not supported for learner");
-            assertThat(stranger.messages())
+            assertThat(misrouted.messages())
                     .map(response -> response.message(1).number(1))
                     .containsExactly(0xC2L);
-            assertThat(world.network().commitsOfStrangers()).hasSize(1);
+            assertThat(world.network().otherClusterCommits()).hasSize(1);
             assertThat(world.commitLog().commits()).isEmpty();
         });
     }
