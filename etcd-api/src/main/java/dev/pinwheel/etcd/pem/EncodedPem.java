@@ -23,8 +23,8 @@ record EncodedPem(String name, String text, boolean isEndOfFile) {
     /** Padding or a comment ends an encoded file. */
     private static final Pattern SEPARATOR = Pattern.compile("=+|#.*");
 
-    /** What can precede an encoded file: whitespace, a byte order mark, and the last dashes of an END line. */
-    private static final Pattern LEADING = Pattern.compile("^[\\p{javaWhitespace}\\ufeff\\p{Pd}]+");
+    /** What can precede an encoded file: whitespace, a byte order mark, undecodable bytes, and the last dashes of an END line. */
+    private static final Pattern LEADING = Pattern.compile("^[\\p{javaWhitespace}\\ufeff\\ufffd\\p{Pd}]+");
 
     private static final Pattern END_OF_BASE64 = Pattern.compile("[^A-Za-z0-9+/\\s]");
     private static final Pattern NOT_BASE64 = Pattern.compile("[^A-Za-z0-9+/]");
@@ -33,7 +33,7 @@ record EncodedPem(String name, String text, boolean isEndOfFile) {
      * Returns the blocks of all encoded files in the text.
      *
      * @param isAppended whether the text follows a block
-     * @throws IllegalArgumentException if an encoded file is damaged, or the start of an appended one is unclear
+     * @throws IllegalArgumentException if an encoded file is damaged
      */
     List<PemBlock> blocks(boolean isAppended) {
         List<PemBlock> blocks = new ArrayList<>();
@@ -52,7 +52,7 @@ record EncodedPem(String name, String text, boolean isEndOfFile) {
                 blocks.addAll(PemFile.parse(name, decode(digits)).blocks());
             }
             if ((isAppended || !blocks.isEmpty()) && containsEncodedFile(digits, isEncoded ? 1 : 0)) {
-                throw new IllegalArgumentException(name + " mixes Base64-encoded PEM with other text."
+                UnreadableCertificates.warn(name, "it mixes Base64-encoded PEM with other text."
                         + " Decode that part with base64 -d, or start each line of the other text with #");
             }
             if (!isEncoded && decodings(digits, 0).anyMatch(UnreadableCertificates::hasDerStart)) {

@@ -135,13 +135,14 @@ class PemEncodingsTest {
     @Test
     void appendedUtf16_loadsBoth() {
         assertLoadsBoth(PEM + new String(SECOND.getBytes(UTF_16LE), UTF_8));
+        assertLoadsBoth(PEM + new String(base64(SECOND).getBytes(UTF_16), UTF_8));
     }
 
     @Test
     void appendedBase64_afterUncommentedTitle_isReported() {
         for (String preamble : PREAMBLES) {
-            assertThatThrownBy(() -> blocks(base64(preamble + PEM) + "\nOur CA\n" + base64(SECOND)))
-                    .hasMessageContaining("ca.crt mixes Base64-encoded PEM with other text");
+            for (String first : List.of(PEM, base64(preamble + PEM))) {
+assertThat(warningsFor(first + "\nOur CA\n" + base64(SECOND))).contains("mixes Base64-encoded PEM with other text");}
         }
     }
 
