@@ -23,7 +23,10 @@ record EncodedPem(String name, String text, boolean isEndOfFile) {
     /** Padding or a comment ends an encoded file. */
     private static final Pattern SEPARATOR = Pattern.compile("=+|#.*");
 
-    /** What can precede an encoded file: whitespace, a byte order mark, undecodable bytes, and the last dashes of an END line. */
+    /**
+     * What can precede an encoded file: whitespace, a byte order mark, undecodable bytes, and the last dashes of an END
+     * line.
+     */
     private static final Pattern LEADING = Pattern.compile("^[\\p{javaWhitespace}\\ufeff\\ufffd\\p{Pd}]+");
 
     private static final Pattern END_OF_BASE64 = Pattern.compile("[^A-Za-z0-9+/\\s]");
@@ -52,11 +55,14 @@ record EncodedPem(String name, String text, boolean isEndOfFile) {
                 blocks.addAll(PemFile.parse(name, decode(digits)).blocks());
             }
             if ((isAppended || !blocks.isEmpty()) && containsEncodedFile(digits, isEncoded ? 1 : 0)) {
-                UnreadableCertificates.warn(name, "it mixes Base64-encoded PEM with other text."
-                        + " Decode that part with base64 -d, or start each line of the other text with #");
+                UnreadableCertificates.warn(
+                        name,
+                        "it mixes Base64-encoded PEM with other text."
+                                + " Decode that part with base64 -d, or start each line of the other text with #");
             }
             if (!isEncoded && decodings(digits, 0).anyMatch(UnreadableCertificates::hasDerStart)) {
-                UnreadableCertificates.warn(name, "a certificate lacks valid BEGIN and END lines. Add them, or comment it out with #");
+                UnreadableCertificates.warn(
+                        name, "a certificate lacks valid BEGIN and END lines. Add them, or comment it out with #");
             }
         }
         return blocks;

@@ -142,7 +142,9 @@ class PemEncodingsTest {
     void appendedBase64_afterUncommentedTitle_isReported() {
         for (String preamble : PREAMBLES) {
             for (String first : List.of(PEM, base64(preamble + PEM))) {
-assertThat(warningsFor(first + "\nOur CA\n" + base64(SECOND))).contains("mixes Base64-encoded PEM with other text");}
+                assertThat(warningsFor(first + "\nOur CA\n" + base64(SECOND)))
+                        .contains("mixes Base64-encoded PEM with other text");
+            }
         }
     }
 

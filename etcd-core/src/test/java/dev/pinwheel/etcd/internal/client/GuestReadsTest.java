@@ -26,7 +26,8 @@ class GuestReadsTest {
     private final Queue<Runnable> callbacks = new ConcurrentLinkedQueue<>();
 
     @AutoClose
-    private final EtcdV2Client client = clientOf(transport, "a").callbackExecutor(callbacks::add).build();
+    private final EtcdV2Client client =
+            clientOf(transport, "a").callbackExecutor(callbacks::add).build();
 
     @Test
     void derivedFuture_cancelledDuringFirstRequest_failsTheRead() {

@@ -16,8 +16,8 @@ class ExampleFailoverTest extends FailoverTck {
     }
 
     /**
-     * Disables the leak check, because java.net.http cannot close its connections before Java 21. See T4.6 in {@link
-     * ExampleTckTest}.
+     * Disables the leak check, because java.net.http cannot close its connections before Java 21. See T4.6 in
+     * {@link ExampleTckTest}.
      */
     @Override
     protected boolean checksOpenResources() {

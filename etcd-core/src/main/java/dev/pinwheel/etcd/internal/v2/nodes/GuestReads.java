@@ -47,7 +47,8 @@ public final class GuestReads {
             return CompletableFuture.failedFuture(failure);
         });
         // Cancelling a copy aborts the request in flight, and leaves it to report its own failure.
-        CallFuture<T> result = new CallFuture<>(() -> isCancelled.set(true), () -> either.copy().cancel(true));
+        CallFuture<T> result = new CallFuture<>(
+                () -> isCancelled.set(true), () -> either.copy().cancel(true));
         Futures.whenDone(either, result::finish);
         return result;
     }

@@ -23,9 +23,7 @@ class WatchRecoveryProperties {
 
     @Property(tries = 3_000) // V1, V4
     void everyChange_isDeliveredOnceInOrder_orInAGap(
-            @ForAll("options") WatchOptions options,
-            @ForAll Release release,
-            @ForAll("steps") List<ScriptStep> steps) {
+            @ForAll("options") WatchOptions options, @ForAll Release release, @ForAll("steps") List<ScriptStep> steps) {
         ModelCluster cluster = new ModelCluster(options, release);
         steps.forEach(step -> cluster.play(step.kind(), step.number()));
         cluster.settle();

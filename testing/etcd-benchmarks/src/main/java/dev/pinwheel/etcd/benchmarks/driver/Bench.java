@@ -13,8 +13,8 @@ import java.nio.charset.StandardCharsets;
  * <p>By default, it prints only one line of JSON per measurement. {@code --fault-log} adds a line for each call. With
  * {@code --turns}, it prints {@code ready} and waits for a line of input before each round of measurements.
  *
- * <p>For the output of {@code --api v3}, see {@link CallLoop} and {@link FaultWorkload}. For the output of {@code
- * --compare}, see {@link Comparison}.
+ * <p>For the output of {@code --api v3}, see {@link CallLoop} and {@link FaultWorkload}. For the output of
+ * {@code --compare}, see {@link Comparison}.
  */
 public final class Bench {
     private Bench() {}

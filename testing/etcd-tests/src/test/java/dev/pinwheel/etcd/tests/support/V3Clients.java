@@ -25,8 +25,8 @@ public final class V3Clients {
                     : List.of("jdk", "apache", "okhttp", "jetty");
 
     /**
-     * The TTL for tests that wait for a lease renewal. The client renews within 3.4 s, and the lease still survives a
-     * 5 s stall.
+     * The TTL for tests that wait for a lease renewal. The client renews within 3.4 s, and the lease still survives a 5
+     * s stall.
      */
     public static final Duration SHORT_TTL = Duration.ofSeconds(10);
 

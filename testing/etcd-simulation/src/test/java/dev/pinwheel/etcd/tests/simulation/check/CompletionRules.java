@@ -101,10 +101,7 @@ final class CompletionRules {
                 .plus(TOLERANCE)
                 .plus(journal.delayOf(call.client, call.start.time(), call.end.time()));
         checker.require(
-                !call.end.isAfter(call.start.time().plus(limit)),
-                EVERY_CALL_TERMINATES,
-                Checker.MISSED_DEADLINE,
-                call);
+                !call.end.isAfter(call.start.time().plus(limit)), EVERY_CALL_TERMINATES, Checker.MISSED_DEADLINE, call);
         Duration afterCancellation = journal.deadlineOf(call.client, call.start)
                 .multipliedBy(2)
                 .plus(TOLERANCE)

@@ -122,8 +122,7 @@ final class StoreRecorder implements AutoCloseable {
     private void record(ProtoMessage response) {
         if (response.flag(4)) {
             // Throwing ends the stream, and follow() then opens a new one at a later revision.
-            throw new IllegalStateException(
-                    "the watch is compacted");
+            throw new IllegalStateException("the watch is compacted");
         }
         see(response);
         response.messages(11).stream()

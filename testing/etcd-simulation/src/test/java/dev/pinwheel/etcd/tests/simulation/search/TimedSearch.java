@@ -48,8 +48,7 @@ final class TimedSearch {
     private void run() {
         ExecutorService threads = Executors.newFixedThreadPool(options.threads());
         // Capture the log for the whole search, so that a finishing run does not re-enable logging for the others.
-        InternalErrorLog log =
-                InternalErrorLog.open();
+        InternalErrorLog log = InternalErrorLog.open();
         try {
             CompletableFuture.allOf(Stream.generate(() -> CompletableFuture.runAsync(this::work, threads))
                             .limit(options.threads())

@@ -110,8 +110,7 @@ final class WatchWorkloads {
         iterate(actor, range, WatchOptions.fromNow(), actor.holdingTime(), () -> {
             for (int i = 0; i < 5; i++) {
                 WatchOptions options = newOptions(actor);
-                actor.run.testBed.spawn(
-                        actor.client, () -> actor.tryRun(() -> watchForAWhile(actor, range, options)));
+                actor.run.testBed.spawn(actor.client, () -> actor.tryRun(() -> watchForAWhile(actor, range, options)));
                 actor.rest(upTo(actor, 500));
             }
         });
@@ -178,8 +177,7 @@ final class WatchWorkloads {
                         : actor.asyncKv().watch(range, options, event -> {
                             // Delay the first event, so that the second would overtake it if callbacks ran
                             // concurrently.
-                            if (mayBlock.getAndSet(
-                                    false)) {
+                            if (mayBlock.getAndSet(false)) {
                                 actor.run.testBed.sleep(Duration.ofMillis(20));
                             }
                             watch.add(event, actor.run.now());

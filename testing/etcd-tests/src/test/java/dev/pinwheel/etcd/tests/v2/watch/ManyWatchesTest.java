@@ -22,8 +22,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Measures the threads and heap that one client needs for many watches. The servers run in a separate process. Each
- * watch needs a file descriptor in both processes, so {@code -Dpinwheel.watches=10000} requires
- * {@code ulimit -n 11000}.
+ * watch needs a file descriptor in both processes, so {@code -Dpinwheel.watches=10000} requires {@code ulimit -n
+ * 11000}.
  */
 @Timeout(300)
 @Tag("programs")

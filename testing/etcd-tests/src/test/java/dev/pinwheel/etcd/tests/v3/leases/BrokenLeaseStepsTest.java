@@ -164,7 +164,8 @@ class BrokenLeaseStepsTest {
                     .matching(Requests.path("/etcdserverpb.Lease/LeaseRevoke"))
                     .inject(Fault.resetAfterApplying());
             first.close();
-            await().until(() -> !log.warningsContaining("an internal client task threw an exception").isEmpty());
+            await().until(() -> !log.warningsContaining("an internal client task threw an exception")
+                    .isEmpty());
         }
         etcd.faults().clear();
         try (Lock lock = client.locks().acquire("a")) {

@@ -53,7 +53,8 @@ final class LateTransactions implements TransportFactory {
             @Override
             public void execute(HttpRequest request, ResponseListener listener) {
                 if (request.uri().getPath().matches(".*KV/(Txn|Put)") && isHolding.getAndSet(false)) {
-                    held.complete(() -> DiscardingListener.send(transport, request).join());
+                    held.complete(
+                            () -> DiscardingListener.send(transport, request).join());
                     listener.onStart(new IdleExchange());
                     listener.onFailure(new TransportException(
                             TransportException.Kind.CONNECTION_LOST, false, "held back by the test", null));
