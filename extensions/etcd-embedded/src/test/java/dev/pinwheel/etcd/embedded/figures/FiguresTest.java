@@ -19,7 +19,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-/** Measures and prints the embedded cluster's performance figures, which are quoted in measuring.md. */
+/** Measures and prints the embedded cluster's performance figures. See measuring.md for the command. */
 @EnabledIfSystemProperty(
         named = "embedded.figures",
         matches = "true",
