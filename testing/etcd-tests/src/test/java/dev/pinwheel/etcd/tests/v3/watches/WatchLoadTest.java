@@ -26,9 +26,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * Load-tests large mirrors and many watches on real etcd. Prints the figures quoted in the benchmarks' measuring.md.
- */
+/** Load-tests large mirrors and many watches on real etcd. Also prints its measurements. */
 @Tag("full")
 @Tag("real-etcd")
 class WatchLoadTest {
