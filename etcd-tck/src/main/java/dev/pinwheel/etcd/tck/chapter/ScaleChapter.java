@@ -117,6 +117,7 @@ public abstract class ScaleChapter {
 
     @Test
     @Certifies(Rule.T7_2)
+    @OverHttp1
     void tenThousandSilentExchanges_needFewThreads(Fixture fixture, Settings settings) throws Exception {
         Assumptions.assumeTrue(settings.scale(), "runs only with the system property etcd.tck.scale=true");
         long handles = ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
