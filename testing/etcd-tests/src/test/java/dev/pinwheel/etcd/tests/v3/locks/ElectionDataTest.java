@@ -24,7 +24,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks that unrelated keys under an election's prefix do not affect the election. */
+/** Checks which keys under an election's prefix count as candidates. */
 @Tag("real-etcd")
 @Tag("more-etcd")
 @SuppressWarnings("try") // The tests resign by closing the leadership inside its try block.
@@ -100,6 +100,28 @@ class ElectionDataTest {
             await().untilAsserted(() -> assertThat(leaders).containsExactly("ann", "go\ufffd", "go\ufffd"));
         } finally {
             client.leases().revoke(lease);
+        }
+    }
+
+    @Test // L3
+    void candidateOfNode_withDecimalLeaseId_leadsUntilItResigns() throws Exception {
+        EtcdClient client = SERVER.client();
+        List<String> leaders = new CopyOnWriteArrayList<>();
+        long lease = client.leases().grantOnce(Duration.ofMinutes(5));
+        client.kv().put(Put.of("election/jobs/" + lease, "node").withLease(lease));
+        try (Elections.Observation observation =
+                client.elections().observe("election/jobs", leader -> leader.ifPresent(leaders::add))) {
+            CompletableFuture<Leadership> ann = client.async().elections().campaign("election/jobs", "ann");
+            await().until(() ->
+                    client.kv().get(Get.prefix("election/jobs/").countOnly()).count() == 2);
+            assertThat(client.elections().leader("election/jobs")).contains("node");
+            assertThat(ann).isNotDone();
+
+            client.leases().revoke(lease);
+
+            try (Leadership next = ann.get(20, TimeUnit.SECONDS)) {
+                await().untilAsserted(() -> assertThat(leaders).containsExactly("node", "ann"));
+            }
         }
     }
 
