@@ -5,26 +5,38 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Warns once if a client with TLS settings is given http endpoints. We use plaintext for them, which may surprise users
- * of jetcd, where they would use TLS. Thread-safe.
+ * Warns once if a client uses plaintext where its user probably expects TLS. jetcd uses TLS for http endpoints if it
+ * has TLS settings, and etcdctl uses it for the whole list in {@code https://a:2379,b:2379}. Thread-safe.
  */
 final class ClearTextWarning {
     private static final System.Logger LOG = System.getLogger("dev.pinwheel.etcd");
 
+    private final boolean usesTls;
     private final AtomicBoolean mayWarn;
 
     ClearTextWarning(ClusterSettings settings) {
-        mayWarn = new AtomicBoolean(settings.usesTls() && !settings.isHttpAllowed());
+        usesTls = settings.usesTls();
+        mayWarn = new AtomicBoolean(!settings.isHttpAllowed());
     }
 
-    void check(List<URI> endpoints) {
+    /** Checks a list of endpoints, of which {@code httpByDefault} use http only because they had no scheme. */
+    void check(List<URI> endpoints, List<URI> httpByDefault) {
         List<URI> http = endpoints.stream()
                 .filter(endpoint -> endpoint.getScheme().equals("http"))
                 .toList();
-        if (!http.isEmpty() && mayWarn.getAndSet(false)) {
+        boolean hasHttps = http.size() < endpoints.size();
+        if (usesTls && !http.isEmpty()) {
+            warn("tls(...) does not apply to " + http);
+        } else if (hasHttps && !httpByDefault.isEmpty()) {
+            warn("the endpoints without a scheme default to " + httpByDefault + " although others use https");
+        }
+    }
+
+    private void warn(String reason) {
+        if (mayWarn.getAndSet(false)) {
             LOG.log(
                     System.Logger.Level.WARNING,
-                    "tls(...) does not apply to " + http + ", so passwords and data will be sent in clear text."
+                    reason + ", so passwords and data will be sent in clear text."
                             + " Use https:// to enable TLS, or call allowHttpEndpoints() if this is intended");
         }
     }
