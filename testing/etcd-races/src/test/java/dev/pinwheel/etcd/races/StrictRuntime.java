@@ -10,7 +10,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * A runtime in which a parked thread only wakes up on {@link #unpark}. Timeouts and spurious wake-ups are disabled,
  * because they would hide lost wake-up bugs.
  */
-final class StrictRuntime extends SystemRuntime {
+public final class StrictRuntime extends SystemRuntime {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
     private final List<Thread> unparked = new ArrayList<>();
