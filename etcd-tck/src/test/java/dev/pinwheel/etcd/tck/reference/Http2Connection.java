@@ -469,6 +469,13 @@ final class Http2Connection {
         }
     }
 
+    /** Runs an action on the writer thread, once the frames that are queued now have been written. */
+    void afterQueuedWrites(Runnable action) {
+        if (!writer.isShutdown()) {
+            writer.execute(action);
+        }
+    }
+
     private void write(byte[] bytes) {
         OutputStream to = out;
         if (to == null || writer.isShutdown()) {

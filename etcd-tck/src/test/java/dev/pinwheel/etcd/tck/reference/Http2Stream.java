@@ -44,6 +44,7 @@ final class Http2Stream implements SerialExchange.Stack {
     private boolean isRequestComplete;
     private boolean isResponseComplete;
     private boolean hasPaused;
+    private volatile boolean claimsUnsent; // Only with a flaw: the request is waiting in the connection's write queue.
     private volatile @Nullable Thread signalling; // The event loop's thread. Null until the headers arrive.
 
     Http2Stream(
@@ -79,6 +80,10 @@ final class Http2Stream implements SerialExchange.Stack {
         }
         if (flaws.has(Flaw.LOGS_HEADERS_OF_HTTP2)) {
             System.getLogger(Http2Stream.class.getName()).log(System.Logger.Level.TRACE, fields::toString);
+        }
+        if (flaws.has(Flaw.REPORTS_A_CANCELLED_REQUEST_IN_ITS_WRITE_QUEUE_AS_UNSENT)) {
+            claimsUnsent = true;
+            connection.afterQueuedWrites(() -> claimsUnsent = false);
         }
         connection.send(new Frame(Frame.HEADERS, Frame.END_HEADERS, id, connection.encode(fields)));
         sendBody();
@@ -251,6 +256,8 @@ final class Http2Stream implements SerialExchange.Stack {
             }
             if (reason.kind() == Kind.CLOSED && flaws.has(Flaw.CALLS_SENT_REQUESTS_UNPROCESSED_IN_CLOSE)) {
                 failAfterGoAway(reason);
+            } else if (claimsUnsent) {
+                fail(TransportFailures.failed(request.uri(), reason.kind(), false, reason));
             } else {
                 fail(reason.kind(), reason);
             }
