@@ -5,6 +5,7 @@ import dev.pinwheel.etcd.tck.certification.RandomTest;
 import dev.pinwheel.etcd.tck.certification.ReportFile;
 import dev.pinwheel.etcd.tck.certification.Rerun;
 import dev.pinwheel.etcd.tck.certification.Tries;
+import dev.pinwheel.etcd.tck.rule.Rule;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
@@ -40,8 +41,9 @@ import org.opentest4j.TestAbortedException;
         @Override
         public SkipResult shouldBeSkipped(LifecycleContext context) {
             Object suite = ((PropertyLifecycleContext) context).testInstance();
-            if (suite instanceof TransportTck rules && rules.skipsRuleOf(test(context))) {
-                String reason = "the transport skips a rule that this test needs";
+            List<Rule> skips = suite instanceof TransportTck rules ? rules.skipsOf(test(context)) : List.of();
+            if (!skips.isEmpty()) {
+                String reason = "the transport skips " + Rule.ids(skips);
                 report(suite).publishSkipped(test(context), reason);
                 return SkipResult.skip(reason);
             }
@@ -75,7 +77,16 @@ import org.opentest4j.TestAbortedException;
                             test(context),
                             result.throwable().map(Throwable::getMessage).orElse("aborted"));
             }
-            return result;
+            return withProtocol(test(context), result);
+        }
+
+        /** Wraps the failure only after shrinking, because jqwik tells failures apart by type and stack trace. */
+        private static PropertyExecutionResult withProtocol(RandomTest test, PropertyExecutionResult result) {
+            Optional<Throwable> failure = result.throwable();
+            Optional<List<Object>> sample = result.falsifiedParameters();
+            return result.status() == PropertyExecutionResult.Status.FAILED && failure.isPresent() && sample.isPresent()
+                    ? result.mapToFailed(test.withProtocol(failure.get(), sample.get()))
+                    : result;
         }
 
         /**

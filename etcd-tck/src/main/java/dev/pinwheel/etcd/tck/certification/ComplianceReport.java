@@ -26,15 +26,18 @@ final class ComplianceReport {
 
     private final Results results;
     private final Settings settings;
+    private final DisabledTests disabled;
 
     ComplianceReport(Results results) {
         this.results = results;
         this.settings = results.settings();
+        this.disabled = new DisabledTests(results);
     }
 
     void publish() {
         ReportFile file = new ReportFile(settings.factory(), settings.reports());
         file.print(file.publishRules(verdict(), markdown()));
+        disabled.summary().forEach(Console::print);
     }
 
     private String markdown() {
@@ -42,10 +45,17 @@ final class ComplianceReport {
                 + settings.timeouts().factor() + (settings.scale() ? ", at scale" : ", without scale") + ", Java "
                 + Runtime.version() + ", " + Plural.of(results.tests(), "test") + ", " + seconds(results.duration())
                 + ".\n\n"
+                + costOfSkips()
                 + "| rule | text | level | result | time |\n|---|---|---|---|---|\n"
                 + Arrays.stream(Rule.values()).map(this::row).collect(Collectors.joining())
                 + failures()
                 + skippedTests();
+    }
+
+    private String costOfSkips() {
+        String lines =
+                disabled.summary().stream().map(line -> "- " + line + "\n").collect(Collectors.joining());
+        return lines.isEmpty() ? "" : lines + "\n";
     }
 
     private String capabilities() {
@@ -60,8 +70,10 @@ final class ComplianceReport {
         Duration time = Stream.concat(results.passed(rule).stream(), results.failed(rule).stream())
                 .map(run -> run.duration())
                 .reduce(Duration.ZERO, Duration::plus);
+        String result =
+                result(rule) + disabled.describe(rule).map(lost -> "; " + lost).orElse("");
         return "| " + rule.id() + " | " + rule.sentence() + " | "
-                + rule.level().name().toLowerCase(Locale.ROOT) + " | " + result(rule) + " | " + seconds(time) + " |\n";
+                + rule.level().name().toLowerCase(Locale.ROOT) + " | " + result + " | " + seconds(time) + " |\n";
     }
 
     private String result(Rule rule) {

@@ -15,6 +15,10 @@ import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.junit.platform.commons.support.AnnotationSupport;
 import org.junit.platform.commons.support.HierarchyTraversalMode;
 
@@ -52,6 +56,28 @@ record PlannedTest(Class<?> chapter, Method method, Variant variant, Set<Rule> r
             all.add(cell.eventRule());
         }
         return new PlannedTest(chapter, method, variant, Set.copyOf(all));
+    }
+
+    /** Whether this is the method that runs the cells of the state matrix. */
+    boolean isMatrix() {
+        return method.getParameterCount() > 0 && method.getParameterTypes()[0] == Cell.class;
+    }
+
+    /** Counts how often JUnit invokes a method outside the matrix. JUnit does not expand a disabled method. */
+    int invocations() {
+        if (!method.isAnnotationPresent(ParameterizedTest.class)) {
+            return 1;
+        }
+        ValueSource values = method.getAnnotation(ValueSource.class);
+        if (values != null) {
+            return values.booleans().length + values.ints().length + values.longs().length + values.strings().length;
+        }
+        EnumSource constants = method.getAnnotation(EnumSource.class);
+        if (constants != null) {
+            int named = constants.names().length;
+            return named > 0 ? named : method.getParameterTypes()[0].getEnumConstants().length;
+        }
+        return method.getAnnotation(CsvSource.class).value().length;
     }
 
     boolean certifies(Rule rule) {

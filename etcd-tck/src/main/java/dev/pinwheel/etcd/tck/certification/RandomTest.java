@@ -1,11 +1,15 @@
 package dev.pinwheel.etcd.tck.certification;
 
 import dev.pinwheel.etcd.spi.Capability;
+import dev.pinwheel.etcd.spi.Http2;
 import dev.pinwheel.etcd.spi.TransportFactory;
 import dev.pinwheel.etcd.tck.exchange.ExchangeCheck;
+import dev.pinwheel.etcd.tck.exchange.Sample;
 import dev.pinwheel.etcd.tck.fixture.Fixture;
 import dev.pinwheel.etcd.tck.neighbour.NeighbourCheck;
+import dev.pinwheel.etcd.tck.rule.BrokenRuleError;
 import dev.pinwheel.etcd.tck.rule.Rule;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -34,6 +38,19 @@ public enum RandomTest {
             case NEIGHBOURS -> NeighbourCheck.RULES;
             case FAILOVER_V3, FAILOVER_V2 -> Set.of();
         };
+    }
+
+    /** Returns the failure of a sample, with the name of its protocol in the message. */
+    public AssertionError withProtocol(Throwable failure, List<Object> sample) {
+        String protocol = Fixture.protocolOf(
+                switch (this) {
+                    case EXCHANGES -> ((Sample) sample.get(0)).http2();
+                    case NEIGHBOURS, FAILOVER_V3 -> Http2.PRIOR_KNOWLEDGE;
+                    case FAILOVER_V2 -> Http2.OFF;
+                });
+        return failure instanceof BrokenRuleError broken
+                ? broken.over(protocol)
+                : new AssertionError("over " + protocol + ", " + TestRun.describe(failure), failure);
     }
 
     /** Returns why the test does not apply to a transport; empty if it does. A factory can be costly to make. */

@@ -52,7 +52,9 @@ public final class ReportFile {
     }
 
     public void publishPassed(RandomTest test, int samples) {
-        publish(test, "passed " + Plural.of(samples, "sample"));
+        String result = "passed " + Plural.of(samples, "sample");
+        publish(test, result);
+        Console.print(test.title() + ": " + result);
     }
 
     /** Also prints the verdict, because the rule tests may already have printed "compliant". */
@@ -65,7 +67,7 @@ public final class ReportFile {
     }
 
     void print(String verdict) {
-        System.out.println("etcd-tck: " + factory.name() + " is " + verdict + " (" + path() + ")");
+        Console.print(factory.name() + " is " + verdict + " (" + path() + ")");
     }
 
     private String publish(RandomTest test, String result) {

@@ -10,11 +10,17 @@ final class Results {
     private final Settings settings;
     private final long started = System.nanoTime();
     private final List<TestRun> runs = new CopyOnWriteArrayList<>();
+    private final List<PlannedTest> disabled;
     private final List<PlannedTest> missing;
 
-    Results(Settings settings, List<PlannedTest> planned) {
+    /** Starts a run of the test methods that apply to the transport, including those that its skips disable. */
+    Results(Settings settings, List<PlannedTest> applicable) {
         this.settings = settings;
-        this.missing = new CopyOnWriteArrayList<>(planned);
+        this.disabled = applicable.stream()
+                .filter(test -> !settings.skipsAmong(test.rules()).isEmpty())
+                .toList();
+        this.missing = new CopyOnWriteArrayList<>(applicable);
+        missing.removeAll(disabled);
     }
 
     Settings settings() {
@@ -32,6 +38,18 @@ final class Results {
     void add(PlannedTest test, TestRun run) {
         missing.remove(test);
         runs.add(run);
+    }
+
+    /** The test methods that certify a skipped rule, and therefore never start. */
+    List<PlannedTest> disabled() {
+        return disabled;
+    }
+
+    List<TestRun> ofChapter(Class<?> chapter, Variant variant) {
+        return runs.stream()
+                .filter(run -> run.planned().chapter() == chapter
+                        && run.planned().variant().equals(variant))
+                .toList();
     }
 
     /** Counts the test methods of a rule that apply to the transport, but have not run. */

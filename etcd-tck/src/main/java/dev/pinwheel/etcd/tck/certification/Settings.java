@@ -6,7 +6,10 @@ import dev.pinwheel.etcd.spi.TransportFactory;
 import dev.pinwheel.etcd.tck.fixture.Timeouts;
 import dev.pinwheel.etcd.tck.rule.Rule;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * What a subclass of {@code TransportTck} has set.
@@ -23,6 +26,11 @@ public record Settings(
         boolean scale,
         Map<Rule, String> skips,
         Path reports) {
+
+    /** Returns those of the given rules that the transport skips. */
+    public Set<Rule> skipsAmong(Collection<Rule> rules) {
+        return rules.stream().filter(skips::containsKey).collect(Collectors.toUnmodifiableSet());
+    }
 
     /** Returns the option that selects HTTP/2, preferring prior knowledge, or OFF if the transport lacks HTTP/2. */
     Http2 http2() {

@@ -59,6 +59,9 @@ public abstract class FactoryChapter {
             })
     @Certifies(Rule.T1_2)
     void option_isHonouredOrRefusedByName(String option, Fixture fixture) throws Exception {
+        if (!fixture.isOverHttp2()) {
+            fixture.declareProtocol(Http2.OFF); // Without TLS, even NEGOTIATE means HTTP/1.1.
+        }
         RawServer server = fixture.plain(answering(ok("x")));
         Transport transport;
         try {

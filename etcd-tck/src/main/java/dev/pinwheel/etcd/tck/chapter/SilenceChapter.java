@@ -4,6 +4,7 @@ import static dev.pinwheel.etcd.tck.fixture.Expectations.expect;
 import static dev.pinwheel.etcd.tck.fixture.Expectations.expectCount;
 
 import dev.pinwheel.etcd.spi.Capability;
+import dev.pinwheel.etcd.spi.Http2;
 import dev.pinwheel.etcd.tck.certification.RequiresCapability;
 import dev.pinwheel.etcd.tck.certification.SilentExchanges;
 import dev.pinwheel.etcd.tck.certification.SilentStream;
@@ -35,6 +36,7 @@ public abstract class SilenceChapter {
     @RequiresCapability(Capability.GRPC)
     @Certifies({Rule.T6_5, Rule.T8_8, Rule.T8_10})
     void silentStream_livesWithFewPings(Fixture fixture, SilentExchanges silentExchanges) throws Exception {
+        fixture.declareProtocol(Http2.PRIOR_KNOWLEDGE);
         SilentStream stream = silentExchanges.awaitStream();
         fixture.check(stream.end())
                 .as("a response that the server finishes after a long silence")

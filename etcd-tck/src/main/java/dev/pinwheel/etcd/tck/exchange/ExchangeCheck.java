@@ -47,8 +47,7 @@ public final class ExchangeCheck {
             Rule.T7_1);
 
     /** Additional rules that gRPC exchanges test or rely on. */
-    private static final Set<Rule> GRPC_RULES =
-            Set.of(Rule.T8_1, Rule.T8_2, Rule.T8_3, Rule.T8_4, Rule.T8_5, Rule.T8_6);
+    public static final Set<Rule> GRPC_RULES = Set.of(Rule.T8_1, Rule.T8_2, Rule.T8_3, Rule.T8_4, Rule.T8_5, Rule.T8_6);
 
     private final TransportFactory factory;
     private final Timeouts timeouts;

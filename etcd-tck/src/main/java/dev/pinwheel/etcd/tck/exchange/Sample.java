@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.tck.exchange;
 
+import dev.pinwheel.etcd.spi.Http2;
 import dev.pinwheel.etcd.tck.exchange.Setup.Protocol;
 import dev.pinwheel.etcd.tck.server.Host;
 import dev.pinwheel.etcd.tck.server.Http2Limits;
@@ -15,6 +16,11 @@ import java.util.List;
  */
 public record Sample(
         Setup setup, Host host, Http2Limits limits, Options options, Pacing pacing, List<List<ExchangeScript>> rounds) {
+
+    /** Returns the option that selects the sample's protocol. */
+    public Http2 http2() {
+        return setup.protocol().option();
+    }
 
     /** Returns how many exchanges a new transport must be able to keep open at once. */
     int capacity() {

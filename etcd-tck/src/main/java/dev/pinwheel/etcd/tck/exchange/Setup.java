@@ -36,6 +36,10 @@ record Setup(Protocol protocol, Security security, boolean hasOneConnection) {
             this.option = option;
         }
 
+        Http2 option() {
+            return option;
+        }
+
         private boolean isSpokenBy(TransportFactory factory) {
             boolean declaresGrpc = factory.capabilities().contains(Capability.GRPC);
             return switch (this) {

@@ -15,6 +15,7 @@ public final class BrokenRuleError extends AssertionFailedError {
     private final EnumSet<Rule> rules;
     private final String seen;
     private final String[] hints; // An array, because the error is serializable.
+    private final String replay;
 
     /** Creates an error with the hints of the rules. */
     public BrokenRuleError(Set<Rule> rules, String seen, Throwable cause) {
@@ -36,6 +37,12 @@ public final class BrokenRuleError extends AssertionFailedError {
         this.hints = hints.toArray(String[]::new);
         this.rules = EnumSet.copyOf(rules);
         this.seen = seen;
+        this.replay = replay;
+    }
+
+    /** Returns this error with the name of a protocol in front of what the test saw. */
+    public BrokenRuleError over(String protocol) {
+        return new BrokenRuleError(rules, "over " + protocol + ", " + seen, hints(), replay, this);
     }
 
     public Set<Rule> rules() {

@@ -6,7 +6,9 @@ import static dev.pinwheel.etcd.tck.rule.Level.REQUIRED;
 
 import dev.pinwheel.etcd.spi.Capability;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** The contract's rules for transports. */
 public enum Rule {
@@ -439,5 +441,10 @@ public enum Rule {
     /** Returns what to check when the rule is broken. */
     public String hint() {
         return hint;
+    }
+
+    /** Returns the IDs in the contract's order, separated by commas. */
+    public static String ids(Collection<Rule> rules) {
+        return rules.stream().distinct().sorted().map(Rule::id).collect(Collectors.joining(", "));
     }
 }

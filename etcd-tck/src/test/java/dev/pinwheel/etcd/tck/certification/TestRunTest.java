@@ -28,8 +28,8 @@ class TestRunTest {
     @Test
     void timeoutAfterFailure_saysFailureFirstAndNoHint() {
         assertThatThrownBy(this::runTestThatTimesOut)
-                .hasMessageContaining(
-                        "\n  seen: an exchange failed unexpectedly: " + lost + "\n  then the test failed: late")
+                .hasMessageContaining("\n  seen: over HTTP/1.1, an exchange failed unexpectedly: " + lost
+                        + "\n  then the test failed: late")
                 .hasMessageNotContaining("check:");
     }
 
@@ -37,7 +37,8 @@ class TestRunTest {
     void timeoutAfterExpectedFailure_keepsTheHint() throws InterruptedException {
         listener.awaitFailure();
 
-        assertThatThrownBy(this::runTestThatTimesOut).hasMessageContaining("seen: late\n  check: " + Rule.T3_9.hint());
+        assertThatThrownBy(this::runTestThatTimesOut)
+                .hasMessageContaining("seen: over HTTP/1.1, late\n  check: " + Rule.T3_9.hint());
     }
 
     @Test
@@ -53,14 +54,32 @@ class TestRunTest {
         assertThatThrownBy(listener::awaitHead).hasMessageEndingWith("the exchange ended with " + lost);
     }
 
+    @Test
+    void linkageError_breaksTheRule() {
+        assertThatThrownBy(() -> runTestThatThrows(new NoSuchMethodError("flush")))
+                .hasMessageStartingWith("T3.9: ")
+                .hasMessageContaining("java.lang.NoSuchMethodError: flush");
+    }
+
+    @Test
+    void declaredProtocol_replacesThatOfTheTransports() {
+        fixture.declareProtocol(Http2.PRIOR_KNOWLEDGE);
+
+        assertThatThrownBy(this::runTestThatTimesOut).hasMessageContaining("seen: over HTTP/2, ");
+    }
+
     @Certifies(Rule.T3_9)
     private void runTestThatTimesOut() throws Throwable {
+        runTestThatThrows(new AssertionError("late"));
+    }
+
+    private void runTestThatThrows(Error error) throws Throwable {
         PlannedTest planned =
                 new PlannedTest(getClass(), getClass().getDeclaredMethod("runTestThatTimesOut"), Variant.FIRST);
         new TestRun("test", planned, Timeouts.DEFAULT, "mvn test")
                 .run(
                         () -> {
-                            throw new AssertionError("late");
+                            throw error;
                         },
                         fixture);
     }

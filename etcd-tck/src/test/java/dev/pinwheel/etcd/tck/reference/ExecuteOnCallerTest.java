@@ -42,7 +42,7 @@ class ExecuteOnCallerTest {
         assertThat(failures.get(0).rules()).containsExactly(rule);
         assertThat(failures.get(0))
                 .hasMessageContaining("check: " + rule.hint())
-                .hasMessageContaining("seen: with executeOnCaller, ");
+                .hasMessageContaining("seen: with executeOnCaller over HTTP/1.1, ");
         assertThat(report())
                 .startsWith("# Transport \"flawed\": not compliant: breaks " + rule.id() + "\n")
                 .contains("### " + rule.id() + " in " + TEST_OF_HEADERS + " with executeOnCaller\n");

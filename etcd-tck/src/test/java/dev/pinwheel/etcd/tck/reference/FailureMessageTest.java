@@ -37,6 +37,18 @@ class FailureMessageTest {
                         "\n  seen: over HTTP/2, expected requestNotSent() to be false when close() ");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "SENDS_EMPTY_WITHOUT_LENGTH, Wire, emptyPutOrPost_hasLengthZero, HTTP/1.1",
+        // This chapter chooses HTTP/2 itself, although it belongs to the run over HTTP/1.1.
+        "CALLS_A_RESET_A_LOST_CONNECTION, GrpcExchange, resetAndLostConnection_haveDifferentMessages, HTTP/2"
+    })
+    void failure_namesItsProtocol(Flaw flaw, String chapter, String method, String protocol) {
+        assertThat(failures(flaw, method, chapter))
+                .isNotEmpty()
+                .allSatisfy(message -> assertThat(message).contains("\n  seen: over " + protocol + ", "));
+    }
+
     @Tag("slow")
     @ParameterizedTest
     @CsvSource({

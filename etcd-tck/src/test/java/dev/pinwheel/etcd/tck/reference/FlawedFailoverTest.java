@@ -55,7 +55,10 @@ class FlawedFailoverTest {
         }
 
         assertThat(failures).hasSize(1);
-        assertThat(failures.get(0)).isInstanceOf(AssertionError.class).hasMessageFindingMatch(flaw.symptom);
+        assertThat(failures.get(0))
+                .isInstanceOf(AssertionError.class)
+                .hasMessageStartingWith("over HTTP/2, ")
+                .hasMessageFindingMatch(flaw.symptom);
         assertThat(Files.readString(REPORTS.resolve(flaw + ".md")))
                 .contains("not compliant: fails failover with the v3 API");
     }

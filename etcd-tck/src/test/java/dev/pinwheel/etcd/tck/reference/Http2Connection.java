@@ -32,6 +32,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +54,7 @@ final class Http2Connection {
     private final Flaws flaws;
     private final Socket socket = new Socket();
     private final ExecutorService writer; // A separate thread, so that a full socket cannot block the event loop.
+    private final AtomicLong queuedBytes = new AtomicLong();
     private final HpackDecoder headers = new HpackDecoder();
     private final IndexingEncoder indexing = new IndexingEncoder();
     private final SendWindow window = new SendWindow();
@@ -469,11 +471,9 @@ final class Http2Connection {
         }
     }
 
-    /** Runs an action on the writer thread, once the frames that are queued now have been written. */
-    void afterQueuedWrites(Runnable action) {
-        if (!writer.isShutdown()) {
-            writer.execute(action);
-        }
+    /** Returns whether so many bytes are waiting to be written that the socket is probably full. */
+    boolean isBacklogged() {
+        return queuedBytes.get() > DEFAULT_WINDOW;
     }
 
     private void write(byte[] bytes) {
@@ -481,9 +481,11 @@ final class Http2Connection {
         if (to == null || writer.isShutdown()) {
             return;
         }
+        queuedBytes.addAndGet(bytes.length);
         writer.execute(() -> {
             try {
                 to.write(bytes);
+                queuedBytes.addAndGet(-bytes.length);
             } catch (IOException broken) {
                 loop.execute(this::close); // The reader thread will report the failure.
             }

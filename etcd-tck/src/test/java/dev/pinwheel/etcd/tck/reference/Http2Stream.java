@@ -44,7 +44,7 @@ final class Http2Stream implements SerialExchange.Stack {
     private boolean isRequestComplete;
     private boolean isResponseComplete;
     private boolean hasPaused;
-    private volatile boolean claimsUnsent; // Only with a flaw: the request is waiting in the connection's write queue.
+    private boolean startedBehindBacklog;
     private volatile @Nullable Thread signalling; // The event loop's thread. Null until the headers arrive.
 
     Http2Stream(
@@ -81,10 +81,7 @@ final class Http2Stream implements SerialExchange.Stack {
         if (flaws.has(Flaw.LOGS_HEADERS_OF_HTTP2)) {
             System.getLogger(Http2Stream.class.getName()).log(System.Logger.Level.TRACE, fields::toString);
         }
-        if (flaws.has(Flaw.REPORTS_A_CANCELLED_REQUEST_IN_ITS_WRITE_QUEUE_AS_UNSENT)) {
-            claimsUnsent = true;
-            connection.afterQueuedWrites(() -> claimsUnsent = false);
-        }
+        startedBehindBacklog = connection.isBacklogged();
         connection.send(new Frame(Frame.HEADERS, Frame.END_HEADERS, id, connection.encode(fields)));
         sendBody();
     }
@@ -256,7 +253,9 @@ final class Http2Stream implements SerialExchange.Stack {
             }
             if (reason.kind() == Kind.CLOSED && flaws.has(Flaw.CALLS_SENT_REQUESTS_UNPROCESSED_IN_CLOSE)) {
                 failAfterGoAway(reason);
-            } else if (claimsUnsent) {
+            } else if (startedBehindBacklog
+                    && connection.isBacklogged()
+                    && flaws.has(Flaw.REPORTS_A_QUEUED_WRITE_AS_UNSENT)) {
                 fail(TransportFailures.failed(request.uri(), reason.kind(), false, reason));
             } else {
                 fail(reason.kind(), reason);

@@ -139,6 +139,7 @@ class RandomExchangesTest {
     void wrongKindOfRefusedConnect_failsRandomExchanges() {
         assertThat(failureOf(play(MisnamesRefusals.class)))
                 .hasMessageStartingWith("T5.2: ")
+                .hasMessageContaining("\n  seen: over HTTP/1.1, ")
                 .hasMessageContaining(": refused connect, ");
     }
 
@@ -164,6 +165,7 @@ class RandomExchangesTest {
 
             assertThat(failureOf(events))
                     .hasMessageStartingWith("T6.2: ")
+                    .hasMessageContaining("\n  seen: over HTTP/2, ")
                     .hasMessageContaining("\n  sample: Setup[")
                     .hasMessageContaining("\n    exchange 1 in round 1: ");
             assertThat(events.reportingEntryPublished().stream())

@@ -50,14 +50,16 @@ class RandomNeighboursTest {
                 .singleElement()
                 .isInstanceOfSatisfying(
                         BrokenRuleError.class,
-                        broken -> assertThat(broken.rules()).containsExactly(Rule.T4_4));
+                        broken -> assertThat(broken.rules()).containsExactly(Rule.T4_4))
+                .asString()
+                .contains("seen: over HTTP/2, ");
         assertThat(report()).contains(": not compliant: fails isolation");
     }
 
     @Test
     void skippedRule_skipsRandomNeighbours() throws IOException {
         play(Skipping.class).assertStatistics(tests -> tests.skipped(1).started(0));
-        assertThat(report()).contains("| isolation | skipped: ");
+        assertThat(report()).contains("| isolation | skipped: the transport skips T4.4 |");
     }
 
     private static Events play(Class<? extends TransportTck> suite) {

@@ -1,7 +1,11 @@
 package dev.pinwheel.etcd.tck.reference;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.pinwheel.etcd.tck.TransportTck;
 import dev.pinwheel.etcd.tck.rule.BrokenRuleError;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
 import java.util.List;
 import java.util.Set;
 import org.junit.platform.engine.FilterResult;
@@ -37,6 +41,19 @@ final class SuiteTests {
             run.selectors(DiscoverySelectors.selectUniqueId(id));
         }
         return run;
+    }
+
+    /** Runs the tests, and returns what the suite has printed. */
+    static String printedBy(Runnable tests) {
+        ByteArrayOutputStream printed = new ByteArrayOutputStream();
+        PrintStream console = System.out;
+        System.setOut(new PrintStream(printed, true, UTF_8));
+        try {
+            tests.run();
+        } finally {
+            System.setOut(console);
+        }
+        return printed.toString(UTF_8);
     }
 
     /** Runs the tests on a transport with this flaw, and returns the failures in order. */
