@@ -28,7 +28,11 @@ public final class RoutePools<P extends RoutePools.Pool> implements AutoCloseabl
     /** The connections of one origin and route. */
     public interface Pool {
 
-        /** Closes the connections that have no active exchange. */
+        /**
+         * Closes the connections that have no active exchange. Called when a newer generation replaces this pool, and
+         * again whenever one of its exchanges ends. Once no exchange is left, {@link #close} is called instead. No
+         * timer calls this method, so the pool must enforce {@code connectionIdleTimeout} itself.
+         */
         void closeIdle();
 
         /** Closes all connections, when the pool is discarded or the transport closes. May be called more than once. */
