@@ -276,7 +276,7 @@ final class CellFixture {
                 .failure()
                 .filter(failure -> failure.kind() == Kind.CANCELLED)
                 .isPresent();
-        return isCancelled && call.wasWithdrawalRefused() && !cell.event().cancelsCall()
+        return isCancelled && call.wasWithdrawalRefused() && cell.event() != Event.CANCEL
                 ? Rule.T4_7
                 : cell.isolationRule(hasEventStarted);
     }
