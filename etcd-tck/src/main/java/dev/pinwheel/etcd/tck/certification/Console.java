@@ -23,6 +23,8 @@ final class Console {
         long passed = runs.stream().filter(TestRun::hasPassed).count();
         long failed = runs.stream().filter(run -> run.broken().isPresent()).count();
         String name = (chapter.getSimpleName() + " " + variant.inWords()).strip();
-        print("chapter " + name + ": " + passed + " passed, " + failed + " failed");
+        long skipped = runs.size() - passed - failed;
+        print("chapter " + name + ": " + passed + " passed, " + failed + " failed"
+                + (skipped > 0 ? ", " + skipped + " skipped" : ""));
     }
 }
