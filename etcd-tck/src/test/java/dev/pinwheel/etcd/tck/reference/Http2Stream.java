@@ -44,6 +44,7 @@ final class Http2Stream implements SerialExchange.Stack {
     private boolean isRequestComplete;
     private boolean isResponseComplete;
     private boolean hasPaused;
+    private boolean startedBehindBacklog;
     private volatile @Nullable Thread signalling; // The event loop's thread. Null until the headers arrive.
 
     Http2Stream(
@@ -80,6 +81,7 @@ final class Http2Stream implements SerialExchange.Stack {
         if (flaws.has(Flaw.LOGS_HEADERS_OF_HTTP2)) {
             System.getLogger(Http2Stream.class.getName()).log(System.Logger.Level.TRACE, fields::toString);
         }
+        startedBehindBacklog = connection.isBacklogged();
         connection.send(new Frame(Frame.HEADERS, Frame.END_HEADERS, id, connection.encode(fields)));
         sendBody();
     }
@@ -251,6 +253,10 @@ final class Http2Stream implements SerialExchange.Stack {
             }
             if (reason.kind() == Kind.CLOSED && flaws.has(Flaw.CALLS_SENT_REQUESTS_UNPROCESSED_IN_CLOSE)) {
                 failAfterGoAway(reason);
+            } else if (startedBehindBacklog
+                    && connection.isBacklogged()
+                    && flaws.has(Flaw.REPORTS_A_QUEUED_WRITE_AS_UNSENT)) {
+                fail(TransportFailures.failed(request.uri(), reason.kind(), false, reason));
             } else {
                 fail(reason.kind(), reason);
             }
