@@ -39,7 +39,7 @@ final class DisabledTests {
 
     private void addInvocations(PlannedTest method) {
         Disabled each = new Disabled(method, settings.skipsAmong(method.rules()));
-        tests.addAll(Collections.nCopies(method.invocations(), each));
+        tests.addAll(Collections.nCopies(method.invocations(settings.factory()), each));
     }
 
     private void addCells(PlannedTest matrix) {

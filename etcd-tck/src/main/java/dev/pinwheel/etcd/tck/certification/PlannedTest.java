@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.tck.certification;
 
+import dev.pinwheel.etcd.spi.TransportFactory;
 import dev.pinwheel.etcd.tck.matrix.Cell;
 import dev.pinwheel.etcd.tck.rule.Certifies;
 import dev.pinwheel.etcd.tck.rule.Hints;
@@ -63,8 +64,8 @@ record PlannedTest(Class<?> chapter, Method method, Variant variant, Set<Rule> r
         return method.getParameterCount() > 0 && method.getParameterTypes()[0] == Cell.class;
     }
 
-    /** Counts how often JUnit invokes a method outside the matrix. JUnit does not expand a disabled method. */
-    int invocations() {
+    /** Counts the applicable invocations of a method outside the matrix. JUnit does not expand a disabled method. */
+    int invocations(TransportFactory factory) {
         if (!method.isAnnotationPresent(ParameterizedTest.class)) {
             return 1;
         }
@@ -75,9 +76,15 @@ record PlannedTest(Class<?> chapter, Method method, Variant variant, Set<Rule> r
         EnumSource constants = method.getAnnotation(EnumSource.class);
         if (constants != null) {
             int named = constants.names().length;
-            return named > 0 ? named : method.getParameterTypes()[0].getEnumConstants().length;
+            return named > 0 ? named : countApplicable(method.getParameterTypes()[0].getEnumConstants(), factory);
         }
         return method.getAnnotation(CsvSource.class).value().length;
+    }
+
+    private static int countApplicable(Object[] arguments, TransportFactory factory) {
+        return (int) Arrays.stream(arguments)
+                .filter(argument -> !(argument instanceof OptionalArgument optional) || optional.appliesTo(factory))
+                .count();
     }
 
     boolean certifies(Rule rule) {

@@ -6,6 +6,7 @@ import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportConfig;
 import dev.pinwheel.etcd.spi.TransportFactory;
+import dev.pinwheel.etcd.tck.certification.OptionalArgument;
 import dev.pinwheel.etcd.tck.fixture.Fixture;
 import dev.pinwheel.etcd.tck.fixture.RecordingListener;
 import java.util.Set;
@@ -13,7 +14,7 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Assumptions;
 
 /** Execution modes that take different code paths in an HTTP stack. */
-enum Mode {
+enum Mode implements OptionalArgument {
     HTTP_1,
     HTTP_1_ON_CALLER,
     HTTP_2,
@@ -33,11 +34,12 @@ enum Mode {
 
     /** Creates a transport, or skips the test if the factory lacks this mode. */
     Transport transport(Fixture fixture, UnaryOperator<TransportConfig.Builder> options) {
-        Assumptions.assumeTrue(isKnownTo(fixture.factory()), "the transport does not support the mode " + this);
+        Assumptions.assumeTrue(appliesTo(fixture.factory()), "the transport does not support the mode " + this);
         return fixture.transport(all -> options.apply(all.http2(isHttp2() ? Http2.PRIOR_KNOWLEDGE : Http2.OFF)));
     }
 
-    private boolean isKnownTo(TransportFactory factory) {
+    @Override
+    public boolean appliesTo(TransportFactory factory) {
         Set<Capability> declared = factory.capabilities();
         return switch (this) {
             case HTTP_1 -> Fixture.speaksHttp1(factory);

@@ -49,6 +49,17 @@ class DisabledTestsTest {
         }
     }
 
+    static class SkipsSniRuleWithOneMode extends SkipsNothing {
+        SkipsSniRuleWithOneMode() {
+            skip("T1.7", "the stack sends no name without a dot");
+        }
+
+        @Override
+        protected TransportFactory factory() {
+            return new ReferenceTransportFactory(Flaws.only(Flaw.HIDES_ITS_THREADS));
+        }
+    }
+
     static class SkipsGrpcRule extends SkipsNothing {
         SkipsGrpcRule() {
             skip("T8.3", "the stack buffers open requests");
@@ -105,6 +116,11 @@ class DisabledTestsTest {
                 Cell.all().stream().filter(cell -> !cell.protocol().isHttp2()).count();
 
         assertThat(runOneTest(SkipsRetryRuleWithoutHttp2.class)).contains("state matrix (" + cells + " cells)");
+    }
+
+    @Test
+    void unsupportedModes_areNotCounted() {
+        assertThat(runOneTest(SkipsSniRuleWithOneMode.class)).contains("skips disabled 1 test");
     }
 
     @Test
