@@ -20,7 +20,7 @@ public final class TransportException extends IOException {
     public enum Kind {
         /** The server refused the connection, is unreachable, or its host name is unknown. */
         CONNECT_FAILED(true),
-        /** The connect timeout expired during the TCP connect or the TLS handshake. */
+        /** The connect timeout expired during the TCP connect, the TLS handshake or the wait for HTTP/2 SETTINGS. */
         CONNECT_TIMEOUT(true),
         /** The TLS handshake failed, for example because of an untrusted certificate. */
         TLS(false),
