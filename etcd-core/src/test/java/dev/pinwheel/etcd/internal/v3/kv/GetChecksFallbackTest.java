@@ -78,6 +78,22 @@ class GetChecksFallbackTest {
     }
 
     @Test
+    void checksExceedTheSendLimitOfGrpcProxy_sendsTheFallback() {
+        etcd.then(request -> overSendLimit(messageSize(request)));
+
+        assertThat(kv.commit(TXN).results()).hasSize(2);
+        assertThat(etcd.transport().hosts()).containsExactly("a", "a");
+    }
+
+    @Test
+    void responseExceedsASendLimit_isNotSentAgain() {
+        etcd.then(request -> overSendLimit(5_000_000));
+
+        assertFails(() -> kv.commit(TXN), ClusterException.class, Outcome.UNKNOWN);
+        assertThat(etcd.transport().sent()).hasSize(1);
+    }
+
+    @Test
     void onePermit_laterWriteDoesNotOvertakeTheFallback() {
         etcd.then(request -> LATE_TOO_LARGE);
 
@@ -148,6 +164,10 @@ class GetChecksFallbackTest {
 
     private static Reaction overGrpcLimit(HttpRequest request) {
         return grpcError(8, "grpc: received message larger than max (" + messageSize(request) + " vs. 10)");
+    }
+
+    private static Reaction overSendLimit(int size) {
+        return grpcError(8, "trying to send message larger than max (" + size + " vs. 10)");
     }
 
     /** Returns the size without gRPC's length prefix. */
