@@ -19,7 +19,7 @@ public record FutureElections(Queues queues, Duration ttl) implements AsyncElect
 
     @Override
     public CompletableFuture<Leadership> campaign(String election, String candidate) {
-        ElectionRules rules = ElectionRules.of(election, candidate);
+        ElectionRules rules = ElectionRules.of(queues.namespace(), election, candidate);
         return queues.start(rules, ttl, Optional.empty(), LeadershipHandle::new, Optional::orElseThrow);
     }
 

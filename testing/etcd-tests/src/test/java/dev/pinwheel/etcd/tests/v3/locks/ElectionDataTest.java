@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks which keys under an election's prefix count as candidates. */
@@ -103,18 +104,19 @@ class ElectionDataTest {
         }
     }
 
-    @Test // L3
-    void candidateOfNode_withDecimalLeaseId_leadsUntilItResigns() throws Exception {
-        EtcdClient client = SERVER.client();
+    @ParameterizedTest // L3
+    @CsvSource({"'', election/jobs", "app/election/, jobs"})
+    void candidateOfNode_withDecimalLeaseId_leadsUntilItResigns(String namespace, String name) throws Exception {
+        EtcdClient client = SERVER.client().withNamespace(namespace);
         List<String> leaders = new CopyOnWriteArrayList<>();
         long lease = client.leases().grantOnce(Duration.ofMinutes(5));
-        client.kv().put(Put.of("election/jobs/" + lease, "node").withLease(lease));
+        client.kv().put(Put.of(name + "/" + lease, "node").withLease(lease));
         try (Elections.Observation observation =
-                client.elections().observe("election/jobs", leader -> leader.ifPresent(leaders::add))) {
-            CompletableFuture<Leadership> ann = client.async().elections().campaign("election/jobs", "ann");
+                client.elections().observe(name, leader -> leader.ifPresent(leaders::add))) {
+            CompletableFuture<Leadership> ann = client.async().elections().campaign(name, "ann");
             await().until(() ->
-                    client.kv().get(Get.prefix("election/jobs/").countOnly()).count() == 2);
-            assertThat(client.elections().leader("election/jobs")).contains("node");
+                    client.kv().get(Get.prefix(name + "/").countOnly()).count() == 2);
+            assertThat(client.elections().leader(name)).contains("node");
             assertThat(ann).isNotDone();
 
             client.leases().revoke(lease);
