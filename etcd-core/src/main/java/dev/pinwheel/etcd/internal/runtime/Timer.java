@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.runtime;
 
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Most tasks are timeouts that are cancelled as soon as a response arrives. The thread is therefore not woken for a
  * cancellation, or for a task that is due after its next wake-up. The JDK's scheduled executor would wake it whenever a
  * task is added to an empty queue. New tasks are only sorted when the thread wakes, and by then most have been
- * cancelled.
+ * cancelled. Those that are due much later stay unsorted for longer, because batching wakes the thread very often.
  */
 public final class Timer implements AutoCloseable {
     /** The longest delay: half the range of a long, so that adding a clock reading does not overflow. */
@@ -24,6 +25,9 @@ public final class Timer implements AutoCloseable {
 
     /** After this many new tasks the thread wakes anyway, so that cancelled ones do not pile up. */
     private static final int BATCH = 2_048;
+
+    /** A task that is due later than this is usually a timeout, which is not worth sorting yet. */
+    private static final long DISTANT_NANOS = Duration.ofMillis(100).toNanos();
 
     /** A task that was given to the timer. */
     @FunctionalInterface
@@ -86,6 +90,10 @@ public final class Timer implements AutoCloseable {
     private volatile long wakesAt;
     private volatile boolean closed;
 
+    // Only the timer's thread uses these two fields.
+    private final Queue<ScheduledTask> distant = new ArrayDeque<>();
+    private long firstDistantAt;
+
     public Timer(ClientRuntime runtime) {
         this(runtime, "etcd-timer");
     }
@@ -136,14 +144,19 @@ public final class Timer implements AutoCloseable {
             }
         }
         sorted.clear();
+        distant.clear();
     }
 
     private void runOrSleep() {
         // after() wakes this thread if it adds a task that is due earlier than wakesAt.
         wakesAt = runtime.nanoTime() + MAX_NANOS;
         boolean hasAll = sortAdded();
+        sortDistantIfDue();
         Map.Entry<ScheduledTask, Runnable> first = sorted.firstEntry();
-        if (first != null) {
+        if (!distant.isEmpty() && (first == null || firstDistantAt - first.getKey().at <= 0)) {
+            first = null;
+            wakesAt = firstDistantAt;
+        } else if (first != null) {
             wakesAt = first.getKey().at;
         }
         long left = wakesAt - runtime.nanoTime();
@@ -157,19 +170,35 @@ public final class Timer implements AutoCloseable {
     }
 
     /**
-     * Moves tasks from {@code added} to {@code sorted}, and returns whether it emptied {@code added}. Stops after one
-     * batch, so that new tasks cannot delay those that are due.
+     * Moves tasks from {@code added} to {@code sorted} or {@code distant}, and returns whether it emptied
+     * {@code added}. Stops after one batch, so that new tasks cannot delay those that are due.
      */
     private boolean sortAdded() {
+        long now = runtime.nanoTime();
         for (int i = 0; i < BATCH; i++) {
             ScheduledTask next = added.peek();
             if (next == null) {
                 return true;
             }
-            next.sort();
+            if (next.at - now > DISTANT_NANOS && next.action != null) {
+                firstDistantAt = distant.isEmpty() || next.at - firstDistantAt < 0 ? next.at : firstDistantAt;
+                distant.add(next);
+            } else {
+                next.sort();
+            }
             added.poll(); // Remove it last, so that it is not lost if sorting runs out of memory.
         }
         return false;
+    }
+
+    /** Sorts the distant tasks once the first of them is due, or when they fill a batch. */
+    private void sortDistantIfDue() {
+        if (distant.size() >= BATCH || firstDistantAt - runtime.nanoTime() <= 0) {
+            for (ScheduledTask next = distant.peek(); next != null; next = distant.peek()) {
+                next.sort();
+                distant.poll();
+            }
+        }
     }
 
     /** Converts a duration to nanoseconds, capped at {@code MAX_NANOS} to avoid overflow. */

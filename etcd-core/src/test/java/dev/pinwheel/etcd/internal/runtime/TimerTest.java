@@ -55,6 +55,29 @@ class TimerTest {
     }
 
     @Test
+    void nearAndDistantTasks_runOnTimeAndInOrder() {
+        after(Duration.ofSeconds(3), "last");
+        Timer.Task timeout = after(Duration.ofMillis(500), "cancelled");
+        timer.after(Duration.ofMillis(1), timeout::cancel);
+        after(Duration.ofSeconds(1), "distant");
+        pass(Duration.ofMillis(950));
+        after(Duration.ofMillis(50), "near");
+
+        pass(Duration.ofSeconds(3));
+        assertThat(ran).containsExactly("distant at 1000", "near at 1000", "last at 3000");
+    }
+
+    @Test
+    void unsortedDistantTask_runsBeforeALaterOneThatIsDueAtTheSameTime() {
+        after(Duration.ofSeconds(1), "first");
+        pass(Duration.ofMillis(950));
+        after(Duration.ofMillis(50), "second");
+
+        pass(Duration.ofSeconds(1));
+        assertThat(ran).containsExactly("first at 1000", "second at 1000");
+    }
+
+    @Test
     void cancelledTask_neverRuns() {
         after(Duration.ofMillis(20), "cancelled").cancel();
         after(Duration.ofMillis(40), "kept");
@@ -76,6 +99,24 @@ class TimerTest {
         settle();
         collectGarbage();
         assertThat(oldest.refersTo(null)).isTrue();
+    }
+
+    @Test
+    void tasksCancelledAfterTheThreadHasSeenThem_doNotPileUp() {
+        WeakReference<Timer.Task> oldest = new WeakReference<>(cancelAfterAWakeUp());
+        for (int i = 0; i < 2_500; i++) {
+            cancelAfterAWakeUp();
+        }
+
+        collectGarbage();
+        assertThat(oldest.refersTo(null)).isTrue();
+    }
+
+    private Timer.Task cancelAfterAWakeUp() {
+        Timer.Task timeout = after(LATER, "cancelled");
+        timer.after(Duration.ZERO, timeout::cancel);
+        settle();
+        return timeout;
     }
 
     @Test
