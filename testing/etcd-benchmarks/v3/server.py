@@ -44,9 +44,24 @@ def delayed(server, round_trip_millis):
 
 def cpu_micros(*pids):
     """Returns the CPU time of processes. Asking etcd for its metrics would add to it."""
-    ticks = 0
-    for pid in pids:
-        with open(f"/proc/{pid}/stat") as stat:
-            user, system = stat.read().rpartition(")")[2].split()[11:13]
-        ticks += int(user) + int(system)
-    return ticks * 1e6 / os.sysconf("SC_CLK_TCK")
+    return sum(_name_and_micros(f"/proc/{pid}")[1] for pid in pids)
+
+
+def compiler_micros(pid: int) -> dict[str, float]:
+    """Returns the CPU time of a JVM's JIT compiler threads, by thread ID. Other processes have none."""
+    found = {}
+    for thread in os.listdir(f"/proc/{pid}/task"):
+        try:
+            name, micros = _name_and_micros(f"/proc/{pid}/task/{thread}")
+        except (FileNotFoundError, ProcessLookupError):
+            continue  # The thread has just ended.
+        if "CompilerThre" in name:  # Linux truncates the name.
+            found[thread] = micros
+    return found
+
+
+def _name_and_micros(folder: str) -> tuple[str, float]:
+    with open(f"{folder}/stat") as stat:
+        name, _, fields = stat.read().partition("(")[2].rpartition(")")
+    user, system = fields.split()[11:13]
+    return name, (int(user) + int(system)) * 1e6 / os.sysconf("SC_CLK_TCK")
