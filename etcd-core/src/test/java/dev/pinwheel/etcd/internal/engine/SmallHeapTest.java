@@ -58,7 +58,6 @@ class SmallHeapTest {
             BodyBuffer buffer = new BodyBuffer(size);
             try {
                 buffer.expect(size);
-                Reference.reachabilityFence(other);
                 other = arguments[1].equals("readAhead") ? new byte[0][] : other;
                 for (int i = 0; i < size / CHUNK; i++) {
                     buffer.append(ByteBuffer.allocate(CHUNK));
