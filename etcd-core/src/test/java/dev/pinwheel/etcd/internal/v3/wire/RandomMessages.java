@@ -37,7 +37,11 @@ final class RandomMessages {
     /** Returns whether etcd always sets this field. */
     private static boolean isRequired(FieldDescriptor field) {
         return switch (field.getFullName()) {
-            case "mvccpb.KeyValue.key", "etcdserverpb.AuthenticateResponse.token" -> true;
+            case "mvccpb.KeyValue.key",
+                    "mvccpb.KeyValue.mod_revision",
+                    "mvccpb.Event.kv",
+                    "etcdserverpb.LeaseGrantResponse.TTL",
+                    "etcdserverpb.AuthenticateResponse.token" -> true;
             default -> field.getName().equals("header");
         };
     }
@@ -53,9 +57,17 @@ final class RandomMessages {
                         .getValues()
                         .get(random.nextInt(field.getEnumType().getValues().size()));
             case INT -> random.nextInt();
-            case LONG -> field.getName().equals("revision") ? number(random) & Long.MAX_VALUE : number(random);
+            case LONG -> number(field, random);
             default -> throw new AssertionError(field);
         };
+    }
+
+    private static long number(FieldDescriptor field, Random random) {
+        long number = number(random);
+        if (isRequired(field)) {
+            return Math.max(1, number & Long.MAX_VALUE);
+        }
+        return field.getName().equals("revision") ? number & Long.MAX_VALUE : number;
     }
 
     static long number(Random random) {
