@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassVisitor;
@@ -19,9 +20,10 @@ import org.objectweb.asm.Type;
 import org.objectweb.asm.commons.ClassRemapper;
 import org.objectweb.asm.commons.Remapper;
 
-/** Copies the classes of the v2 API, with the names that they had in the first versions. */
+/** Copies the classes and sources of the v2 API, with the names that they had in the first versions. */
 public final class OldNames extends Remapper {
     private static final String ROOT = "dev/pinwheel/etcd/";
+    private static final Pattern NAME = Pattern.compile("\\bdev\\.pinwheel\\.etcd[.\\w]*|\\w+");
 
     /** Today's names and the old ones, the longest first. */
     private final Map<String, String> names =
@@ -29,6 +31,9 @@ public final class OldNames extends Remapper {
 
     /** Finds classes that were renamed, and so would no longer be copied. */
     private final Set<String> withoutClass = new TreeSet<>();
+
+    /** The source files to copy, by the name of their class. */
+    private final Map<String, String> sources = new TreeMap<>();
 
     private OldNames(Path file) throws IOException {
         super(Opcodes.ASM9);
@@ -44,11 +49,12 @@ public final class OldNames extends Remapper {
     /**
      * Runs the program.
      *
-     * @param arguments the file with the names, the directory for the copies, and the jars or directories with classes
+     * @param arguments the file with the names, the directories for the copied classes and sources, and the jars or
+     *     directories with classes and sources
      */
     public static void main(String... arguments) throws IOException {
         OldNames names = new OldNames(Path.of(arguments[0]));
-        for (String classes : List.of(arguments).subList(2, arguments.length)) {
+        for (String classes : List.of(arguments).subList(3, arguments.length)) {
             Path source = Path.of(classes);
             if (Files.isDirectory(source)) {
                 names.copy(source, Path.of(arguments[1]));
@@ -61,6 +67,7 @@ public final class OldNames extends Remapper {
         if (!names.withoutClass.isEmpty()) {
             throw new IllegalStateException("no class begins with " + names.withoutClass + "; correct " + arguments[0]);
         }
+        names.writeSources(Path.of(arguments[2]));
     }
 
     private void copy(Path source, Path target) throws IOException {
@@ -69,7 +76,12 @@ public final class OldNames extends Remapper {
                 String name = source.relativize(file).toString();
                 withoutClass.removeIf(name::startsWith);
                 Path copy = target.resolve(map(name));
-                if (!map(name).equals(name) && !name.equals(ROOT + "v2/package-info.class")) {
+                if (map(name).equals(name) || name.startsWith(ROOT + "v2/package-info.")) {
+                    continue;
+                }
+                if (name.endsWith(".java")) {
+                    sources.put(name.replace(".java", ""), Files.readString(file));
+                } else {
                     ClassWriter writer = new ClassWriter(0);
                     ClassRemapper renaming = new ClassRemapper(writer, this);
                     new ClassReader(Files.readAllBytes(file)).accept(new GapAsRefusal(renaming), 0);
@@ -83,6 +95,42 @@ public final class OldNames extends Remapper {
                 }
             }
         }
+    }
+
+    /**
+     * Writes the sources for IDEs and the Javadoc. Each line keeps its number, so that it matches the copied class. They
+     * aren't compiled, and lack the methods that this program adds to the builder.
+     */
+    private void writeSources(Path target) throws IOException {
+        Map<String, String> classes = new TreeMap<>();
+        sources.keySet().forEach(name -> classes.put(simpleName(name), simpleName(map(name))));
+        for (String name : sources.keySet()) {
+            // The v2 client gets the simple name of the v3 client, so that one must be qualified.
+            String source = sources.get(name)
+                    .replace("import dev.pinwheel.etcd.v3.EtcdClient;", "")
+                    .replace(" EtcdClient.Builder", " dev.pinwheel.etcd.v3.EtcdClient.Builder");
+            String text = NAME.matcher(source)
+                    .replaceAll(word -> word.group().contains(".")
+                            ? mapQualified(word.group())
+                            : classes.getOrDefault(word.group(), mapMethodName(name, word.group(), "")))
+                    .replace(" extends EtcdException", " extends RefusedException")
+                    .replace("import dev.pinwheel.etcd.EtcdException;", "import dev.pinwheel.etcd.*;");
+            if (!name.substring(ROOT.length()).contains("/")) {
+                text = text.replaceFirst("package .*", "package dev.pinwheel.etcd.keys; import dev.pinwheel.etcd.*;");
+            }
+            Path copy = target.resolve(map(name) + ".java");
+            Files.createDirectories(copy.getParent());
+            Files.writeString(copy, text);
+        }
+    }
+
+    /** Maps the qualified name of a class or a package. */
+    private String mapQualified(String name) {
+        return map(name.replace('.', '/') + "/").replace('/', '.').replaceFirst("\\.$", "");
+    }
+
+    private static String simpleName(String name) {
+        return name.substring(name.lastIndexOf('/') + 1);
     }
 
     /** Adds {@code tls(TlsConfig)} to the old builder. */
