@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 class PlaceHandleRacesTest {
 
     @Test
+    @SuppressWarnings("NullAway") // Neither method needs the client, and Lincheck cannot run one.
     void attachableLeaseIdRacesWithClose_throwsOrLeaseIsRevoked() {
         explore(() -> {
             Hold hold = new Hold("lock", Bytes.utf8("lock/7"), 1, FixedLeases.withId(7));
