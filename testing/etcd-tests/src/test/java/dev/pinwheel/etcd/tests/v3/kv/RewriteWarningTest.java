@@ -62,9 +62,11 @@ class RewriteWarningTest {
     @Test
     void harmlessTransactions_doNotWarn() {
         try (EtcdClient client = client()) {
-            client.kv().commit(Txn.when().then(PUT, ALL));
-            client.kv().commit(Txn.when().then(Txn.when().then(ALL).otherwise(PUT)));
-            client.kv().commit(Txn.when().then(Delete.prefix("visitors/"), PUT));
+            List<Txn> harmless = List.of(
+                    Txn.when().then(PUT, ALL),
+                    Txn.when().then(Txn.when().then(ALL).otherwise(PUT)),
+                    Txn.when().then(Delete.prefix("visitors/"), PUT));
+            assertThat(harmless).allMatch(txn -> client.kv().commit(txn).succeeded());
             assertThatThrownBy(() ->
                             client.withNamespace("n/").kv().commit(Txn.when().then(ALL, PUT)))
                     .isInstanceOf(RefusedException.class);
