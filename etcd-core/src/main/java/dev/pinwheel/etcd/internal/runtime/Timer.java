@@ -1,7 +1,8 @@
 package dev.pinwheel.etcd.internal.runtime;
 
 import java.time.Duration;
-import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -90,8 +91,9 @@ public final class Timer implements AutoCloseable {
     private volatile long wakesAt;
     private volatile boolean closed;
 
-    // Only the timer's thread uses these two fields.
-    private final Queue<ScheduledTask> distant = new ArrayDeque<>();
+    // Only the timer's thread uses these two fields. An ArrayDeque would lose its tasks if a full heap kept it from
+    // growing.
+    private final List<ScheduledTask> distant = new ArrayList<>();
     private long firstDistantAt;
 
     public Timer(ClientRuntime runtime) {
@@ -194,10 +196,8 @@ public final class Timer implements AutoCloseable {
     /** Sorts the distant tasks once the first of them is due, or when they fill a batch. */
     private void sortDistantIfDue() {
         if (distant.size() >= BATCH || firstDistantAt - runtime.nanoTime() <= 0) {
-            for (ScheduledTask next = distant.peek(); next != null; next = distant.peek()) {
-                next.sort();
-                distant.poll();
-            }
+            distant.forEach(ScheduledTask::sort);
+            distant.clear();
         }
     }
 
