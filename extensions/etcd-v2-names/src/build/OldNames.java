@@ -113,6 +113,8 @@ public final class OldNames extends Remapper {
                     .replaceAll(word -> word.group().contains(".")
                             ? mapQualified(word.group())
                             : classes.getOrDefault(word.group(), mapMethodName(name, word.group(), "")))
+                    .replace("or index (v3)", "or revision (v3)")
+                    .replace(" a index", " a revision")
                     .replace(" extends EtcdException", " extends RefusedException")
                     .replace("import dev.pinwheel.etcd.EtcdException;", "import dev.pinwheel.etcd.*;");
             if (!name.substring(ROOT.length()).contains("/")) {
