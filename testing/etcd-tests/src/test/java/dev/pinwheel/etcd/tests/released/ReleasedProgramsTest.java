@@ -45,7 +45,8 @@ class ReleasedProgramsTest {
                 "programs-0.6.0.jar",
                 "programs-0.10.0.jar",
                 "programs-0.11.0.jar",
-                "programs-0.12.0.jar"
+                "programs-0.12.0.jar",
+                "programs-0.13.0.jar"
             })
     void sources_compile(String jar) throws IOException {
         assertCompiles(jar);
@@ -90,6 +91,11 @@ class ReleasedProgramsTest {
     @Test
     void programsCompiledAgainst012_behaveTheSame() throws Exception {
         run("programs-0.12.0.jar", "Resets");
+    }
+
+    @Test
+    void programsCompiledAgainst013_behaveTheSame() throws Exception {
+        run("programs-0.13.0.jar", "Attachments");
     }
 
     /** The class file is the same for 0.1.0-SNAPSHOT and 0.2.0-SNAPSHOT. Neither has {@code ContextException}. */
