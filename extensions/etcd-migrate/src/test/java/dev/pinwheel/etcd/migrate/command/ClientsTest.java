@@ -3,6 +3,8 @@ package dev.pinwheel.etcd.migrate.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
+import dev.pinwheel.etcd.testing.ChildProcess;
+import dev.pinwheel.etcd.testing.Programs;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v2.keys.KeysResponse;
 import java.io.IOException;
@@ -13,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -27,6 +30,19 @@ class ClientsTest {
 
         assertThat(Clients.firstLineOf(Files.writeString(dir.resolve("password"), text, charset)))
                 .isEqualTo(" Grüße €");
+    }
+
+    @Test
+    void passwordFile_canBeAPipe(@TempDir Path dir) throws IOException {
+        Path pipe = dir.resolve("pipe");
+        Path source = Files.writeString(dir.resolve("password"), "secret\n");
+        ChildProcess.run(new ProcessBuilder(Programs.require("mkfifo"), pipe.toString()));
+
+        try (ChildProcess writer =
+                ChildProcess.start(new ProcessBuilder(Programs.require("cp"), source.toString(), pipe.toString()))) {
+            assertThat(Clients.firstLineOf(pipe)).isEqualTo("secret");
+            writer.awaitExit(0, ChildProcess.DEFAULT_TIMEOUT);
+        }
     }
 
     @ParameterizedTest
