@@ -33,6 +33,15 @@ public interface Transport extends AutoCloseable {
     }
 
     /**
+     * Returns how the client should call this transport for virtual threads on Java 21 to 23. The result must never
+     * change. The default is {@link VirtualThreadPolicy#RUN_ON_CALLER}, so a wrapper that doesn't need the caller's
+     * thread should delegate this method.
+     */
+    default VirtualThreadPolicy virtualThreadPolicy() {
+        return VirtualThreadPolicy.RUN_ON_CALLER;
+    }
+
+    /**
      * Ends every exchange with {@link TransportException.Kind#CLOSED} and closes every socket within a second. Ends the
      * transport's threads within five seconds.
      *

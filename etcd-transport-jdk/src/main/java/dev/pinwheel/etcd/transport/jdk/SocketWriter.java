@@ -23,6 +23,8 @@ final class SocketWriter {
         void wakeUp();
     }
 
+    private static final boolean MONITORS_PIN = Runtime.version().feature() < 24;
+
     private final Output output;
     private final Reader reader;
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>(); // The first write failure.
@@ -43,10 +45,12 @@ final class SocketWriter {
 
     /**
      * Sends the queued frames. If other streams are open, a virtual thread delegates this to the reading thread,
-     * because it would stall them all if it had to wait for a carrier thread in the middle of writing.
+     * because it would stall them all if it had to wait for a carrier thread in the middle of writing. Before Java 24,
+     * it always does so with TLS: it could park at the TLS engine's lock, and then starve while pinned threads wait for
+     * it to send their requests.
      */
     void flush() {
-        if (output.isShared() && VirtualThreads.isCurrent()) {
+        if ((output.isShared() || (MONITORS_PIN && wire instanceof TlsWire)) && VirtualThreads.isCurrent()) {
             reader.wakeUp();
         } else {
             flushAsReader(false);

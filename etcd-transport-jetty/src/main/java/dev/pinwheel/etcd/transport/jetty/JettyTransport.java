@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.ResponseListener;
 import dev.pinwheel.etcd.spi.Transport;
+import dev.pinwheel.etcd.spi.VirtualThreadPolicy;
 import dev.pinwheel.etcd.spi.support.OpenExchanges;
 import dev.pinwheel.etcd.spi.support.RoutePools;
 import java.time.Duration;
@@ -20,6 +21,7 @@ final class JettyTransport implements Transport {
     private static final long RELEASED_WITHIN_SECONDS = 5;
 
     private final HttpClient client;
+    private final boolean isCustomized;
     private final TransportThreads threads;
     private final WaitingExchanges waiting;
     private final RoutePools<JettyRoute> routes;
@@ -27,7 +29,7 @@ final class JettyTransport implements Transport {
     private final AtomicBoolean closed = new AtomicBoolean();
     private final CountDownLatch released = new CountDownLatch(1);
 
-    JettyTransport(HttpClient client, TransportThreads threads, Duration idleTimeout) {
+    JettyTransport(HttpClient client, TransportThreads threads, Duration idleTimeout, boolean isCustomized) {
         // Ignore routes' addresses if a customizer has set its own resolver, which may resolve hosts differently.
         boolean takesAddresses = client.getSocketAddressResolver() instanceof SocketAddressResolver.Async;
         this.routes = new RoutePools<>(
@@ -35,6 +37,7 @@ final class JettyTransport implements Transport {
                 client.getExecutor(),
                 target -> new JettyRoute(target.route().address().filter(any -> takesAddresses), target.port()));
         this.client = client;
+        this.isCustomized = isCustomized;
         this.threads = threads;
         this.waiting = client.getBean(WaitingExchanges.class);
     }
@@ -43,6 +46,11 @@ final class JettyTransport implements Transport {
     public void execute(HttpRequest request, ResponseListener listener) {
         requireNonNull(request, "request");
         open.start(listener).ifPresent(exchange -> RequestSender.start(client, routes, request, exchange, waiting));
+    }
+
+    @Override
+    public VirtualThreadPolicy virtualThreadPolicy() {
+        return isCustomized ? VirtualThreadPolicy.RUN_ON_CALLER : VirtualThreadPolicy.HAND_OVER;
     }
 
     @Override

@@ -1,0 +1,67 @@
+package dev.pinwheel.etcd.internal.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pinwheel.etcd.internal.runtime.SystemRuntime;
+import dev.pinwheel.etcd.spi.VirtualThreadPolicy;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class HandoverTest {
+    private final List<String> events = new CopyOnWriteArrayList<>();
+    private final CompletableFuture<Boolean> closeWaits = new CompletableFuture<>();
+
+    @ParameterizedTest
+    @CsvSource({"true, false", "false, false", "true, true", "false, true"})
+    void close_runsQueuedStepsFirst(boolean mayStarve, boolean isInterrupted) {
+        Handover handover = handover(mayStarve);
+        handover.execute(closeWaits::join);
+        handover.execute(() -> events.add("first"));
+        handover.execute(() -> events.add("second"));
+        if (isInterrupted) {
+            Thread.currentThread().interrupt();
+        }
+
+        handover.close(() -> events.add("closed"));
+
+        assertThat(Thread.interrupted()).isEqualTo(isInterrupted);
+        assertThat(events).containsExactly("first", "second", "closed");
+    }
+
+    @Test
+    void close_insideAStep_runsQueuedStepsWithoutWaiting() throws InterruptedException {
+        Handover handover = handover(false);
+
+        Thread thread = CompletableFuture.supplyAsync(
+                        () -> {
+                            handover.execute(() -> events.add("queued"));
+                            handover.close(() -> events.add("closed"));
+                            return Thread.currentThread();
+                        },
+                        handover::execute)
+                .join();
+        thread.join();
+
+        assertThat(events).containsExactly("queued", "closed");
+        assertThat(closeWaits).isNotDone();
+    }
+
+    private Handover handover(boolean mayStarve) {
+        return new Handover(VirtualThreadPolicy.HAND_OVER, new SystemRuntime() {
+            @Override
+            public boolean mayStarve() {
+                return mayStarve;
+            }
+
+            @Override
+            public boolean await(CompletableFuture<?> future, long nanos) throws InterruptedException {
+                closeWaits.complete(true);
+                return super.await(future, nanos);
+            }
+        });
+    }
+}
