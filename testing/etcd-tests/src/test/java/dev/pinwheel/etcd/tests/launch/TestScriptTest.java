@@ -20,10 +20,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "the commands are scripts for Unix")
 class TestScriptTest {
-    private static final String SCHEDULED = "[INFO] Scheduled the tests of module\n";
     private static final String PASSED = "[INFO] Tests run: 2, Failures: 0, Errors: 0, Skipped: 0\n";
     private static final String FAILED = "[ERROR] Tests run: 2, Failures: 1, Errors: 0, Skipped: 0\n";
-    private static final String FINISHED = "[INFO] Finished testing module\n";
+    private static final String FINISHED = "[INFO] --- jar:3.5.0:jar (default-jar) @ module ---\n";
 
     @TempDir
     private Path project;
@@ -31,30 +30,28 @@ class TestScriptTest {
     @ParameterizedTest
     @ValueSource(strings = {"\n", "\r\n"})
     void allTestsPass_succeeds(String lineEnd) throws Exception {
-        Run run = run(0, (SCHEDULED + PASSED + FINISHED).replace("\n", lineEnd), "");
+        Run run = run(0, (PASSED + FINISHED).replace("\n", lineEnd), "");
 
         assertThat(run.status()).as(run.output()).isZero();
         assertThat(run.output()).endsWith("2 passed, 0 failed, 0 skipped\n");
-        assertThat(project.resolve("calls")).content().contains("surefire:test");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {SCHEDULED + FAILED + FINISHED, SCHEDULED + PASSED, PASSED + FINISHED})
-    void failedUnfinishedOrUnscheduledModule_fails(String log) throws Exception {
-        Run run = run(0, log, "");
+    @Test
+    void testFails_fails() throws Exception {
+        Run run = run(0, FAILED + FINISHED, "");
 
         assertThat(run.output()).contains("tests: FAILED");
         assertThat(run.status()).isOne();
     }
 
-    @Test
-    void moduleWithTestsButNoReports_fails() throws Exception {
-        Path sources = Files.createDirectories(project.resolve("module/src/test/java"));
-        Files.writeString(sources.resolve("SomeTest.java"), "class SomeTest {}");
+    @ParameterizedTest
+    @ValueSource(strings = {FINISHED, ""})
+    void reusedBuildWithoutTestClasses_fails(String log) throws Exception {
+        Files.createDirectories(project.resolve("module/target/test-classes"));
 
-        Run run = run(0, SCHEDULED + FINISHED, "");
+        Run run = run(0, log, "no");
 
-        assertThat(run.output()).contains("The tests of module have not run.");
+        assertThat(run.output()).contains("The tests of module are not compiled.");
         assertThat(run.status()).isOne();
     }
 
@@ -66,34 +63,20 @@ class TestScriptTest {
         assertThat(run.status()).isOne();
     }
 
-    @Test
-    void realTimeTestsIncluded_keepsTheBuildOrder() throws Exception {
-        Run run = run(0, PASSED, "-DexcludedGroups=full");
-
-        assertThat(run.status()).as(run.output()).isZero();
-        assertThat(project.resolve("calls")).content().contains("verify").doesNotContain("surefire:test");
-    }
-
-    private Run run(int buildStatus, String testLog, String options) throws IOException, InterruptedException {
+    private Run run(int mavenStatus, String testLog, String compile) throws IOException, InterruptedException {
         Path bin = Files.createDirectory(project.resolve("bin"));
         Files.copy(Project.file("bin/test"), bin.resolve("test"));
         Files.copy(Project.file("bin/toolchain.sh"), bin.resolve("toolchain.sh"));
-        Files.createDirectories(project.resolve(".mvn/independent-tests"));
         Files.createDirectories(project.resolve("module/src/test/java"));
         Files.createFile(project.resolve("module/pom.xml"));
         // Debian's Maven ends its output with a color reset and no line break.
         Files.writeString(project.resolve("log"), testLog + "\033[0m");
         script(bin.resolve("javac"), "echo javac 17.0.1");
-        script(bin.resolve("mvn"), """
-                echo "$*" >>calls
-                [[ $* != *-DskipTests* ]] || exit %d
-                cat log
-                """.formatted(buildStatus));
+        script(bin.resolve("mvn"), "cat log; exit " + mavenStatus);
         Path command = script(project.resolve("command"), """
                 cd "$(dirname "$0")"
-                unset PINWHEEL_COMPILE MAVEN_ARGS
-                JAVA_HOME=$PWD PATH=$PWD/bin:$PATH bash bin/test %s
-                """.formatted(options));
+                PINWHEEL_COMPILE=%s JAVA_HOME=$PWD PATH=$PWD/bin:$PATH bash bin/test
+                """.formatted(compile));
         return CommandsTest.run(command.toString());
     }
 }
