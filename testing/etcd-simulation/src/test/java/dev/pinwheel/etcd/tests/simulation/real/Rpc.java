@@ -84,13 +84,21 @@ final class Rpc implements ResponseListener {
         head.complete(arrived);
     }
 
+    /**
+     * Reassembles messages in linear time. A watch that catches up can get tens of megabytes in one message. Copying
+     * that for each chunk would block the transport's thread until the client's probes time out.
+     */
     @Override
     public void onData(ByteBuffer chunk) {
-        rest = ByteBuffer.allocate(rest.remaining() + chunk.remaining())
-                .put(rest)
-                .put(chunk)
-                .flip();
-        unframe(rest).forEach(reader);
+        if (rest.remaining() < chunk.remaining()) {
+            rest = ByteBuffer.allocate(2 * rest.position() + chunk.remaining()).put(rest.flip());
+        }
+        ByteBuffer unread = rest.put(chunk).duplicate().flip();
+        List<byte[]> messages = unframe(unread);
+        if (!messages.isEmpty()) {
+            rest = ByteBuffer.allocate(unread.remaining()).put(unread);
+        }
+        messages.forEach(reader);
     }
 
     @Override
