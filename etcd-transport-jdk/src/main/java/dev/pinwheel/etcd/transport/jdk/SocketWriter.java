@@ -23,8 +23,6 @@ final class SocketWriter {
         void wakeUp();
     }
 
-    private static final boolean MONITORS_PIN = Runtime.version().feature() < 24;
-
     private final Output output;
     private final Reader reader;
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>(); // The first write failure.
@@ -45,12 +43,10 @@ final class SocketWriter {
 
     /**
      * Sends the queued frames. If other streams are open, a virtual thread delegates this to the reading thread,
-     * because it would stall them all if it had to wait for a carrier thread in the middle of writing. Before Java 24,
-     * it always does so with TLS: it could park at the TLS engine's lock, and then starve while pinned threads wait for
-     * it to send their requests.
+     * because it would stall them all if it had to wait for a carrier thread in the middle of writing.
      */
     void flush() {
-        if ((output.isShared() || (MONITORS_PIN && wire instanceof TlsWire)) && VirtualThreads.isCurrent()) {
+        if (output.isShared() && VirtualThreads.isCurrent()) {
             reader.wakeUp();
         } else {
             flushAsReader(false);
