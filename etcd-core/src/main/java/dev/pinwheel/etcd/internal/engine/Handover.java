@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.engine;
 
 import dev.pinwheel.etcd.internal.callback.ThreadPool;
+import dev.pinwheel.etcd.internal.runtime.Caller;
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.spi.VirtualThreadPolicy;
@@ -8,6 +9,8 @@ import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.FutureTask;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,6 +74,26 @@ final class Handover {
     /** Runs a blocking exchange on its own platform thread. */
     void executeBlocking(Runnable exchange) {
         standIns.execute(exchange);
+    }
+
+    /** Runs blocking work on its own platform thread, and waits for it. Forwards an interrupt to that thread. */
+    <T> T call(Supplier<T> work) {
+        if (Thread.currentThread().isInterrupted()) {
+            return work.get(); // Fails without sending anything.
+        }
+        CompletableFuture<T> result = new CompletableFuture<>();
+        CompletableFuture<Boolean> started = new CompletableFuture<>();
+        FutureTask<Boolean> task = new FutureTask<>(
+                () -> {
+                    started.complete(true);
+                    Futures.guard(() -> result.complete(work.get()), result::completeExceptionally);
+                },
+                true);
+        standIns.execute(task);
+        Caller caller = new Caller(Runnable::run, runtime);
+        // A task that is cancelled before it starts would never produce a result.
+        caller.onInterrupt(why -> Futures.onSuccess(started, yes -> task.cancel(true)));
+        return caller.await(result);
     }
 
     /** Closes the transport after the queued steps have run, so that requests made before closing are still sent. */

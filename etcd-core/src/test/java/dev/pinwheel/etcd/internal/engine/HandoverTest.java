@@ -1,12 +1,14 @@
 package dev.pinwheel.etcd.internal.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pinwheel.etcd.internal.runtime.SystemRuntime;
 import dev.pinwheel.etcd.spi.VirtualThreadPolicy;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -48,6 +50,26 @@ class HandoverTest {
 
         assertThat(events).containsExactly("queued", "closed");
         assertThat(closeWaits).isNotDone();
+    }
+
+    @Test
+    void call_whenInterrupted_interruptsTheStandInAndThrowsItsException() {
+        Handover handover = handover(true);
+        Thread caller = Thread.currentThread();
+        RuntimeException failure = new IllegalStateException("interrupted");
+
+        assertThatThrownBy(() -> handover.call(() -> {
+                    assertThat(Thread.currentThread()).isNotSameAs(caller);
+                    caller.interrupt();
+                    while (!Thread.interrupted()) {
+                        LockSupport.park();
+                    }
+                    throw failure;
+                }))
+                .isSameAs(failure);
+
+        assertThat(Thread.interrupted()).isTrue();
+        handover.close(() -> {});
     }
 
     private Handover handover(boolean mayStarve) {

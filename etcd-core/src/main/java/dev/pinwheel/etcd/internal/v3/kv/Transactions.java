@@ -9,6 +9,7 @@ import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.internal.v3.RestatedFailures;
+import dev.pinwheel.etcd.provider.SharedTransaction;
 import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.Kv.Transacted;
 import dev.pinwheel.etcd.v3.kv.Kv.Transaction;
@@ -35,6 +36,24 @@ final class Transactions {
     }
 
     <T> Transacted<T> run(Function<Transaction, T> work) {
+        if (work instanceof SharedTransaction<T> shared && calls.needsStandIn()) {
+            return calls.onStandIn(() -> runAndReport(shared));
+        }
+        return runUntilCommitted(work);
+    }
+
+    private <T> Transacted<T> runAndReport(SharedTransaction<T> work) {
+        try {
+            Transacted<T> result = runUntilCommitted(work);
+            work.onCommitted(result.value());
+            return result;
+        } catch (Throwable failure) {
+            work.onFailed(failure);
+            throw failure;
+        }
+    }
+
+    private <T> Transacted<T> runUntilCommitted(Function<Transaction, T> work) {
         try (ConflictPauses pauses = new ConflictPauses(
                 () -> calls.newDeadline().map(Deadline::left), view.services().turns())) {
             while (true) {

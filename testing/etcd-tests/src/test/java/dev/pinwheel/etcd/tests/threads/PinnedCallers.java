@@ -9,7 +9,10 @@ import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.embedded.tls.CertificateAuthority;
 import dev.pinwheel.etcd.embedded.tls.CertificateSpec;
 import dev.pinwheel.etcd.embedded.tls.ServerTls;
+import dev.pinwheel.etcd.recipes.Recipes;
+import dev.pinwheel.etcd.recipes.Sequence;
 import dev.pinwheel.etcd.tests.support.Timeouts;
+import dev.pinwheel.etcd.transport.okhttp.OkHttpTransportFactory;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
@@ -57,6 +60,7 @@ record PinnedCallers(String transport, EmbeddedEtcd cluster, Tls tls) {
                         () -> burst(() -> client.async().kv().joined().get("a")),
                         () -> client.async().kv().get("a").cancel(true),
                         () -> client.kv().watch(KeyRange.key("b")).close()));
+        checkSequence();
         if (transport.equals("jdk")) {
             return; // It supports only v3.
         }
@@ -64,6 +68,14 @@ record PinnedCallers(String transport, EmbeddedEtcd cluster, Tls tls) {
                 configure(EtcdV2Client.builder()).maxConcurrentCalls(1).build(),
                 client -> client.keys().set("/a", "1"));
         if (transport.equals("okhttp")) {
+            OkHttpTransportFactory intercepted = new OkHttpTransportFactory()
+                    .customize(http -> http.addInterceptor(chain -> chain.proceed(chain.request())));
+            checkPermit(
+                    configure(EtcdClient.builder())
+                            .transport(intercepted)
+                            .maxConcurrentCalls(1)
+                            .build(),
+                    client -> client.kv().put("a", "1"));
             // Its Javadoc recommends virtual threads for v2, so a blocking call must not need the transport's threads.
             checkPermit(
                     configure(EtcdV2Client.builder())
@@ -92,28 +104,42 @@ record PinnedCallers(String transport, EmbeddedEtcd cluster, Tls tls) {
         Stream.generate(call).limit(100).toList().forEach(CompletableFuture::join);
     }
 
-    /** A virtual thread takes the only permit, and a pinned thread then takes the only carrier. */
     private <C extends AutoCloseable> void checkPermit(C client, Consumer<C> call) throws Exception {
         call.accept(client);
+        checkPinnedBehindUnpinned(() -> call.accept(client));
+        client.close();
+    }
+
+    private void checkSequence() throws InterruptedException {
+        EtcdClient client = configure(EtcdClient.builder()).build();
+        Sequence sequence = Recipes.of(client).sequence("ids", 10);
+        List<Long> numbers = new CopyOnWriteArrayList<>();
+
+        checkPinnedBehindUnpinned(() -> numbers.add(sequence.next()));
+
+        assertThat(numbers).containsExactlyInAnyOrder(1L, 2L);
+        assertThat(sequence.next()).isEqualTo(3);
+        client.close();
+    }
+
+    /** While a virtual thread's call is in flight, a pinned thread takes the only carrier and makes the same call. */
+    private void checkPinnedBehindUnpinned(Runnable call) throws InterruptedException {
         cluster.members().get(0).pause();
         CountDownLatch firstRuns = new CountDownLatch(1);
         CountDownLatch isPinned = new CountDownLatch(1);
         CompletableFuture<Void> first = Virtual.run(() -> {
             firstRuns.countDown();
-            call.accept(client);
+            call.run();
         });
         firstRuns.await();
         CompletableFuture<Void> pinned = Virtual.run(() -> Virtual.pinned(() -> {
             isPinned.countDown();
-            call.accept(client);
+            call.run();
         }));
         isPinned.await();
         cluster.members().get(0).resume();
 
-        assertThat(CompletableFuture.allOf(first, pinned))
-                .as("the calls that share a permit")
-                .succeedsWithin(TIMEOUT_SECONDS, SECONDS);
-        client.close();
+        assertThat(CompletableFuture.allOf(first, pinned)).as("both calls").succeedsWithin(TIMEOUT_SECONDS, SECONDS);
     }
 
     /**
