@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.v3.admin;
 
 import static dev.pinwheel.etcd.internal.v3.admin.AdminCalls.change;
 import static dev.pinwheel.etcd.internal.v3.admin.AdminCalls.read;
+import static dev.pinwheel.etcd.internal.v3.admin.Arguments.newName;
 import static dev.pinwheel.etcd.internal.v3.admin.Arguments.role;
 import static dev.pinwheel.etcd.internal.v3.wire.AuthMessages.texts;
 
@@ -30,7 +31,7 @@ record BlockingRoles(Calls calls) implements Auth.Roles {
 
     @Override
     public void add(String name) {
-        change(calls, "Auth/RoleAdd", "add " + role(name), texts(name));
+        change(calls, "Auth/RoleAdd", "add " + role(name), texts(newName(name)));
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.v3.admin;
 
 import static dev.pinwheel.etcd.internal.v3.admin.AdminCalls.change;
 import static dev.pinwheel.etcd.internal.v3.admin.AdminCalls.read;
+import static dev.pinwheel.etcd.internal.v3.admin.Arguments.newName;
 import static dev.pinwheel.etcd.internal.v3.admin.Arguments.role;
 import static dev.pinwheel.etcd.internal.v3.admin.Arguments.user;
 import static dev.pinwheel.etcd.internal.v3.wire.AuthMessages.texts;
@@ -28,12 +29,12 @@ record BlockingUsers(Calls calls) implements Auth.Users {
 
     @Override
     public void add(String name, String password) {
-        change(calls, ADD, "add " + user(name), texts(name, Arguments.password(password)));
+        change(calls, ADD, "add " + user(name), texts(newName(name), Arguments.password(password)));
     }
 
     @Override
     public void addWithoutPassword(String name) {
-        change(calls, ADD, "add " + user(name), AuthMessages.userWithoutPassword(name));
+        change(calls, ADD, "add " + user(name), AuthMessages.userWithoutPassword(newName(name)));
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.tests.admin;
 
 import static dev.pinwheel.etcd.tests.support.Timeouts.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pinwheel.etcd.Bytes;
@@ -99,6 +100,24 @@ class AdministrationTest {
         auth.roles().remove("reader");
         assertThat(auth.roles().list()).containsExactly("root");
         assertRefused(() -> auth.users().get("ann"), Reason.NOT_FOUND, "get user \"ann\"");
+    }
+
+    @Test // E6
+    void newName_longerThanADatabaseKey_isRejected() {
+        String longest = "ä".repeat(16_384);
+        try (RealEtcd cluster = RealEtcd.startVersion(VERSION, 1);
+                EtcdClient etcd = client(cluster.endpoints()).build()) {
+            Auth auth = etcd.auth();
+            assertThatIllegalArgumentException().isThrownBy(() -> auth.roles().add(longest + "x"));
+            assertThatIllegalArgumentException().isThrownBy(() -> auth.users().add(longest + "x", "password"));
+            assertThatIllegalArgumentException().isThrownBy(() -> auth.users().addWithoutPassword(longest + "x"));
+
+            auth.roles().add(longest);
+            auth.users().addWithoutPassword(longest);
+
+            assertThat(auth.roles().list()).containsExactly(longest);
+            assertThat(auth.users().list()).containsExactly(longest);
+        }
     }
 
     @Test
