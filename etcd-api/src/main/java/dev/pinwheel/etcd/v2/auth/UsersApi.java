@@ -13,7 +13,10 @@ import java.util.List;
  *
  * <p>Methods throw {@link IllegalArgumentException} before sending anything if a user name is empty, is "." or "..", or
  * contains a slash. They also reject an empty password, and one longer than 72 bytes in UTF-8, because etcd would
- * ignore the extra bytes. etcd accepts a name with a colon, but that user can never log in. Thread-safe.
+ * ignore the extra bytes. etcd accepts a name with a colon, but that user can never log in.
+ *
+ * <p>etcd resolves a granted role's name as a path, so {@link #add} and {@link #grant} also reject a role that has a
+ * ".." segment, or only slashes and "." segments. {@link #revoke} accepts such a role. Thread-safe.
  */
 public interface UsersApi {
 

@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.v2.auth;
 
 import dev.pinwheel.etcd.internal.v2.json.Utf8;
+import java.util.List;
 
 /** Checks the names, passwords and patterns that users give. Refuses those that etcd would misunderstand (E6). */
 final class AuthArguments {
@@ -25,6 +26,18 @@ final class AuthArguments {
                     what + " name must not be \"" + name + "\", which etcd treats as a relative path" + remedy);
         }
         return path + "/" + Utf8.percentEncode(what + " name", name, "");
+    }
+
+    /**
+     * Rejects a role that etcd, which resolves the name as a path, would take for another role or for a directory. Such
+     * a role can still be revoked, to repair a user who has it.
+     */
+    static void requireGrantable(String role) {
+        List<String> segments = List.of(role.split("/", -1));
+        if (segments.contains("..") || List.of("", ".").containsAll(segments)) {
+            throw new IllegalArgumentException("role name must not be \"" + role
+                    + "\", which etcd treats as a path. Use a name such as \"reader\"");
+        }
     }
 
     /** Refuses a password that is empty or too long for etcd. The message does not show it (E9). */

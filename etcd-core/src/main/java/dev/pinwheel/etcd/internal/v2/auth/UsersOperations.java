@@ -29,6 +29,7 @@ record UsersOperations(JsonApi api) {
     Steps<User> add(String name, String password, String... roles) {
         AuthArguments.requirePassword(password);
         List<String> granted = checked(roles);
+        granted.forEach(AuthArguments::requireGrantable);
         ApiCall<User> add = put(name, json -> {
             json.writeStringProperty("password", password);
             if (!granted.isEmpty()) {
@@ -44,6 +45,7 @@ record UsersOperations(JsonApi api) {
 
     ApiCall<User> grant(String name, String... roles) {
         List<String> granted = atLeastOne(roles);
+        granted.forEach(AuthArguments::requireGrantable);
         return put(name, json -> JsonApi.writeTexts(json, "grant", granted));
     }
 

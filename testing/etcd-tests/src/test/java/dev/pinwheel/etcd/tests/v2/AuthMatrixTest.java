@@ -1,10 +1,12 @@
 package dev.pinwheel.etcd.tests.v2;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.pinwheel.etcd.auth.PermissionType;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
+import dev.pinwheel.etcd.v2.RawRequest;
 import dev.pinwheel.etcd.v2.auth.AuthApi;
 import dev.pinwheel.etcd.v2.auth.AuthException;
 import dev.pinwheel.etcd.v2.auth.Permissions;
@@ -128,6 +130,23 @@ class AuthMatrixTest {
         assertThat(refusal(() -> users.revoke("alice", "r1")).status()).isEqualTo(409);
         assertThat(users.revoke("alice", "r2").roles()).isEmpty();
         assertThat(refusal(() -> users.grant("nobody", "r1")).isUserNotFound()).isTrue();
+    }
+
+    @Test // E6.1
+    void roleThatResolvesElsewhere_isNotGranted_butCanBeRevoked() {
+        users.add("alice", "pw");
+
+        for (String role : List.of("team/../admin", "..", ".", "/", "/./")) {
+            assertThatIllegalArgumentException().isThrownBy(() -> users.grant("alice", "reader", role));
+            assertThatIllegalArgumentException().isThrownBy(() -> users.add("bob", "pw", role));
+
+            String grant = "{\"user\":\"alice\",\"grant\":[\"" + role + "\"]}";
+            etcd.call(RawRequest.of("PUT", "/v2/auth/users/alice").withBody("application/json", grant));
+            assertThat(users.revoke("alice", role).roles()).isEmpty();
+        }
+        assertThat(users.grant("alice", "/admin", "admin/", "team/ops", "...", "a..b")
+                        .roles())
+                .hasSize(5);
     }
 
     @Test
