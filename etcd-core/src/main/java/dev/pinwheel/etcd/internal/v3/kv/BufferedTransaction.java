@@ -30,6 +30,8 @@ final class BufferedTransaction implements Transaction {
     /** The position shared by all reads. Its revision is 0 until the first read. */
     private WatchPosition position = new WatchPosition(ApiVersion.V3, "", 0);
 
+    private volatile boolean isOver;
+
     BufferedTransaction(Function<Get, Get.Result> reader) {
         this.reader = reader;
     }
@@ -94,8 +96,8 @@ final class BufferedTransaction implements Transaction {
 
     @Override
     public Transaction put(Put put) {
-        writes.put(put.keyBytes(), Optional.of(put.keepsValue() || put.keepsLease() ? withKept(put) : put));
-        return this;
+        requireRunning(put.keyBytes());
+        return write(put.keyBytes(), Optional.of(put.keepsValue() || put.keepsLease() ? withKept(put) : put));
     }
 
     /**
@@ -118,8 +120,30 @@ final class BufferedTransaction implements Transaction {
 
     @Override
     public Transaction delete(String key) {
-        writes.put(KeyRange.key(key).start(), Optional.empty());
+        Bytes deleted = KeyRange.key(key).start();
+        requireRunning(deleted);
+        return write(deleted, Optional.empty());
+    }
+
+    private Transaction write(Bytes key, Optional<Put> put) {
+        writes.put(key, put);
         return this;
+    }
+
+    private void requireRunning(Bytes key) {
+        if (isOver) {
+            throw new IllegalStateException("cannot write " + key
+                    + ": the transaction is over. Write before the function passed to transact() returns");
+        }
+    }
+
+    /** Runs the application's function, and rejects later writes, which would never be committed. */
+    <T> T run(Function<Transaction, T> work) {
+        try {
+            return work.apply(this);
+        } finally {
+            isOver = true;
+        }
     }
 
     private boolean isExisting(Bytes key) {

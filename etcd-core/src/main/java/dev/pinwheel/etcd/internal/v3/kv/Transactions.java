@@ -40,7 +40,7 @@ final class Transactions {
             while (true) {
                 BufferedTransaction transaction = new BufferedTransaction(this::read);
                 try {
-                    T result = work.apply(transaction);
+                    T result = transaction.run(work);
                     Optional<WatchPosition> position = write(transaction);
                     if (position.isPresent()) {
                         return new Transacted<>(result, position.get());

@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.v3.kv;
 
 import static dev.pinwheel.etcd.internal.client.VirtualTime.join;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pinwheel.etcd.Bytes;
@@ -54,6 +55,17 @@ class KvTest {
         assertThat(kv.get("a").map(KeyValue::value)).contains("3");
         assertThat(kv.deleteIfUnchanged(kv.get("a").orElseThrow())).isTrue();
         assertThat(kv.delete("a")).isFalse();
+    }
+
+    @Test // E8
+    void transact_afterFunctionReturned_rejectsWritesButStillReads() {
+        kv.put("old", "1");
+        Kv.Transaction ended = kv.transact(tx -> tx.put("a", "1"));
+
+        assertThatIllegalStateException().isThrownBy(() -> ended.put("b", "2"));
+        assertThatIllegalStateException().isThrownBy(() -> ended.put(Put.keepValue("missing")));
+        assertThatIllegalStateException().isThrownBy(() -> ended.delete("old"));
+        assertThat(ended.get("old")).isPresent();
     }
 
     @ParameterizedTest
