@@ -1,5 +1,7 @@
 package dev.pinwheel.etcd.internal.client;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.internal.engine.BackgroundWork;
 import dev.pinwheel.etcd.internal.engine.Calls;
@@ -45,6 +47,7 @@ record FutureV3Client(EtcdClient blocking, V3Parts parts, Calls calls, String na
 
     @Override
     public <T> CompletableFuture<T> call(Function<EtcdClient, T> call) {
+        requireNonNull(call, "call");
         return onSeparateThread(() -> call.apply(blocking));
     }
 

@@ -1,5 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.kv;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.LockLostException;
 import dev.pinwheel.etcd.RefusedException;
@@ -143,6 +145,7 @@ public record FutureKv(Calls calls, KvView view) implements AsyncKv {
 
     @Override
     public Flow.Publisher<WatchEvent> watch(KeyRange range, WatchOptions options) {
+        requireNonNull(options, "options");
         return view.services().watches().publisher(view.watched(range, calls), options);
     }
 

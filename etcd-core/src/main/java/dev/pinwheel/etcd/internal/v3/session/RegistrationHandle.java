@@ -1,5 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.session;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.WatchPosition;
@@ -77,6 +79,7 @@ final class RegistrationHandle implements Registration {
 
     /** Updates the key's value, and blocks until the write completes. */
     static void update(ManagedKey key, Bytes value) {
+        requireNonNull(value, "value");
         String what = "updating the " + key;
         key.calls()
                 .observe(
