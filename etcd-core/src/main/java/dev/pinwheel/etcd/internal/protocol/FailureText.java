@@ -12,6 +12,10 @@ public final class FailureText {
     /** Describes a write that is in doubt. In a message, it follows a comma or a semicolon. */
     public static final String UNKNOWN_OUTCOME = "outcome UNKNOWN: the write may have been applied";
 
+    /** Follows the message of a request that was not applied, if an earlier request of the same call may have been. */
+    public static final String UNKNOWN_CALL_OUTCOME =
+            ". However, the outcome of the whole call is UNKNOWN: part of it may have been applied";
+
     private static final String EXCEEDED = "exceeded its %s deadline";
     private static final Pattern ANY_EXCEEDED = Pattern.compile(EXCEEDED.formatted("\\d+ m?s"));
 
@@ -27,8 +31,12 @@ public final class FailureText {
         return ANY_EXCEEDED.matcher(message).replaceAll("timed out");
     }
 
-    /** Removes {@link #UNKNOWN_OUTCOME}, so that an exception with a different outcome can quote the message. */
+    /**
+     * Removes both phrases for an unknown outcome, so that an exception with a different outcome can quote the message.
+     */
     public static String withoutUnknownOutcome(String message) {
-        return message.replace(", " + UNKNOWN_OUTCOME, "").replace("; " + UNKNOWN_OUTCOME, "");
+        return message.replace(", " + UNKNOWN_OUTCOME, "")
+                .replace("; " + UNKNOWN_OUTCOME, "")
+                .replace(UNKNOWN_CALL_OUTCOME, "");
     }
 }

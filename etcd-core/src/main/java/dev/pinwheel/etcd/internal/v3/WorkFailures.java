@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.internal.v3;
 import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.internal.protocol.FailureText;
 
 /** Creates exceptions for work that spans several requests. Their outcome covers the work as a whole. */
 public final class WorkFailures {
@@ -22,7 +23,7 @@ public final class WorkFailures {
 
     /** Restates a failure with outcome {@code UNKNOWN}, for work whose earlier requests may have changed something. */
     public static EtcdException unknown(Throwable failure) {
-        String earlier = ". However, the outcome of the whole call is UNKNOWN: part of it may have been applied";
+        String earlier = FailureText.UNKNOWN_CALL_OUTCOME;
         if (failure instanceof EtcdException known) {
             return known.outcome() == Outcome.UNKNOWN
                     ? known

@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.internal.v3.session;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.protocol.FailureText;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.internal.v3.RestatedFailures;
@@ -130,7 +131,8 @@ final class SessionLease {
             drain(backgroundWaiters).forEach(wanted -> wanted.complete(granted));
         } else if (failure instanceof EtcdException known) {
             next = leases.after(retries.pauseAfter(failure), () -> mailbox.execute(this::requestGrant));
-            String reason = "the session has no lease: " + RestatedFailures.headline(known);
+            String reason =
+                    "the session has no lease: " + FailureText.withoutUnknownOutcome(RestatedFailures.headline(known));
             drain(callers)
                     .forEach(wanted ->
                             wanted.completeExceptionally(RestatedFailures.of(known, reason, Outcome.NOT_APPLIED)));
