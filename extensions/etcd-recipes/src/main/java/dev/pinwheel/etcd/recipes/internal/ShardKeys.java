@@ -81,6 +81,21 @@ record ShardKeys(String name, int count) {
         return Txn.when(Condition.createRevision(owner(shard)).is(token)).then(Delete.key(owner(shard)));
     }
 
+    /**
+     * Nests claims and releases in one transaction. The conditions are always true, so the deletions never run. Both
+     * make older etcd releases check the token and the permissions, which they skip in nested transactions (K3.12).
+     */
+    static Txn together(List<Txn> writes) {
+        List<KeyRange> keys =
+                writes.stream().map(write -> write.conditions().get(0).range()).toList();
+        List<Condition> alwaysTrue = keys.stream()
+                .map(key -> Condition.modRevision(key).isNot(Long.MAX_VALUE))
+                .toList();
+        return Txn.when(alwaysTrue)
+                .then(writes)
+                .otherwise(keys.stream().map(Delete::range).toList());
+    }
+
     /** Builds the plan from the group's entries at one revision. */
     ShardPlan plan(List<KeyValue> entries) {
         String prefix = owners();

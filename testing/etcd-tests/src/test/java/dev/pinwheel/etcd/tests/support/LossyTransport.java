@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 
 /** A transport that drops transaction responses on demand, as if the connection had broken. */
 public final class LossyTransport implements TransportFactory {
@@ -22,9 +23,15 @@ public final class LossyTransport implements TransportFactory {
     private final AtomicReference<Runnable> next = new AtomicReference<>();
     private final AtomicInteger transactions = new AtomicInteger();
     private volatile boolean hasBrokenProxy;
+    private volatile Consumer<HttpRequest> beforeTransaction = request -> {};
 
     public LossyTransport(String name) {
         this.real = Transports.named(name);
+    }
+
+    /** Runs an action before each transaction is sent. It can call {@link #loseResponse} for that transaction. */
+    public void beforeTransaction(Consumer<HttpRequest> action) {
+        beforeTransaction = action;
     }
 
     /** Drops the next transaction response, and runs {@code meanwhile} before reporting the failure to the client. */
@@ -75,6 +82,7 @@ public final class LossyTransport implements TransportFactory {
         if (!request.uri().getPath().endsWith("KV/Txn")) {
             return listener;
         }
+        beforeTransaction.accept(request);
         Runnable meanwhile = next.getAndSet(null);
         if (meanwhile != null) {
             return replacingResponse(listener, () -> reportLoss(listener, meanwhile));
