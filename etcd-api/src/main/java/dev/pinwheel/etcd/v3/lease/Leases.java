@@ -115,7 +115,7 @@ public interface Leases {
      * Returns a lease's granted and remaining TTL, and its keys.
      *
      * <p>Recent etcd releases reject this call unless the user can read all of the keys. {@link #times} has no such
-     * restriction.
+     * restriction. During a leader change, both can fail to find a lease that was granted a moment ago.
      *
      * @throws dev.pinwheel.etcd.RefusedException if the lease does not exist
      */
