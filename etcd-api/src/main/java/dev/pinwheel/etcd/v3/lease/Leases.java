@@ -51,7 +51,8 @@ public interface Leases {
      *
      * <p>If someone deletes the key while a write of it is delayed, the key can come back with an older value, until
      * the client notices that and writes the current value. If the user loses its permission for the key twice within a
-     * few requests, the registration can overwrite what another process has written.
+     * few requests, the registration can overwrite what another process has written. Close the registration before you
+     * revoke that permission.
      *
      * @param put the key and its first value, without a lease
      * @param ttl how long the key remains after the process has died
