@@ -2,7 +2,6 @@ package dev.pinwheel.etcd.internal.v3.lock;
 
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.provider.QueueRules;
-import dev.pinwheel.etcd.v3.kv.Condition;
 import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.Get.SortKey;
 import dev.pinwheel.etcd.v3.kv.Get.SortOrder;
@@ -47,14 +46,14 @@ record LockRules(LockQueue queue) implements QueueRules {
     @Override
     public Send enter(long lease, RandomGenerator random) {
         String key = queue.keyOf(lease);
-        Txn enter = Txn.when(Condition.missing(key))
-                .then(newest(), oldest(), Put.of(key, "").withLease(lease))
-                .otherwise(Get.key(key), oldest());
+        Txn enter = LockQueue.ifEntered(key, KeyRange.prefix(queue.prefix()))
+                .then(Get.key(key), oldest())
+                .otherwise(newest(), oldest(), Put.of(key, "").withLease(lease));
         return new Send(
                 enter,
                 result -> result.succeeded()
-                        ? decide(new OwnKey(key, lease, result.header().revision()), result)
-                        : onKeyExists(key, lease, result));
+                        ? onKeyExists(key, lease, result)
+                        : decide(new OwnKey(key, lease, result.header().revision()), result));
     }
 
     /** Chooses the next step if the contender's key exists already, because an earlier attempt has created it. */

@@ -1,14 +1,19 @@
 package dev.pinwheel.etcd.tests.v3.members;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.RefusedException;
+import dev.pinwheel.etcd.auth.PermissionType;
 import dev.pinwheel.etcd.tests.v3.members.ThreeMembers.State;
+import dev.pinwheel.etcd.v3.kv.KeyRange;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -62,6 +67,25 @@ class MembersAgreeTest {
 
             members.restart(1);
             assertThat(members.agreedState().applicationEntries()).isEqualTo(state.applicationEntries());
+        }
+    }
+
+    @Test // K3.10
+    void contender_whoseRoleCoversOnlyPartOfTheQueue_isRejectedByAllMembers() {
+        try (ThreeMembers members = new ThreeMembers("3.6")) {
+            members.connect();
+            // Includes each key that a contender can get, apart from the few lease IDs that begin with fffffff.
+            KeyRange narrow = KeyRange.between("x/", "x/fffffff");
+            members.root(0).auth().roles().grant(ThreeMembers.APP, PermissionType.READ_WRITE, narrow);
+            State before = members.agreedState();
+
+            assertThatThrownBy(() -> members.app(0).locks().acquire("x").close())
+                    .isInstanceOf(RefusedException.class);
+            assertThatThrownBy(
+                            () -> members.app(0).elections().campaign("x", "me").close())
+                    .isInstanceOf(RefusedException.class);
+
+            assertThat(members.agreedState().revision()).isEqualTo(before.revision());
         }
     }
 
