@@ -78,6 +78,17 @@ class ShardsTest extends WithCluster {
     }
 
     @Test
+    void batch_thatIsTooLarge_isSplit() {
+        Recipes withLongKeys = Recipes.of(etcd.withNamespace("n".repeat(50_000)));
+
+        try (Worker worker = withLongKeys.shards("a", 10, this::idle)) {
+            eventually(() -> started.size() == 10);
+        }
+
+        assertThat(failedCallbacks).isEmpty();
+    }
+
+    @Test
     void foreignKey_inPlaceOfAnOwner_stopsOnlyThatShard() throws Exception {
         try (Worker worker = recipes.shards("a", 2, this::idle)) {
             List<Shard> shards = List.of(started.take(), started.take());
