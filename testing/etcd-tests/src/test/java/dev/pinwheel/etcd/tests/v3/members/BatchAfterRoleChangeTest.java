@@ -40,13 +40,15 @@ import org.junit.jupiter.params.provider.EnumSource;
 class BatchAfterRoleChangeTest {
     private static final List<String> KEYS =
             IntStream.range(0, 10).mapToObj(i -> "x/owners/" + i).toList();
+    private static final KeyRange FENCES = KeyRange.prefix("pinwheel/");
     private static final String VALUE = "registered";
     private static final Duration MINUTE = Duration.ofMinutes(1);
 
     enum Change {
         UNRELATED_ROLE,
         LAST_KEY_READ_ONLY,
-        LAST_KEY_WRITE_ONLY
+        LAST_KEY_WRITE_ONLY,
+        NO_FENCES
     }
 
     private final LossyTransport transport = new LossyTransport(V3Clients.TRANSPORT);
@@ -55,7 +57,7 @@ class BatchAfterRoleChangeTest {
     private Path dir;
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NO_FENCES")
     void batchOfShards_isRejected(Change change) throws IOException {
         try (RealEtcd etcd = start(change);
                 EtcdClient root = client(etcd, "root").build();
@@ -108,6 +110,8 @@ class BatchAfterRoleChangeTest {
     private static void apply(Change change, Auth.Roles roles, KeyRange key) {
         if (change == Change.UNRELATED_ROLE) {
             roles.add("unrelated");
+        } else if (change == Change.NO_FENCES) {
+            roles.revoke("app", FENCES);
         } else {
             roles.revoke("app", KeyRange.prefix("x/"));
             for (String other : KEYS) {
@@ -132,6 +136,7 @@ class BatchAfterRoleChangeTest {
                 auth.users().grant(name, name);
             }
             auth.roles().grant("app", PermissionType.READ_WRITE, KeyRange.prefix("x/"));
+            auth.roles().grant("app", PermissionType.READ_WRITE, FENCES);
             auth.enable();
             return etcd;
         } catch (RuntimeException failure) {
