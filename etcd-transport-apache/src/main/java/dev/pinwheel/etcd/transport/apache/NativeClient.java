@@ -4,13 +4,13 @@ import dev.pinwheel.etcd.spi.Http2;
 import dev.pinwheel.etcd.spi.TransportConfig;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadFactory;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.hc.client5.http.DnsResolver;
 import org.apache.hc.client5.http.SchemePortResolver;
 import org.apache.hc.client5.http.config.ConnectionConfig;
 import org.apache.hc.client5.http.config.RequestConfig;
-import org.apache.hc.client5.http.impl.async.CloseableHttpAsyncClient;
 import org.apache.hc.client5.http.impl.async.HttpAsyncClientBuilder;
 import org.apache.hc.client5.http.impl.auth.BasicCredentialsProvider;
 import org.apache.hc.client5.http.impl.nio.PoolingAsyncClientConnectionManager;
@@ -37,11 +37,10 @@ final class NativeClient {
 
     private NativeClient() {}
 
-    static CloseableHttpAsyncClient start(
-            TransportConfig config, Consumer<HttpAsyncClientBuilder> customizer, BooleanSupplier isClosed) {
+    static HttpAsyncClientBuilder builder(TransportConfig config, ThreadFactory threads, BooleanSupplier isClosed) {
         HttpAsyncClientBuilder builder = HttpAsyncClientBuilder.create()
                 .setConnectionManager(new AsyncLeases())
-                .setThreadFactory(config.threads())
+                .setThreadFactory(threads)
                 .setIOReactorConfig(IOReactorConfig.custom()
                         .setIoThreadCount(IO_THREADS)
                         .setSelectInterval(TimeValue.ofMilliseconds(50))
@@ -71,10 +70,7 @@ final class NativeClient {
             chain.proceed(request, body, exchange == null ? scope : exchange.running(scope), callback);
         });
         builder.addRequestInterceptorLast((request, entity, context) -> ApacheExchange.sending(context));
-        customizer.accept(builder);
-        CloseableHttpAsyncClient client = builder.build();
-        client.start();
-        return client;
+        return builder;
     }
 
     private static void log(Exception failure, BooleanSupplier isClosed) {
