@@ -43,8 +43,14 @@ final class Task implements Runnable {
         Completions completed = operation;
         waiter = completed == null ? null : completed.waiter();
         operation = null; // Otherwise a long chain of calls would retain all its tasks.
-        Task outer = current.get();
-        current.set(this);
+        Task outer;
+        try {
+            outer = current.get();
+            current.set(this);
+        } catch (OutOfMemoryError full) {
+            mine.run(); // A thread's first use of a ThreadLocal allocates. Dropping the task could silence a watch.
+            return;
+        }
         runner = Thread.currentThread();
         try {
             mine.run();

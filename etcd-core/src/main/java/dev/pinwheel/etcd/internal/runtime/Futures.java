@@ -27,7 +27,11 @@ public final class Futures {
     public static <T> void whenDone(
             CompletableFuture<T> future, BiConsumer<T, @Nullable Throwable> action, Consumer<Throwable> onFailure) {
         future.handle((value, failure) -> {
-            guard(() -> action.accept(value, failure == null ? null : unwrapped(failure)), onFailure);
+            try { // Not guard(): if allocating its lambda failed, the new stage would swallow the error.
+                action.accept(value, failure == null ? null : unwrapped(failure));
+            } catch (Throwable thrown) {
+                report(thrown, onFailure);
+            }
             return null;
         });
     }
@@ -88,17 +92,24 @@ public final class Futures {
     /**
      * Runs a task and passes anything that it throws to {@code onFailure}. That includes errors and undeclared checked
      * exceptions, which Kotlin code can throw.
+     *
+     * <p>If {@code onFailure} throws too, both failures are only logged. Where that would break a guarantee, it must
+     * record the failure without allocating, and leave the rest to a {@link VitalTask}.
      */
     public static void guard(Runnable task, Consumer<Throwable> onFailure) {
         try {
             task.run();
         } catch (Throwable thrown) {
-            try {
-                onFailure.accept(thrown);
-            } catch (Throwable ofHandler) {
-                log(thrown);
-                log(ofHandler);
-            }
+            report(thrown, onFailure);
+        }
+    }
+
+    private static void report(Throwable thrown, Consumer<Throwable> onFailure) {
+        try {
+            onFailure.accept(thrown);
+        } catch (Throwable ofHandler) {
+            log(thrown);
+            log(ofHandler);
         }
     }
 

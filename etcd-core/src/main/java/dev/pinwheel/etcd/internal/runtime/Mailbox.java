@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.runtime;
 
 import static java.util.Objects.requireNonNull;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
@@ -26,6 +27,12 @@ public final class Mailbox implements Executor {
     private final Consumer<Throwable> onFailure;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final AtomicInteger waiting = new AtomicInteger();
+
+    // With a full heap, an executor can throw before or after it has queued the runner. The next task then submits the
+    // runner again, and needsRunner lets only one of them run.
+    private final Runnable runner = this::runIfNeeded;
+    private final AtomicBoolean needsRunner = new AtomicBoolean();
+    private volatile boolean hasFailedToSubmit;
 
     private Mailbox(Executor executor, LongSupplier clock, Consumer<Throwable> onFailure) {
         this.executor = executor;
@@ -53,7 +60,26 @@ public final class Mailbox implements Executor {
     public void execute(Runnable task) {
         tasks.add(task);
         if (waiting.getAndIncrement() == 0) {
-            executor.execute(this::runAll);
+            needsRunner.set(true);
+            submit();
+        } else if (hasFailedToSubmit) {
+            hasFailedToSubmit = false;
+            submit();
+        }
+    }
+
+    private void submit() {
+        try {
+            executor.execute(runner);
+        } catch (VirtualMachineError full) {
+            hasFailedToSubmit = true;
+            throw full;
+        }
+    }
+
+    private void runIfNeeded() {
+        if (needsRunner.compareAndSet(true, false)) {
+            runAll();
         }
     }
 
@@ -76,15 +102,24 @@ public final class Mailbox implements Executor {
     /**
      * Resubmits the remaining tasks to the executor. Returns false if the executor runs tasks inline, like
      * {@code Runnable::run}. The caller then has to continue its loop, because recursion would overflow the stack.
+     * It also has to continue if the heap is too full to resubmit.
      */
     private boolean tryYield() {
-        AtomicReference<@Nullable Thread> submitting = new AtomicReference<>(Thread.currentThread());
-        executor.execute(() -> {
-            boolean isInline = submitting.compareAndSet(Thread.currentThread(), null);
-            if (!isInline) {
-                runAll();
+        needsRunner.set(true);
+        try {
+            AtomicReference<@Nullable Thread> submitting = new AtomicReference<>(Thread.currentThread());
+            executor.execute(() -> {
+                boolean isInline = submitting.compareAndSet(Thread.currentThread(), null);
+                if (!isInline) {
+                    runIfNeeded();
+                }
+            });
+            if (submitting.getAndSet(null) != null) {
+                return true;
             }
-        });
-        return submitting.getAndSet(null) != null;
+        } catch (VirtualMachineError full) {
+            Futures.log(full);
+        }
+        return !needsRunner.compareAndSet(true, false);
     }
 }

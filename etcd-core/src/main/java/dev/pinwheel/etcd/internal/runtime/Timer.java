@@ -61,7 +61,16 @@ public final class Timer implements AutoCloseable {
         public void cancel() {
             action = null;
             if (isSorted) {
+                unsort();
+            }
+        }
+
+        /** Removes a task whose action has been cleared. */
+        void unsort() {
+            try {
                 sorted.remove(this);
+            } catch (OutOfMemoryError full) {
+                // Even a removal allocates. If the task is still there, the timer removes it when it is due.
             }
         }
 
@@ -84,6 +93,7 @@ public final class Timer implements AutoCloseable {
 
     private final Queue<ScheduledTask> added = new ConcurrentLinkedQueue<>();
     private final ConcurrentSkipListMap<ScheduledTask, Runnable> sorted = new ConcurrentSkipListMap<>();
+    private final PostponedTasks postponed = new PostponedTasks();
     private final AtomicLong numbers = new AtomicLong();
     private final AtomicBoolean started = new AtomicBoolean();
     private final ClientRuntime runtime;
@@ -128,6 +138,16 @@ public final class Timer implements AutoCloseable {
         return due;
     }
 
+    /** Resubmits a task after a short pause, unless the timer is closed. Works even if the heap is full. */
+    void postpone(VitalTask task) {
+        postponed.add(task, runtime.nanoTime());
+        if (!closed && started.compareAndSet(false, true)) {
+            start();
+        } else {
+            runtime.unpark(thread);
+        }
+    }
+
     private void start() {
         try {
             thread.start();
@@ -140,6 +160,7 @@ public final class Timer implements AutoCloseable {
     private void runLoop() {
         while (!closed) {
             try {
+                resubmitPostponed();
                 runOrSleep();
             } catch (Throwable thrown) {
                 Futures.log(thrown); // A task has thrown, or the heap is full. The other deadlines still have to fire.
@@ -147,6 +168,16 @@ public final class Timer implements AutoCloseable {
         }
         sorted.clear();
         distant.clear();
+    }
+
+    private void resubmitPostponed() {
+        while (!postponed.isEmpty()) {
+            VitalTask due = postponed.poll(runtime.nanoTime());
+            if (due == null) {
+                return;
+            }
+            due.submit();
+        }
     }
 
     private void runOrSleep() {
@@ -164,10 +195,14 @@ public final class Timer implements AutoCloseable {
         long left = wakesAt - runtime.nanoTime();
         if (left > 0 && hasAll) {
             Thread.interrupted(); // Clear an interrupt left by a task, or park() would not block.
-            runtime.park(left);
-        } else if (left <= 0 && first != null && sorted.remove(first.getKey()) != null) {
+            runtime.park(postponed.isEmpty() ? left : Math.min(left, PostponedTasks.PAUSE_NANOS));
+        } else if (left <= 0 && first != null) {
+            Runnable action = first.getKey().action;
             first.getKey().action = null; // Release the action; the owner may keep the Task for a long time.
-            first.getValue().run();
+            first.getKey().unsort();
+            if (action != null) {
+                action.run();
+            }
         }
     }
 

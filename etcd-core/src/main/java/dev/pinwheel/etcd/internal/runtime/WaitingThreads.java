@@ -3,14 +3,17 @@ package dev.pinwheel.etcd.internal.runtime;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /** Lets application threads wait for a condition, like a condition variable without a lock. Thread-safe. */
 public final class WaitingThreads {
     private final ClientRuntime runtime;
+    private final Consumer<Thread> unpark; // Created in advance, so that waking works even if the heap is full.
     private final Queue<Thread> threads = new ConcurrentLinkedQueue<>();
 
     public WaitingThreads(ClientRuntime runtime) {
         this.runtime = runtime;
+        this.unpark = runtime::unpark;
     }
 
     /** Waits until a condition holds. Returns false on timeout. The caller must not hold a lock. */
@@ -39,6 +42,6 @@ public final class WaitingThreads {
 
     /** Wakes all waiting threads so that they recheck their conditions. */
     public void wakeAll() {
-        threads.forEach(runtime::unpark);
+        threads.forEach(unpark);
     }
 }

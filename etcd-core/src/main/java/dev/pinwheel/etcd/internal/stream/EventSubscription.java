@@ -80,16 +80,22 @@ final class EventSubscription<E> implements Flow.Subscription, Source.Listener<E
 
     @Override
     public void ended(Supplier<RuntimeException> reason) {
-        Futures.guard(() -> endWith(reason.get()), this::endWith);
+        try {
+            endWith(reason.get());
+        } catch (VirtualMachineError full) {
+            throw full; // The source tries again.
+        } catch (Throwable thrown) {
+            endWith(thrown);
+        }
     }
 
     @Override
     public void completed() {
-        signals.execute(() -> end(Flow.Subscriber::onComplete));
+        signals.execute(() -> end(null));
     }
 
     private void endWith(Throwable reason) {
-        signals.execute(() -> end(to -> to.onError(reason)));
+        signals.execute(() -> end(reason));
     }
 
     /** Handles an exception thrown by the subscription's own code, rather than by the subscriber. */
@@ -97,15 +103,29 @@ final class EventSubscription<E> implements Flow.Subscription, Source.Listener<E
         if (subscriber.get() == null) {
             Futures.log(cause);
         } else {
-            end(to -> to.onError(cause));
+            end(cause);
         }
     }
 
-    private void end(Consumer<Flow.Subscriber<? super E>> signal) {
+    /** Signals the failure, or completion if there is none. Needs no allocation, because the heap may be full. */
+    private void end(@Nullable Throwable failure) {
         Flow.Subscriber<? super E> last = subscriber.getAndSet(null);
-        Futures.guard(this::cancelSource, Futures::log);
-        if (last != null) {
-            Futures.guard(() -> signal.accept(last), this::subscriberThrew);
+        try {
+            cancelSource();
+        } catch (Throwable thrown) {
+            Futures.log(thrown);
+        }
+        if (last == null) {
+            return;
+        }
+        try {
+            if (failure == null) {
+                last.onComplete();
+            } else {
+                last.onError(failure);
+            }
+        } catch (Throwable thrown) {
+            subscriberThrew(thrown);
         }
     }
 

@@ -16,7 +16,7 @@ public interface Source {
 
         /**
          * Called when the source fails. {@code reason} is a supplier, so that the exception can be created on the
-         * thread that throws it.
+         * thread that throws it. If this method runs out of memory, it is called again.
          */
         void ended(Supplier<RuntimeException> reason);
     }

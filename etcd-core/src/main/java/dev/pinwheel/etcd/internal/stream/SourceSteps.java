@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.stream;
 
+import dev.pinwheel.etcd.internal.runtime.VitalTask;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Mailbox;
 import dev.pinwheel.etcd.internal.runtime.Timer;
@@ -12,11 +13,16 @@ import org.jspecify.annotations.Nullable;
  * Runs the steps of one {@link Source} serially, and tracks its <i>current work</i>: the single read, delay or poll in
  * progress. Results from work that is no longer current are dropped. Any thread may call the {@code add} methods; the
  * other methods may be called only from within a step.
+ *
+ * <p>If the heap is too full to add or run a step, no later step runs, and the source fails once there is room.
  */
 public final class SourceSteps {
     private final Consumer<Throwable> onFailure;
-    private final Mailbox serial = new Mailbox(this::failed);
-    private boolean hasEnded;
+    private final Mailbox serial = new Mailbox(this::addFailure);
+    private final VitalTask finish;
+    private volatile boolean hasEnded;
+    private volatile @Nullable Throwable failure;
+    private @Nullable Runnable lastStep;
     private @Nullable Object current;
     private Runnable stopCurrent = () -> {};
     private Timer.Task timeout = Timer.Task.NEVER;
@@ -26,26 +32,35 @@ public final class SourceSteps {
      *
      * @param onFailure receives any exception that a step throws, and must end the source
      */
-    public SourceSteps(Consumer<Throwable> onFailure) {
+    public SourceSteps(Timer timer, Consumer<Throwable> onFailure) {
+        this.finish = new VitalTask(timer, serial, this::finish);
         this.onFailure = onFailure;
     }
 
-    /** Adds a step that runs unless the source has ended. */
+    /** Adds a step that runs unless the source has ended or failed. */
     public void add(Runnable step) {
-        serial.execute(() -> {
-            if (!hasEnded) {
-                step.run();
-            }
-        });
+        try {
+            serial.execute(() -> {
+                if (!hasEnded && failure == null) {
+                    step.run();
+                }
+            });
+        } catch (VirtualMachineError full) {
+            addFailure(full);
+        }
     }
 
     /** Adds a step that runs only if {@code work} is still the current work. */
     public void addIfCurrent(Object work, Runnable step) {
-        add(() -> {
-            if (work.equals(current)) {
-                step.run();
-            }
-        });
+        try {
+            add(() -> {
+                if (work.equals(current)) {
+                    step.run();
+                }
+            });
+        } catch (VirtualMachineError full) {
+            addFailure(full);
+        }
     }
 
     /** Adds a step that runs even if the source has ended. */
@@ -53,15 +68,26 @@ public final class SourceSteps {
         serial.execute(step);
     }
 
-    /** Reports an exception from outside a step, which is handled as if a step had thrown it. */
+    /** Fails the source, as if a step had thrown the exception. Works even if the heap is full. */
     public void addFailure(Throwable cause) {
-        serial.execute(() -> failed(cause));
-    }
-
-    private void failed(Throwable cause) {
-        if (hasEnded) {
+        if (hasEnded || failure != null) {
             Futures.log(cause);
         } else {
+            failure = cause;
+            finish.submit();
+        }
+    }
+
+    private void finish() {
+        Runnable step = lastStep;
+        Throwable cause = failure;
+        if (step != null) {
+            end();
+            VitalTask.isolate(step);
+            lastStep = null;
+        } else if (cause != null && hasEnded) {
+            Futures.log(cause);
+        } else if (cause != null) {
             onFailure.accept(cause);
         }
     }
@@ -89,14 +115,14 @@ public final class SourceSteps {
         doing(work, () -> work.cancel(true));
         Futures.whenDone(
                 work,
-                (value, failure) -> addIfCurrent(work, () -> {
+                (value, thrown) -> addIfCurrent(work, () -> {
                     forgetCurrent();
-                    if (failure == null) {
+                    if (thrown == null) {
                         then.accept(value);
                     } else {
-                        orElse.accept(failure);
+                        orElse.accept(thrown);
                     }
-                }));
+                }), this::addFailure);
     }
 
     /** Runs {@code then} after a delay, or immediately if {@code time} is zero. The delay becomes the current work. */
@@ -129,9 +155,16 @@ public final class SourceSteps {
         timeout = Timer.Task.NEVER;
     }
 
-    /** Cancels the current work, and drops all later steps except cleanup steps. Never throws. */
+    /** Cancels the current work, and drops all later steps except cleanup steps. */
     public void end() {
         hasEnded = true;
         Futures.guard(this::stopCurrent, Futures::log);
+    }
+
+    /** Like {@link #end}, but then runs a last step, which is repeated if it runs out of memory. */
+    public void endWith(Runnable step) {
+        hasEnded = true;
+        lastStep = step;
+        finish.run();
     }
 }

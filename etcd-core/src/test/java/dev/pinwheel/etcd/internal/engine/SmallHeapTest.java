@@ -26,6 +26,11 @@ class SmallHeapTest {
         assertThat(receive(60_000_000, "readAhead", true)).startsWith("a response of 60000000 bytes");
     }
 
+    @Test
+    void bodyOfUnknownLength_isRefusedAtHalfTheHeap_withoutEndingTheJvm() throws Exception {
+        assertThat(receive(60_000_000, "unknownLength", true)).endsWith("exceeds half the heap");
+    }
+
     private static String receive(int size, String otherData, boolean exitsOnOutOfMemory) throws Exception {
         Process jvm = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -57,7 +62,7 @@ class SmallHeapTest {
             byte[][] other = new byte[2_048][8_192];
             BodyBuffer buffer = new BodyBuffer(size);
             try {
-                buffer.expect(size);
+                buffer.expect(arguments[1].equals("unknownLength") ? 0 : size);
                 other = arguments[1].equals("readAhead") ? new byte[0][] : other;
                 for (int i = 0; i < size / CHUNK; i++) {
                     buffer.append(ByteBuffer.allocate(CHUNK));

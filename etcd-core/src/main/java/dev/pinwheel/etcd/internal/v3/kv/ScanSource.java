@@ -16,7 +16,7 @@ final class ScanSource implements Source {
     private final Calls calls;
     private final KvOperations operations;
     private final Listener<KeyValue> listener;
-    private final SourceSteps steps = new SourceSteps(this::fail);
+    private final SourceSteps steps;
 
     // Only tasks that run through SourceSteps use the fields below.
     private Iterator<KeyValue> page = Collections.emptyIterator();
@@ -25,6 +25,7 @@ final class ScanSource implements Source {
     private boolean hasStarted;
 
     ScanSource(Calls calls, KvOperations operations, Page.Request first, Listener<KeyValue> listener) {
+        this.steps = new SourceSteps(calls.timer(), this::fail);
         this.calls = calls;
         this.operations = operations;
         this.next = Optional.of(first);
@@ -86,7 +87,6 @@ final class ScanSource implements Source {
 
     /** Ends the scan after a read fails or a step throws, for example because the client is closed. */
     private void fail(Throwable reason) {
-        steps.end();
-        listener.ended(() -> Futures.unchecked(reason));
+        steps.endWith(() -> listener.ended(() -> Futures.unchecked(reason)));
     }
 }

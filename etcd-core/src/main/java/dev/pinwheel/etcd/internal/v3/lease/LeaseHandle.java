@@ -51,7 +51,7 @@ public final class LeaseHandle implements Lease {
     @Override
     public void onLost(Runnable action) {
         tracking.closed(); // Disable leak detection: the application may drop the handle and rely only on this action.
-        services.notices().after(notice, isClosed::get, action);
+        services.notices().after(notice, isClosed::get, action, calls.timer());
     }
 
     @Override

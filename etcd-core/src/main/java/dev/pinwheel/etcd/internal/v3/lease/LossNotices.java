@@ -1,5 +1,9 @@
 package dev.pinwheel.etcd.internal.v3.lease;
 
+import java.util.function.Consumer;
+import java.util.concurrent.atomic.AtomicBoolean;
+import dev.pinwheel.etcd.internal.runtime.Timer;
+import dev.pinwheel.etcd.internal.runtime.VitalTask;
 import dev.pinwheel.etcd.internal.callback.ThreadPool;
 import dev.pinwheel.etcd.internal.observe.ClientEvents;
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
@@ -28,13 +32,15 @@ public final class LossNotices implements AutoCloseable {
     }
 
     /** Runs an action after a loss, unless the application has closed its lock or lease before the action begins. */
-    public void after(CompletableFuture<?> loss, BooleanSupplier isHandleClosed, Runnable action) {
+    public void after(CompletableFuture<?> loss, BooleanSupplier isHandleClosed, Runnable action, Timer timer) {
+        AtomicBoolean hasBegun = new AtomicBoolean(); // With a full heap, the notice may be submitted twice.
         Runnable notice = () -> {
-            if (!isHandleClosed.getAsBoolean()) {
+            if (!hasBegun.getAndSet(true) && !isHandleClosed.getAsBoolean()) {
                 action.run();
             }
         };
-        Futures.onSuccess(loss, reason -> run(notice));
+        VitalTask submission = new VitalTask(timer, () -> run(notice));
+        Futures.onSuccess(loss, reason -> submission.run());
     }
 
     /** Runs a callback on one of the pool's threads, unless the client is closed. */
@@ -43,7 +49,10 @@ public final class LossNotices implements AutoCloseable {
             return; // Do not report losses that the application caused by closing the client.
         }
         try {
-            threads.execute(() -> Futures.guard(notice, events::callbackFailed));
+            Consumer<Throwable> onFailure = events::callbackFailed;
+            threads.execute(() -> Futures.guard(notice, onFailure));
+        } catch (VirtualMachineError full) {
+            throw full; // The submission is repeated.
         } catch (Throwable noThread) {
             events.callbackFailed(noThread); // Do not rethrow, so that the remaining callbacks are still tried.
         }

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.lease;
 
+import dev.pinwheel.etcd.internal.runtime.VitalTask;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pinwheel.etcd.internal.runtime.Durations;
 import dev.pinwheel.etcd.internal.runtime.Futures;
@@ -50,6 +51,7 @@ public final class ManagedLease {
     private final LostLeases losses;
     private final BiConsumer<ManagedLease, String> whenLost;
     private final CompletableFuture<Void> revocable = new CompletableFuture<>();
+    private final VitalTask wakeUp;
     private volatile boolean isIdle;
 
     // Never call anything that can block while holding the monitor.
@@ -89,6 +91,7 @@ public final class ManagedLease {
         this.timer = timer;
         this.losses = losses;
         this.whenLost = whenLost;
+        this.wakeUp = new VitalTask(timer, this::wakeUp);
     }
 
     public long id() {
@@ -252,15 +255,20 @@ public final class ManagedLease {
 
     @GuardedBy("this")
     private void scheduleWakeUp() {
-        next.cancel();
+        Timer.Task previous = next;
         Duration pause =
                 Duration.ofNanos(Math.max(0, timing.wakesAt() - timer.runtime().nanoTime()));
-        next = timer.after(pause, () -> Futures.guard(this::renewIfDue, this::onInternalError));
+        next = timer.after(pause, wakeUp);
+        previous.cancel(); // Cancel it last, so that a full heap cannot leave the lease without a wake-up.
     }
 
-    private void onInternalError(Throwable thrown) {
-        lose("internal client error: " + thrown);
-        Futures.log(thrown);
+    private void wakeUp() {
+        try {
+            renewIfDue();
+        } catch (Throwable thrown) {
+            lose("internal client error: " + thrown); // If this runs out of memory, the wake-up is repeated.
+            Futures.log(thrown);
+        }
     }
 
     /**
@@ -334,19 +342,26 @@ public final class ManagedLease {
 
     public void lose(String reason) {
         String message = LeaseOperations.name(id) + " was lost: " + reason;
+        VitalTask announcement = new VitalTask(timer, () -> announceLoss(message, reason));
+        Lost lost = new Lost(message);
         synchronized (this) {
-            if (!leaveAlive(new Lost(message))) {
+            if (!(state instanceof Alive)) {
                 return;
             }
             losses.add(id, message, timer.runtime().now()); // Record the loss before other threads can see it.
+            leaveAlive(lost); // This cancels the wake-up, so nothing may allocate until the announcement runs.
         }
+        announcement.run();
+    }
+
+    private void announceLoss(String message, String reason) {
         if (notifyHolders(message)) {
-            Futures.guard(() -> timer.after(margin(), this::allowRevocation).cancelWhenDone(revocable), Futures::log);
+            VitalTask.isolate(() -> timer.after(margin(), this::allowRevocation).cancelWhenDone(revocable));
         } else {
             allowRevocation();
         }
         notifyLossListeners(message);
-        Futures.guard(() -> whenLost.accept(this, reason), Futures::log);
+        VitalTask.isolate(() -> whenLost.accept(this, reason));
     }
 
     /** Notifies all holders of the loss. Returns false if there is no holder. */
@@ -357,7 +372,10 @@ public final class ManagedLease {
     }
 
     private void notifyLossListeners(String message) {
-        lossListeners().forEach(listener -> Futures.guard(() -> listener.accept(message), Futures::log));
+        for (Consumer<String> listener : lossListeners()) {
+            VitalTask.isolate(() -> listener.accept(message));
+            removeLossListener(listener); // A repeated announcement skips it.
+        }
     }
 
     private synchronized List<CompletableFuture<String>> holders() {

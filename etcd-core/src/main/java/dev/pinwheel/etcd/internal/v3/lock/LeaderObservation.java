@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.v3.lock;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.pinwheel.etcd.internal.runtime.VitalTask;
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.internal.runtime.Futures;
@@ -26,6 +27,8 @@ final class LeaderObservation implements Elections.Observation {
     private final Consumer<Optional<String>> listener;
     private volatile @Nullable Mirror mirror;
     private volatile boolean isClosed;
+    private volatile @Nullable Throwable lastFailure;
+    private final VitalTask reopen;
 
     // The fields below need no lock: only one mirror is open at a time, and its callbacks never overlap.
     private final Retries retries;
@@ -36,6 +39,7 @@ final class LeaderObservation implements Elections.Observation {
         this.queues = queues;
         this.queue = queue;
         this.listener = requireNonNull(listener, "listener");
+        this.reopen = new VitalTask(queues.calls().timer(), this::reopen);
         this.retries = new Retries("observing " + queue, queues.calls());
     }
 
@@ -61,10 +65,12 @@ final class LeaderObservation implements Elections.Observation {
             return;
         }
         try {
-            Futures.whenDone(opened.onKeyChanges(changes -> onCandidatesChanged(opened)), (closed, failure) -> {
-                opened.close();
-                if (failure != null) {
-                    openLater(failure);
+            VitalTask closing = new VitalTask(queues.calls().timer(), opened::close);
+            Futures.whenDone(opened.onKeyChanges(changes -> onCandidatesChanged(opened, closing)), (closed, failure) -> {
+                closing.run();
+                Throwable reason = failure == null ? lastFailure : failure;
+                if (reason != null) {
+                    openLater(reason);
                 }
             });
         } catch (Throwable thrown) {
@@ -73,11 +79,25 @@ final class LeaderObservation implements Elections.Observation {
         }
     }
 
+    /** If the heap is too full to find the leader, closes the mirror, so that {@link #follow} opens another. */
+    private void onCandidatesChanged(Mirror candidates, VitalTask closing) {
+        boolean isFirstCall = !hasNotified;
+        try {
+            notifyIfChanged(candidates);
+        } catch (VirtualMachineError full) {
+            if (isFirstCall) {
+                throw full;
+            }
+            lastFailure = full;
+            closing.run();
+        }
+    }
+
     /**
      * Notifies the listener if the leader changed. Uses the latest entries, so a slow listener may miss intermediate
      * leaders.
      */
-    private void onCandidatesChanged(Mirror candidates) {
+    private void notifyIfChanged(Mirror candidates) {
         List<KeyValue> entries;
         try {
             entries = candidates.entries();
@@ -91,18 +111,28 @@ final class LeaderObservation implements Elections.Observation {
             last = value;
             listener.accept(leader);
         } else if (!value.equals(last)) {
+            try {
+                listener.accept(leader);
+            } catch (Throwable thrown) {
+                VitalTask.isolate(() -> queues.calls().events().callbackFailed(thrown));
+            }
             last = value;
-            Futures.guard(() -> listener.accept(leader), queues.calls().events()::callbackFailed);
         }
     }
 
     private void openLater(Throwable failure) {
+        lastFailure = failure;
+        reopen.run();
+    }
+
+    private void reopen() {
         if (!isClosed && !queues.leases().isClosed()) {
-            queues.calls().timer().after(retries.pauseAfter(failure), () -> Futures.guard(this::open, this::openLater));
+            queues.calls().timer().after(retries.pauseAfter(requireNonNull(lastFailure)), this::open);
         }
     }
 
     private void open() {
+        try {
         if (!isClosed) {
             Futures.whenDone(
                     queues.watches().startMirror(range(), queues.calls()),
@@ -115,6 +145,9 @@ final class LeaderObservation implements Elections.Observation {
                         }
                     },
                     this::openLater);
+        }
+        } catch (Throwable thrown) {
+            openLater(thrown);
         }
     }
 

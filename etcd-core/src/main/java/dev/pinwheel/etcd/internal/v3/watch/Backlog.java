@@ -149,8 +149,9 @@ final class Backlog {
     }
 
     void clear() {
-        events.forEach(waiting -> count(waiting.event(), -1));
-        events.clear();
+        while (!events.isEmpty()) {
+            count(events.remove().event(), -1); // One by one, so that a second try cannot subtract an event twice.
+        }
     }
 
     /** Adds an event's estimated memory to the counts if {@code sign} is 1, and subtracts it if {@code sign} is -1. */

@@ -1,5 +1,9 @@
 package dev.pinwheel.etcd.internal.v3.watch;
 
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+import dev.pinwheel.etcd.internal.runtime.Timer;
+import dev.pinwheel.etcd.internal.runtime.VitalTask;
 import dev.pinwheel.etcd.internal.engine.CallFuture;
 import dev.pinwheel.etcd.internal.observe.ClientEvents;
 import dev.pinwheel.etcd.internal.runtime.Futures;
@@ -15,8 +19,11 @@ final class ConsumerSubscriber implements Flow.Subscriber<WatchEvent> {
     private final ClientEvents events;
     private final CallFuture<Void> future = new CallFuture<>(this::cancel);
     private final CompletableFuture<Flow.Subscription> subscription = new CompletableFuture<>();
+    private final VitalTask reportFailure;
+    private volatile @Nullable Throwable failure;
 
-    ConsumerSubscriber(Consumer<WatchEvent> consumer, ClientEvents events) {
+    ConsumerSubscriber(Consumer<WatchEvent> consumer, ClientEvents events, Timer timer, Executor callbacks) {
+        this.reportFailure = new VitalTask(timer, callbacks, this::reportFailure);
         this.consumer = consumer;
         this.events = events;
     }
@@ -40,13 +47,30 @@ final class ConsumerSubscriber implements Flow.Subscriber<WatchEvent> {
 
     @Override
     public void onNext(WatchEvent event) {
-        Futures.guard(() -> consumer.accept(event), events::callbackFailed);
+        try {
+        try {
+            consumer.accept(event);
+        } catch (Throwable thrown) {
+            VitalTask.isolate(() -> events.callbackFailed(thrown));
+        }
         subscription.join().request(1);
+        } catch (VirtualMachineError full) {
+            onError(full);
+        }
     }
 
     @Override
     public void onError(Throwable reason) {
-        future.fail(reason);
+        failure = reason;
+        reportFailure.run();
+    }
+
+    private void reportFailure() {
+        Throwable reason = failure;
+        if (reason != null) {
+            Futures.onSuccess(subscription, Flow.Subscription::cancel);
+            future.fail(reason);
+        }
     }
 
     @Override

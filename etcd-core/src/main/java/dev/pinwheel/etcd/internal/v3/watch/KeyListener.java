@@ -1,12 +1,12 @@
 package dev.pinwheel.etcd.internal.v3.watch;
 
+import org.jspecify.annotations.Nullable;
+import dev.pinwheel.etcd.internal.runtime.Timer;
+import dev.pinwheel.etcd.internal.runtime.VitalTask;
 import dev.pinwheel.etcd.internal.engine.CallFuture;
 import dev.pinwheel.etcd.internal.observe.ClientEvents;
-import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
-import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Mailbox;
 import dev.pinwheel.etcd.v3.watch.Mirror;
-import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -19,7 +19,9 @@ final class KeyListener {
     private final Consumer<Mirror.Changes> consumer;
     private final ClientEvents events;
     private final PendingChanges pending;
-    private final Mailbox calls;
+    private final VitalTask nextCall;
+    private final VitalTask reportFailure;
+    private volatile @Nullable Throwable failure;
     private final Runnable storeListener = this::onChanged;
     private final CallFuture<Void> end = new CallFuture<>(this::cancel);
 
@@ -30,13 +32,15 @@ final class KeyListener {
             MirrorStore store,
             Consumer<Mirror.Changes> consumer,
             Executor callbacks,
-            ClientRuntime runtime,
+            Timer timer,
             ClientEvents events) {
         this.store = store;
         this.consumer = consumer;
         this.events = events;
         this.pending = new PendingChanges(store);
-        this.calls = Mailbox.sharing(callbacks, runtime, this::fail);
+        Mailbox calls = Mailbox.sharing(callbacks, timer.runtime(), this::fail);
+        this.nextCall = new VitalTask(timer, calls, this::callNext);
+        this.reportFailure = new VitalTask(timer, calls, this::reportFailure);
     }
 
     /** Calls the listener with all entries, on this thread. If the listener throws, it is never called again. */
@@ -64,21 +68,35 @@ final class KeyListener {
 
     private void wake() {
         if ((!pending.isEmpty() || !store.isOpen()) && !end.isDone() && isBusy.compareAndSet(false, true)) {
-            calls.execute(this::callNext);
+            nextCall.submit();
         }
     }
 
     @SuppressWarnings("NullAway") // null is the only value of Void.
     private void callNext() {
+        if (failure != null) {
+            return;
+        }
         if (store.isOpen()) {
-            Optional<Mirror.Changes> next = pending.take();
-            next.ifPresent(changes -> Futures.guard(() -> consumer.accept(changes), events::callbackFailed));
-            onCallEnded();
+            try {
+                pending.take().ifPresent(this::call);
+                onCallEnded();
+            } catch (VirtualMachineError full) {
+                fail(full); // Changes may have been dropped, so a retry would skip them.
+            }
         } else if (store.isClosed()) {
             unregister();
             end.succeed(null);
         } else {
             fail(store.end().orElseThrow().get());
+        }
+    }
+
+    private void call(Mirror.Changes changes) {
+        try {
+            consumer.accept(changes);
+        } catch (Throwable thrown) {
+            VitalTask.isolate(() -> events.callbackFailed(thrown));
         }
     }
 
@@ -90,8 +108,16 @@ final class KeyListener {
     }
 
     private void fail(Throwable reason) {
-        unregister();
-        end.fail(reason);
+        failure = reason;
+        reportFailure.run();
+    }
+
+    private void reportFailure() {
+        Throwable reason = failure;
+        if (reason != null) {
+            unregister();
+            end.fail(reason);
+        }
     }
 
     private void unregister() {

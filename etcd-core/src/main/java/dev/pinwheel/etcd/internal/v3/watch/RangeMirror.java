@@ -38,7 +38,7 @@ final class RangeMirror implements Mirror {
         this.watch = watch;
         this.store = watch.store();
         this.calls = calls;
-        this.listeners = new ChangeListeners(store, calls.callbacks(), calls.runtime(), calls.events());
+        this.listeners = new ChangeListeners(store, calls.callbacks(), calls.timer(), calls.events());
         this.tracking =
                 unclosed.track(this, watch.toString(), () -> !watch.store().isClosed(), watch::close, openedHere);
     }
@@ -79,7 +79,7 @@ final class RangeMirror implements Mirror {
     public CompletableFuture<Void> onKeyChanges(Consumer<Changes> listener) {
         requireNonNull(listener, "listener");
         CompletableFuture<Void> end =
-                new KeyListener(store, listener, calls.callbacks(), calls.runtime(), calls.events()).start();
+                new KeyListener(store, listener, calls.callbacks(), calls.timer(), calls.events()).start();
         markInUse();
         return end;
     }

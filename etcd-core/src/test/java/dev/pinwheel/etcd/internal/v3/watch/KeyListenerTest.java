@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.internal.v3.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.ClientListener;
 import dev.pinwheel.etcd.WatchPosition;
@@ -75,7 +76,7 @@ class KeyListenerTest {
             }
         };
         ClientEvents events = new ClientEvents(List.of(reports), Runnable::run, List::of, new SystemRuntime());
-        return new KeyListener(store, listener, callbacks::add, new SystemRuntime(), events).start();
+        return new KeyListener(store, listener, callbacks::add, new Timer(new SystemRuntime()), events).start();
     }
 
     private void runCallbacks() {

@@ -4,6 +4,7 @@ import static dev.pinwheel.etcd.internal.client.VirtualTime.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pinwheel.etcd.internal.runtime.Timer;
 import com.sun.management.ThreadMXBean;
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.ClientListener;
@@ -112,7 +113,7 @@ class MirrorStoreTest {
         return new ChangeListeners(
                 store,
                 executor,
-                runtime(),
+                new Timer(runtime()),
                 new ClientEvents(List.of(reports), Runnable::run, List::of, new SystemRuntime()));
     }
 

@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.tests.launch;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pinwheel.etcd.provider.Rewrites;
 import dev.pinwheel.etcd.spi.TransportConfig;
 import dev.pinwheel.etcd.spi.support.ConnectionSilence;
 import dev.pinwheel.etcd.transport.apache.ApacheTransportFactory;
@@ -19,13 +20,14 @@ class ApiVersionTest {
     @ParameterizedTest
     @ValueSource(classes = {EtcdClient.class, EtcdV2Client.class})
     void build_withAnOlderApi_namesTheFix(Class<?> client) throws Exception {
-        var newBuilder = new OlderApiLoader().loadClass(client.getName()).getMethod("builder");
+        ClassLoader loader = new OlderApiLoader(Rewrites.class);
+        var newBuilder = loader.loadClass(client.getName()).getMethod("builder");
         Object builder = newBuilder.invoke(null);
 
         assertThatThrownBy(() -> newBuilder.getReturnType().getMethod("build").invoke(builder))
                 .cause()
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageContainingAll("etcd-core needs etcd-api 0.12 or later", "etcd-bom");
+                .hasMessageContainingAll("etcd-core needs etcd-api 0.13 or later", "etcd-bom");
     }
 
     /** If etcd-core and etcd-api are both outdated, only the transport can detect the version mismatch. */
@@ -38,7 +40,7 @@ class ApiVersionTest {
                 OkHttpTransportFactory.class
             })
     void createTransport_withAnOlderApi_namesTheFix(Class<?> type) throws Exception {
-        ClassLoader loader = new OlderApiLoader();
+        ClassLoader loader = new OlderApiLoader(ConnectionSilence.class);
         Object factory = loader.loadClass(type.getName()).getConstructor().newInstance();
         Class<?> configType = loader.loadClass(TransportConfig.class.getName());
         Object builder = configType.getMethod("builder").invoke(null);
@@ -51,10 +53,13 @@ class ApiVersionTest {
                 .hasMessageContainingAll("etcd-transport-", "etcd-api 0.12 or later", "etcd-bom");
     }
 
-    /** Simulates an older etcd-api by hiding a class that was added in 0.12. */
+    /** Simulates an older etcd-api by hiding a class that was added later. */
     private static final class OlderApiLoader extends ClassLoader {
-        OlderApiLoader() {
+        private final Class<?> hidden;
+
+        OlderApiLoader(Class<?> hidden) {
             super(ApiVersionTest.class.getClassLoader());
+            this.hidden = hidden;
         }
 
         @Override
@@ -68,7 +73,7 @@ class ApiVersionTest {
 
         @Override
         protected Class<?> findClass(String name) throws ClassNotFoundException {
-            if (name.equals(ConnectionSilence.class.getName())) {
+            if (name.equals(hidden.getName())) {
                 throw new ClassNotFoundException(name);
             }
             try (InputStream file = getResourceAsStream(name.replace('.', '/') + ".class")) {
