@@ -26,6 +26,18 @@ record ReleasedBuild(Path classes) {
 
     static ReleasedBuild compile(String commit, Path dir, Class<?>... programs)
             throws IOException, InterruptedException {
+        return compileMatching(SOURCES, commit, dir, programs);
+    }
+
+    static ReleasedBuild compileApi(String commit, Path dir) throws IOException, InterruptedException {
+        return compileMatching("/etcd-api/src/main/.*", commit, dir);
+    }
+
+    static boolean hasApiClass(String commit, String simpleName) throws IOException, InterruptedException {
+        return git(commit, "ls-tree", "-r", "--name-only", commit, "etcd-api/src/main").contains("/" + simpleName + ".java");
+    }
+
+    private static ReleasedBuild compileMatching(String pattern, String commit, Path dir, Class<?>... programs) throws IOException, InterruptedException {
         Path classes = Files.createDirectory(dir.resolve("classes"));
         List<Path> sources = new ArrayList<>();
         for (Class<?> program : programs) {
@@ -36,7 +48,7 @@ record ReleasedBuild(Path classes) {
                 Stream<Path> all = Files.walk(archive.getPath("/")).filter(Files::isRegularFile);
                 StandardJavaFileManager files = compiler.getStandardFileManager(null, null, UTF_8)) {
             for (Path file :
-                    all.filter(path -> path.toString().matches(SOURCES)).toList()) {
+                    all.filter(path -> path.toString().matches(pattern)).toList()) {
                 String name = file.toString();
                 if (name.contains("/META-INF/services/")) {
                     Path copy = classes.resolve(name.substring(name.indexOf("META-INF")));
@@ -72,7 +84,14 @@ record ReleasedBuild(Path classes) {
 
     private static Path archive(String commit, Path dir) throws IOException, InterruptedException {
         Path archive = dir.resolve("released.zip");
-        Process git = new ProcessBuilder(Programs.require("git"), "archive", "--output=" + archive, commit)
+        git(commit, "archive", "--output=" + archive, commit);
+        return archive;
+    }
+
+    private static String git(String commit, String... arguments) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of(Programs.require("git")));
+        command.addAll(List.of(arguments));
+        Process git = new ProcessBuilder(command)
                 .directory(Project.ROOT.toFile())
                 .redirectErrorStream(true)
                 .start();
@@ -82,7 +101,7 @@ record ReleasedBuild(Path classes) {
                     + "; in a shallow clone, run git fetch --unshallow, or set fetch-depth: 0 in GitHub Actions."
                     + " git says: " + output);
         }
-        return archive;
+        return output;
     }
 
     /** Returns the class path without Pinwheel. */

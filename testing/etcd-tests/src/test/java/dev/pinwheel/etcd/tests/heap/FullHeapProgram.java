@@ -1,0 +1,219 @@
+package dev.pinwheel.etcd.tests.heap;
+
+import dev.pinwheel.etcd.v2.keys.WatchEvent.Change;
+import dev.pinwheel.etcd.v3.watch.Mirror;
+import dev.pinwheel.etcd.v3.watch.WatchOptions;
+import dev.pinwheel.etcd.v3.watch.WatchEvent;
+import dev.pinwheel.etcd.v3.kv.KeyValue;
+import dev.pinwheel.etcd.v3.kv.Operation;
+import dev.pinwheel.etcd.Outcome;
+import java.util.stream.Stream;
+import java.util.Optional;
+import java.util.Collections;
+import java.util.Arrays;
+import java.util.ArrayList;
+import dev.pinwheel.etcd.CallCancelledException;
+import dev.pinwheel.etcd.spi.TransportFactory;
+import dev.pinwheel.etcd.tests.support.Timeouts;
+import dev.pinwheel.etcd.tests.support.Transports;
+import dev.pinwheel.etcd.tests.support.V3Clients;
+import dev.pinwheel.etcd.v2.EtcdV2Client;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.v3.kv.Get;
+import dev.pinwheel.etcd.v3.kv.KeyRange;
+import dev.pinwheel.etcd.v3.kv.Put;
+import dev.pinwheel.etcd.v3.kv.Txn;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Runs one scenario of {@link FullHeapTest} in a small heap, and throws if the client breaks a guarantee. */
+@SuppressWarnings("try") // Some try blocks hold a resource without referencing it.
+final class FullHeapProgram {
+    private static final int MAX_EVENTS = 100;
+
+    private final String endpoint;
+    private final String key;
+    private final int room;
+    private final FullHeap heap = new FullHeap();
+    private final CompletableFuture<Boolean> written = new CompletableFuture<>();
+    private volatile boolean isHeapFreeAgain;
+
+    // Recording an event must not allocate, or the program itself could drop it.
+    private final Object[] events = new Object[MAX_EVENTS];
+    private int eventCount;
+
+    private FullHeapProgram(String endpoint, String scenario, int room) {
+        this.endpoint = endpoint;
+        this.key = "/" + scenario + room;
+        this.room = room;
+    }
+
+    /** The arguments are the endpoint, the scenario, and how many bytes are free in each run. */
+    public static void main(String[] arguments) throws Exception {
+        for (String room : List.of(arguments).subList(2, arguments.length)) {
+            new FullHeapProgram(arguments[0], arguments[1], Integer.parseInt(room)).run(arguments[1]);
+        }
+    }
+
+    private void run(String scenario) throws Exception {
+        if (scenario.equals("v2")) {
+            watchV2();
+            return;
+        }
+        try (EtcdClient writer = Timeouts.steady(V3Clients.builder()).endpoints(endpoint).build();
+                EtcdClient etcd = Timeouts.steady(EtcdClient.builder()).endpoints(endpoint).transport(squeezed(V3Clients.TRANSPORT)).build()) {
+            Consumer<String> write = value -> writer.kv().put(key, value);
+            KeyRange range = KeyRange.key(key);
+            switch (scenario) {
+                case "watcher" -> {
+                    var watcher = etcd.kv().watch(range);
+                    expectChangeOrEnd(write, drain(watcher::next));
+                }
+                case "consumer" -> {
+                    Future<?> end = etcd.async().kv().watch(range, WatchOptions.fromSnapshot(), this::record);
+                    expectChangeOrEnd(write, end::isDone);
+                }
+                case "onKeyChanges" -> expectChangeOrEnd(write, etcd.kv().mirror(range).onKeyChanges(this::record)::isDone);
+                case "onChange" -> {
+                    var mirror = etcd.kv().mirror(range);
+                    mirror.onChange(this::record);
+                    expectChangeOrEnd(write, () -> fails(mirror::entries));
+                }
+                case "observer" -> {
+                    try (var leadership = writer.elections().campaign(key, "nobody");
+                            var observation = etcd.elections().observe(key, this::record)) {
+                        expectChangeOrEnd(leadership::proclaim, () -> false);
+                    }
+                }
+                case "timers" -> missTimers(etcd, write);
+                case "decoding" -> decodeTooMuch(writer);
+                default -> throw new IllegalArgumentException(scenario);
+            }
+        }
+    }
+
+    private void watchV2() {
+        try (EtcdV2Client writer = Timeouts.steady(EtcdV2Client.builder()).endpoints(endpoint).transport("okhttp").build();
+                EtcdV2Client etcd = Timeouts.steady(EtcdV2Client.builder()).endpoints(endpoint).transport(squeezed("okhttp")).build()) {
+            var watcher = etcd.keys().watcher(key);
+            expectChangeOrEnd(value -> writer.keys().set(key, value), drain(watcher::next));
+        }
+    }
+
+    /** Returns a transport that delivers the second change while the heap is full. */
+    private TransportFactory squeezed(String transport) {
+        return new InterceptedTransport(Transports.named(transport), "second", delivery -> {
+            written.join();
+            try {
+                heap.during(room, 100, delivery);
+            } finally {
+                isHeapFreeAgain = true;
+            }
+        });
+    }
+
+    private void expectChangeOrEnd(Consumer<String> write, BooleanSupplier hasEnded) {
+        write.accept("first");
+        await("the first change", () -> hasSeen("first"));
+        write.accept("second");
+        written.complete(true);
+        while (!isHeapFreeAgain) {
+            FullHeap.hold(10);
+        }
+        for (String value : List.of("second", "third")) {
+            await("the " + value + " change or a failure", () -> hasSeen(value) || hasEnded.getAsBoolean());
+            write.accept("third");
+        }
+    }
+
+    /** Keeps the heap full while a lease runs out, and while the watch stream's first check is due. */
+    private void missTimers(EtcdClient etcd, Consumer<String> write) {
+        var watcher = etcd.kv().watch(KeyRange.key(key));
+        BooleanSupplier hasEnded = drain(watcher::next);
+        write.accept("first");
+        await("the first change", () -> hasSeen("first"));
+        String lost = "lost";
+        etcd.leases().grant(Duration.ofSeconds(4)).onLost(() -> record(lost));
+
+        heap.during(room, 5_200, () -> {});
+
+        await("the lease's loss", () -> hasSeen(lost));
+        write.accept("third");
+        await("a later change or a failure", () -> hasSeen("third") || hasEnded.getAsBoolean());
+    }
+
+    /** Reads the test's short entries so often that the response fits into the heap, but its entries do not. */
+    private void decodeTooMuch(EtcdClient etcd) {
+        List<Operation> operations = new ArrayList<>(Collections.nCopies(100, Get.prefix("e")));
+        operations.add(Put.of(key, "applied"));
+        try {
+            etcd.kv().commit(Txn.when().then(operations));
+            throw new AssertionError("the entries fit into the heap");
+        } catch (CallCancelledException failure) {
+            if (failure.outcome() != Outcome.UNKNOWN || !(failure.getCause() instanceof OutOfMemoryError)) {
+                throw failure;
+            }
+        }
+        await("the transaction's put", () -> etcd.kv().get(key).isPresent());
+    }
+
+    /** Records a watcher's events on another thread, and returns a test for whether the watcher has thrown. */
+    private BooleanSupplier drain(Supplier<Object> next) {
+        Thread reader = new Thread(() -> {
+            while (true) {
+                record(next.get());
+            }
+        });
+        reader.setDaemon(true);
+        reader.start();
+        return () -> !reader.isAlive();
+    }
+
+    private synchronized void record(Object event) {
+        events[eventCount++] = event;
+    }
+
+    private synchronized boolean hasSeen(String value) {
+        return Arrays.stream(events, 0, eventCount).flatMap(FullHeapProgram::valuesOf).anyMatch(value::equals);
+    }
+
+    private static Stream<String> valuesOf(Object event) {
+        if (event instanceof List<?> entries) {
+            return entries.stream().map(entry -> ((KeyValue) entry).value());
+        } else if (event instanceof WatchEvent.Snapshot snapshot) {
+            return valuesOf(snapshot.entries());
+        } else if (event instanceof WatchEvent.Put put) {
+            return Stream.of(put.entry().value());
+        } else if (event instanceof Mirror.Changes changes) {
+            return changes.keys().stream().map(change -> change.entry().value());
+        } else if (event instanceof Change change) {
+            return Stream.of(change.node().value());
+        }
+        return event instanceof Optional<?> leader ? leader.stream().map(String::valueOf) : Stream.of(event.toString());
+    }
+
+    private static boolean fails(Supplier<?> read) {
+        try {
+            var unused = read.get();
+            return false;
+        } catch (CallCancelledException ended) {
+            return true;
+        }
+    }
+
+    /** Polls without Awaitility, which would use threads and much of the heap. */
+    private void await(String expected, BooleanSupplier condition) {
+        long end = System.nanoTime() + Duration.ofSeconds(30).toNanos();
+        do {
+            FullHeap.hold(10);
+            if (System.nanoTime() - end > 0) {
+                throw new AssertionError("with " + room + " bytes free, timed out waiting for " + expected);
+            }
+        } while (!condition.getAsBoolean());
+    }
+}

@@ -1,0 +1,72 @@
+package dev.pinwheel.etcd.tests.heap;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
+import dev.pinwheel.etcd.tests.support.V3Clients;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.v3.kv.Put;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Fills the heap of a client in another JVM. To try other amounts of free memory, pass {@code -Drooms="0 80 160"}. */
+@Tag("programs")
+class FullHeapTest {
+    @AutoClose
+    private final EmbeddedEtcd etcd = EmbeddedEtcd.start(1);
+
+    @TempDir
+    private Path dir;
+
+    @ParameterizedTest // V1
+    @CsvSource({"watcher, 400 700", "consumer, 400 700", "onChange, 400 700", "onKeyChanges, 400 700", "observer, 400 700", "v2, 800 1600"})
+    void changeThatArrivesWhileTheHeapIsFull_isDeliveredOrEndsTheWatch(String scenario, String rooms) throws Exception {
+        run(scenario, rooms);
+    }
+
+    @Test // L1
+    void leaseThatRunsOutWhileTheHeapIsFull_isReportedAfterwards() throws Exception {
+        run("timers", "100");
+    }
+
+    @Test // TC5
+    void transactionWhoseEntriesDoNotFit_failsWithOutcomeUnknown() throws Exception {
+        try (EtcdClient client = V3Clients.builder().endpoints(etcd.endpoints()).build()) {
+            client.kv().putAll(IntStream.range(0, 2_000).mapToObj(i -> Put.of("e" + i, "v")).toList());
+        }
+        run("decoding", "0");
+    }
+
+    private void run(String scenario, String rooms) throws Exception {
+        // Without thread-local buffers or leftover garbage, the free memory is exactly what the program leaves.
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx24m",
+                "-XX:+UseSerialGC",
+                "-XX:-UseTLAB",
+                "-XX:MarkSweepDeadRatio=0",
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                System.getProperty("java.class.path"),
+                FullHeapProgram.class.getName(),
+                etcd.endpoints().get(0).toString(),
+                scenario));
+        command.addAll(List.of(System.getProperty("rooms", rooms).split(" ", -1)));
+        Path output = dir.resolve("output");
+        Process jvm = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile()).start();
+        try {
+            assertThat(jvm.waitFor()).as("%s", Files.readString(output)).isZero();
+        } finally {
+            jvm.destroyForcibly();
+        }
+    }
+}
