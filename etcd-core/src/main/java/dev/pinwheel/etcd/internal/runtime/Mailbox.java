@@ -2,11 +2,11 @@ package dev.pinwheel.etcd.internal.runtime;
 
 import static java.util.Objects.requireNonNull;
 
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -101,8 +101,8 @@ public final class Mailbox implements Executor {
 
     /**
      * Resubmits the remaining tasks to the executor. Returns false if the executor runs tasks inline, like
-     * {@code Runnable::run}. The caller then has to continue its loop, because recursion would overflow the stack.
-     * It also has to continue if the heap is too full to resubmit.
+     * {@code Runnable::run}. The caller then has to continue its loop, because recursion would overflow the stack. It
+     * also has to continue if the heap is too full to resubmit.
      */
     private boolean tryYield() {
         needsRunner.set(true);

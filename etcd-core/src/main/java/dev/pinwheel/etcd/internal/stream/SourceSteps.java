@@ -1,9 +1,9 @@
 package dev.pinwheel.etcd.internal.stream;
 
-import dev.pinwheel.etcd.internal.runtime.VitalTask;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Mailbox;
 import dev.pinwheel.etcd.internal.runtime.Timer;
+import dev.pinwheel.etcd.internal.runtime.VitalTask;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -122,7 +122,8 @@ public final class SourceSteps {
                     } else {
                         orElse.accept(thrown);
                     }
-                }), this::addFailure);
+                }),
+                this::addFailure);
     }
 
     /** Runs {@code then} after a delay, or immediately if {@code time} is zero. The delay becomes the current work. */

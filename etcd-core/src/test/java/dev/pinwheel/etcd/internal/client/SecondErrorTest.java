@@ -44,7 +44,9 @@ class SecondErrorTest {
             pass(Duration.ofSeconds(6));
             isFull = false;
 
-            assertThatThrownBy(() -> watcher.next(SOON)).isInstanceOf(CallCancelledException.class).hasCause(full);
+            assertThatThrownBy(() -> watcher.next(SOON))
+                    .isInstanceOf(CallCancelledException.class)
+                    .hasCause(full);
             assertThat(server.awaitCancelled()).isTrue();
         }
     }
@@ -61,7 +63,9 @@ class SecondErrorTest {
             pass(SOON);
             isFull = false;
 
-            assertThatThrownBy(() -> watcher.next(SOON)).isInstanceOf(CallCancelledException.class).hasCause(full);
+            assertThatThrownBy(() -> watcher.next(SOON))
+                    .isInstanceOf(CallCancelledException.class)
+                    .hasCause(full);
         }
     }
 
@@ -70,14 +74,17 @@ class SecondErrorTest {
     void mailbox_whoseExecutorRanOutOfMemory_runsEachTaskOnce(boolean wasQueued) {
         List<Runnable> queued = new ArrayList<>();
         List<Object> seen = new ArrayList<>();
-        Mailbox mailbox = Mailbox.sharing(task -> {
-            if (wasQueued || !isFull) {
-                queued.add(task);
-            }
-            if (isFull) {
-                throw full;
-            }
-        }, runtime(), seen::add);
+        Mailbox mailbox = Mailbox.sharing(
+                task -> {
+                    if (wasQueued || !isFull) {
+                        queued.add(task);
+                    }
+                    if (isFull) {
+                        throw full;
+                    }
+                },
+                runtime(),
+                seen::add);
 
         isFull = true;
         assertThatThrownBy(() -> mailbox.execute(() -> seen.add(1))).isSameAs(full);
@@ -90,12 +97,13 @@ class SecondErrorTest {
 
     private EtcdClient clientOf(ScriptedEtcd etcd) {
         ClientRuntime real = runtime();
-        Object failing = Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {ClientRuntime.class}, (proxy, method, arguments) -> {
-            if (isFull && isScheduling()) {
-                throw full;
-            }
-            return method.invoke(real, arguments);
-        });
+        Object failing = Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {ClientRuntime.class}, (proxy, method, arguments) -> {
+                    if (isFull && isScheduling()) {
+                        throw full;
+                    }
+                    return method.invoke(real, arguments);
+                });
         return CoreClientProvider.newV3Builder((ClientRuntime) failing)
                 .transport(etcd.transport())
                 .endpoints("http://a:1")
@@ -105,6 +113,8 @@ class SecondErrorTest {
     }
 
     private static boolean isScheduling() {
-        return StackWalker.getInstance().walk(frames -> frames.anyMatch(frame -> frame.getClassName().equals(Timer.class.getName()) && frame.getMethodName().equals("after")));
+        return StackWalker.getInstance()
+                .walk(frames -> frames.anyMatch(frame -> frame.getClassName().equals(Timer.class.getName())
+                        && frame.getMethodName().equals("after")));
     }
 }

@@ -1,15 +1,15 @@
 package dev.pinwheel.etcd.internal.v3.lease;
 
-import java.util.function.Consumer;
-import java.util.concurrent.atomic.AtomicBoolean;
-import dev.pinwheel.etcd.internal.runtime.Timer;
-import dev.pinwheel.etcd.internal.runtime.VitalTask;
 import dev.pinwheel.etcd.internal.callback.ThreadPool;
 import dev.pinwheel.etcd.internal.observe.ClientEvents;
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.runtime.Timer;
+import dev.pinwheel.etcd.internal.runtime.VitalTask;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * Runs the application's callbacks for a lost lease or lock. They have a dedicated thread pool, so that other callbacks

@@ -1,10 +1,10 @@
 package dev.pinwheel.etcd.internal.v3.lease;
 
-import dev.pinwheel.etcd.internal.runtime.VitalTask;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pinwheel.etcd.internal.runtime.Durations;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Timer;
+import dev.pinwheel.etcd.internal.runtime.VitalTask;
 import dev.pinwheel.etcd.internal.v3.wire.LeaseMessages.Renewal;
 import java.net.URI;
 import java.time.Duration;

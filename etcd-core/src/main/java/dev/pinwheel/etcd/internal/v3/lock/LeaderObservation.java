@@ -2,10 +2,10 @@ package dev.pinwheel.etcd.internal.v3.lock;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.pinwheel.etcd.internal.runtime.VitalTask;
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.runtime.VitalTask;
 import dev.pinwheel.etcd.internal.v3.Retries;
 import dev.pinwheel.etcd.internal.v3.hold.Queues;
 import dev.pinwheel.etcd.internal.v3.watch.WatchedRange;
@@ -66,13 +66,14 @@ final class LeaderObservation implements Elections.Observation {
         }
         try {
             VitalTask closing = new VitalTask(queues.calls().timer(), opened::close);
-            Futures.whenDone(opened.onKeyChanges(changes -> onCandidatesChanged(opened, closing)), (closed, failure) -> {
-                closing.run();
-                Throwable reason = failure == null ? lastFailure : failure;
-                if (reason != null) {
-                    openLater(reason);
-                }
-            });
+            Futures.whenDone(
+                    opened.onKeyChanges(changes -> onCandidatesChanged(opened, closing)), (closed, failure) -> {
+                        closing.run();
+                        Throwable reason = failure == null ? lastFailure : failure;
+                        if (reason != null) {
+                            openLater(reason);
+                        }
+                    });
         } catch (Throwable thrown) {
             opened.close();
             throw thrown;
@@ -133,19 +134,19 @@ final class LeaderObservation implements Elections.Observation {
 
     private void open() {
         try {
-        if (!isClosed) {
-            Futures.whenDone(
-                    queues.watches().startMirror(range(), queues.calls()),
-                    (opened, failure) -> {
-                        if (failure == null) {
-                            retries.succeeded();
-                            follow(opened);
-                        } else {
-                            openLater(failure);
-                        }
-                    },
-                    this::openLater);
-        }
+            if (!isClosed) {
+                Futures.whenDone(
+                        queues.watches().startMirror(range(), queues.calls()),
+                        (opened, failure) -> {
+                            if (failure == null) {
+                                retries.succeeded();
+                                follow(opened);
+                            } else {
+                                openLater(failure);
+                            }
+                        },
+                        this::openLater);
+            }
         } catch (Throwable thrown) {
             openLater(thrown);
         }

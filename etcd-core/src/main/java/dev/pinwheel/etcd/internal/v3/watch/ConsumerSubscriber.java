@@ -1,17 +1,17 @@
 package dev.pinwheel.etcd.internal.v3.watch;
 
-import java.util.concurrent.Executor;
-import org.jspecify.annotations.Nullable;
-import dev.pinwheel.etcd.internal.runtime.Timer;
-import dev.pinwheel.etcd.internal.runtime.VitalTask;
 import dev.pinwheel.etcd.internal.engine.CallFuture;
 import dev.pinwheel.etcd.internal.observe.ClientEvents;
 import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.runtime.Timer;
+import dev.pinwheel.etcd.internal.runtime.VitalTask;
 import dev.pinwheel.etcd.v3.watch.WatchEvent;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Passes a watch's events to the application's consumer, one at a time. Thread-safe. */
 final class ConsumerSubscriber implements Flow.Subscriber<WatchEvent> {
@@ -48,12 +48,12 @@ final class ConsumerSubscriber implements Flow.Subscriber<WatchEvent> {
     @Override
     public void onNext(WatchEvent event) {
         try {
-        try {
-            consumer.accept(event);
-        } catch (Throwable thrown) {
-            VitalTask.isolate(() -> events.callbackFailed(thrown));
-        }
-        subscription.join().request(1);
+            try {
+                consumer.accept(event);
+            } catch (Throwable thrown) {
+                VitalTask.isolate(() -> events.callbackFailed(thrown));
+            }
+            subscription.join().request(1);
         } catch (VirtualMachineError full) {
             onError(full);
         }

@@ -1,17 +1,17 @@
 package dev.pinwheel.etcd.internal.v3.watch;
 
-import org.jspecify.annotations.Nullable;
-import dev.pinwheel.etcd.internal.runtime.Timer;
-import dev.pinwheel.etcd.internal.runtime.VitalTask;
 import dev.pinwheel.etcd.internal.engine.CallFuture;
 import dev.pinwheel.etcd.internal.observe.ClientEvents;
 import dev.pinwheel.etcd.internal.runtime.Mailbox;
+import dev.pinwheel.etcd.internal.runtime.Timer;
+import dev.pinwheel.etcd.internal.runtime.VitalTask;
 import dev.pinwheel.etcd.v3.watch.Mirror;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Delivers changes to one {@link Mirror#onKeyChanges} listener, never concurrently (V5.3). Thread-safe. */
 final class KeyListener {

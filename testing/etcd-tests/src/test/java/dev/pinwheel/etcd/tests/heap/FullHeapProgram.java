@@ -1,35 +1,35 @@
 package dev.pinwheel.etcd.tests.heap;
 
-import dev.pinwheel.etcd.v2.keys.WatchEvent.Change;
-import dev.pinwheel.etcd.v3.watch.Mirror;
-import dev.pinwheel.etcd.v3.watch.WatchOptions;
-import dev.pinwheel.etcd.v3.watch.WatchEvent;
-import dev.pinwheel.etcd.v3.kv.KeyValue;
-import dev.pinwheel.etcd.v3.kv.Operation;
-import dev.pinwheel.etcd.Outcome;
-import java.util.stream.Stream;
-import java.util.Optional;
-import java.util.Collections;
-import java.util.Arrays;
-import java.util.ArrayList;
 import dev.pinwheel.etcd.CallCancelledException;
+import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.spi.TransportFactory;
 import dev.pinwheel.etcd.tests.support.Timeouts;
 import dev.pinwheel.etcd.tests.support.Transports;
 import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
+import dev.pinwheel.etcd.v2.keys.WatchEvent.Change;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
+import dev.pinwheel.etcd.v3.kv.KeyValue;
+import dev.pinwheel.etcd.v3.kv.Operation;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.kv.Txn;
+import dev.pinwheel.etcd.v3.watch.Mirror;
+import dev.pinwheel.etcd.v3.watch.WatchEvent;
+import dev.pinwheel.etcd.v3.watch.WatchOptions;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Runs one scenario of {@link FullHeapTest} in a small heap, and throws if the client breaks a guarantee. */
 @SuppressWarnings("try") // Some try blocks hold a resource without referencing it.
@@ -65,8 +65,12 @@ final class FullHeapProgram {
             watchV2();
             return;
         }
-        try (EtcdClient writer = Timeouts.steady(V3Clients.builder()).endpoints(endpoint).build();
-                EtcdClient etcd = Timeouts.steady(EtcdClient.builder()).endpoints(endpoint).transport(squeezed(V3Clients.TRANSPORT)).build()) {
+        try (EtcdClient writer =
+                        Timeouts.steady(V3Clients.builder()).endpoints(endpoint).build();
+                EtcdClient etcd = Timeouts.steady(EtcdClient.builder())
+                        .endpoints(endpoint)
+                        .transport(squeezed(V3Clients.TRANSPORT))
+                        .build()) {
             Consumer<String> write = value -> writer.kv().put(key, value);
             KeyRange range = KeyRange.key(key);
             switch (scenario) {
@@ -78,7 +82,8 @@ final class FullHeapProgram {
                     Future<?> end = etcd.async().kv().watch(range, WatchOptions.fromSnapshot(), this::record);
                     expectChangeOrEnd(write, end::isDone);
                 }
-                case "onKeyChanges" -> expectChangeOrEnd(write, etcd.kv().mirror(range).onKeyChanges(this::record)::isDone);
+                case "onKeyChanges" ->
+                    expectChangeOrEnd(write, etcd.kv().mirror(range).onKeyChanges(this::record)::isDone);
                 case "onChange" -> {
                     var mirror = etcd.kv().mirror(range);
                     mirror.onChange(this::record);
@@ -98,8 +103,14 @@ final class FullHeapProgram {
     }
 
     private void watchV2() {
-        try (EtcdV2Client writer = Timeouts.steady(EtcdV2Client.builder()).endpoints(endpoint).transport("okhttp").build();
-                EtcdV2Client etcd = Timeouts.steady(EtcdV2Client.builder()).endpoints(endpoint).transport(squeezed("okhttp")).build()) {
+        try (EtcdV2Client writer = Timeouts.steady(EtcdV2Client.builder())
+                        .endpoints(endpoint)
+                        .transport("okhttp")
+                        .build();
+                EtcdV2Client etcd = Timeouts.steady(EtcdV2Client.builder())
+                        .endpoints(endpoint)
+                        .transport(squeezed("okhttp"))
+                        .build()) {
             var watcher = etcd.keys().watcher(key);
             expectChangeOrEnd(value -> writer.keys().set(key, value), drain(watcher::next));
         }
@@ -179,7 +190,9 @@ final class FullHeapProgram {
     }
 
     private synchronized boolean hasSeen(String value) {
-        return Arrays.stream(events, 0, eventCount).flatMap(FullHeapProgram::valuesOf).anyMatch(value::equals);
+        return Arrays.stream(events, 0, eventCount)
+                .flatMap(FullHeapProgram::valuesOf)
+                .anyMatch(value::equals);
     }
 
     private static Stream<String> valuesOf(Object event) {

@@ -28,7 +28,14 @@ class FullHeapTest {
     private Path dir;
 
     @ParameterizedTest // V1
-    @CsvSource({"watcher, 400 700", "consumer, 400 700", "onChange, 400 700", "onKeyChanges, 400 700", "observer, 400 700", "v2, 800 1600"})
+    @CsvSource({
+        "watcher, 400 700",
+        "consumer, 400 700",
+        "onChange, 400 700",
+        "onKeyChanges, 400 700",
+        "observer, 400 700",
+        "v2, 800 1600"
+    })
     void changeThatArrivesWhileTheHeapIsFull_isDeliveredOrEndsTheWatch(String scenario, String rooms) throws Exception {
         run(scenario, rooms);
     }
@@ -41,7 +48,10 @@ class FullHeapTest {
     @Test // TC5
     void transactionWhoseEntriesDoNotFit_failsWithOutcomeUnknown() throws Exception {
         try (EtcdClient client = V3Clients.builder().endpoints(etcd.endpoints()).build()) {
-            client.kv().putAll(IntStream.range(0, 2_000).mapToObj(i -> Put.of("e" + i, "v")).toList());
+            client.kv()
+                    .putAll(IntStream.range(0, 2_000)
+                            .mapToObj(i -> Put.of("e" + i, "v"))
+                            .toList());
         }
         run("decoding", "0");
     }
@@ -62,7 +72,10 @@ class FullHeapTest {
                 scenario));
         command.addAll(List.of(System.getProperty("rooms", rooms).split(" ", -1)));
         Path output = dir.resolve("output");
-        Process jvm = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile()).start();
+        Process jvm = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
         try {
             assertThat(jvm.waitFor()).as("%s", Files.readString(output)).isZero();
         } finally {

@@ -22,7 +22,8 @@ import java.util.function.Consumer;
  *
  * @param interceptor gets the signal that makes the client handle the marker: the chunk in v3, and the end in v2
  */
-record InterceptedTransport(TransportFactory real, String marker, Consumer<Runnable> interceptor) implements TransportFactory {
+record InterceptedTransport(TransportFactory real, String marker, Consumer<Runnable> interceptor)
+        implements TransportFactory {
     @Override
     public String name() {
         return "intercepted";
@@ -40,7 +41,8 @@ record InterceptedTransport(TransportFactory real, String marker, Consumer<Runna
         return new Transport() {
             @Override
             public void execute(HttpRequest request, ResponseListener listener) {
-                transport.execute(request, intercept(listener, request.uri().getPath().startsWith("/v2"), isArmed));
+                transport.execute(
+                        request, intercept(listener, request.uri().getPath().startsWith("/v2"), isArmed));
             }
 
             @Override

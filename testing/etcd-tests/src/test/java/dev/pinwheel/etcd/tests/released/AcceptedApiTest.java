@@ -29,7 +29,8 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("slow")
 class AcceptedApiTest {
-    private static final Pattern CHECK = Pattern.compile("unused = (\\w+)\\.class;.*?needs etcd-api (\\S+) or later", Pattern.DOTALL);
+    private static final Pattern CHECK =
+            Pattern.compile("unused = (\\w+)\\.class;.*?needs etcd-api (\\S+) or later", Pattern.DOTALL);
     private static final Pattern RELEASE = Pattern.compile("(?m)^\\| ([\\d.]+) \\| `(\\p{XDigit}+)` \\|");
 
     private final Map<String, Set<String>> namesByCommit = new HashMap<>();
@@ -40,7 +41,12 @@ class AcceptedApiTest {
     @Test
     void coreAndTransports_useOnlyWhatTheAcceptedApiHas() throws Exception {
         Set<String> current = declaredIn(new ClassFileImporter().importPath(classesOf("etcd-api")));
-        for (String module : List.of("etcd-core", "etcd-transport-apache", "etcd-transport-jdk", "etcd-transport-jetty", "etcd-transport-okhttp")) {
+        for (String module : List.of(
+                "etcd-core",
+                "etcd-transport-apache",
+                "etcd-transport-jdk",
+                "etcd-transport-jetty",
+                "etcd-transport-okhttp")) {
             verify(module, current);
         }
     }
@@ -55,18 +61,26 @@ class AcceptedApiTest {
                 assertThat(missing).as("what %s uses of etcd-api", module).isNotEmpty();
                 missing.removeAll(releasedNames(release.group(2)));
                 assertThat(missing)
-                        .as("%s accepts etcd-api %s, which lacks these. Make it load a newer class than %s", module, release.group(1), check.group(1))
+                        .as(
+                                "%s accepts etcd-api %s, which lacks these. Make it load a newer class than %s",
+                                module, release.group(1), check.group(1))
                         .isEmpty();
-                assertThat(check.group(2)).as("the version that %s asks for", module).isEqualTo(release.group(1));
+                assertThat(check.group(2))
+                        .as("the version that %s asks for", module)
+                        .isEqualTo(release.group(1));
                 return;
             }
         }
-        assertThat(Project.version()).as("%s accepts no released etcd-api", module).startsWith(check.group(2) + ".");
+        assertThat(Project.version())
+                .as("%s accepts no released etcd-api", module)
+                .startsWith(check.group(2) + ".");
     }
 
     private static MatchResult versionCheckOf(String module) throws IOException {
         try (Stream<Path> files = Files.walk(Project.module(module).resolve("src/main/java"))) {
-            Path source = files.filter(file -> file.toString().matches(".*(ApiVersion|TransportFactory)\\.java")).findFirst().orElseThrow();
+            Path source = files.filter(file -> file.toString().matches(".*(ApiVersion|TransportFactory)\\.java"))
+                    .findFirst()
+                    .orElseThrow();
             return CHECK.matcher(Files.readString(source)).results().findFirst().orElseThrow();
         }
     }
@@ -93,8 +107,10 @@ class AcceptedApiTest {
     private static Set<String> usedBy(String module) {
         Set<String> names = new TreeSet<>();
         for (JavaClass type : new ClassFileImporter().importPath(classesOf(module))) {
-            type.getDirectDependenciesFromSelf().forEach(use -> names.add(use.getTargetClass().getName()));
-            type.getAccessesFromSelf().forEach(use -> use.getTarget().resolveMember().ifPresent(member -> names.add(nameOf(member))));
+            type.getDirectDependenciesFromSelf()
+                    .forEach(use -> names.add(use.getTargetClass().getName()));
+            type.getAccessesFromSelf()
+                    .forEach(use -> use.getTarget().resolveMember().ifPresent(member -> names.add(nameOf(member))));
         }
         return names;
     }

@@ -34,10 +34,12 @@ record ReleasedBuild(Path classes) {
     }
 
     static boolean hasApiClass(String commit, String simpleName) throws IOException, InterruptedException {
-        return git(commit, "ls-tree", "-r", "--name-only", commit, "etcd-api/src/main").contains("/" + simpleName + ".java");
+        return git(commit, "ls-tree", "-r", "--name-only", commit, "etcd-api/src/main")
+                .contains("/" + simpleName + ".java");
     }
 
-    private static ReleasedBuild compileMatching(String pattern, String commit, Path dir, Class<?>... programs) throws IOException, InterruptedException {
+    private static ReleasedBuild compileMatching(String pattern, String commit, Path dir, Class<?>... programs)
+            throws IOException, InterruptedException {
         Path classes = Files.createDirectory(dir.resolve("classes"));
         List<Path> sources = new ArrayList<>();
         for (Class<?> program : programs) {

@@ -32,16 +32,23 @@ class WatchAboveBodyLimitTest {
                 clearHistory(writer);
             }
 
-            try (Watcher watcher = client.keys().watcher("/large", WatchOptions.after(start).withOnGap(OnGap.RESYNC))) {
+            try (Watcher watcher =
+                    client.keys().watcher("/large", WatchOptions.after(start).withOnGap(OnGap.RESYNC))) {
                 // Each failed attempt also logs a debug line.
-                await().until(() -> log.lines().stream().filter(line -> line.contains("body limit")).count() > 3);
+                await().until(() -> log.lines().stream()
+                                .filter(line -> line.contains("body limit"))
+                                .count()
+                        > 3);
                 writer.keys().set("/large", "small");
                 if (!isSnapshot) {
                     clearHistory(writer);
                 }
 
                 assertThat(watcher.next(Duration.ofSeconds(30))).containsInstanceOf(WatchEvent.Gap.class);
-                assertThat(log.warningsContaining("body limit")).singleElement().asString().contains("/large", "1000 bytes");
+                assertThat(log.warningsContaining("is stuck"))
+                        .singleElement()
+                        .asString()
+                        .contains("/large", "body limit of 1000 bytes");
             }
         }
     }
