@@ -9,6 +9,7 @@ import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.WatchPosition.ApiVersion;
 import dev.pinwheel.etcd.internal.observe.ClientEvents;
 import dev.pinwheel.etcd.internal.runtime.SystemRuntime;
+import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.testing.Sampled;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.watch.KeyChange;
@@ -75,7 +76,7 @@ class KeyListenerTest {
             }
         };
         ClientEvents events = new ClientEvents(List.of(reports), Runnable::run, List::of, new SystemRuntime());
-        return new KeyListener(store, listener, callbacks::add, new SystemRuntime(), events).start();
+        return new KeyListener(store, listener, callbacks::add, new Timer(new SystemRuntime()), events).start();
     }
 
     private void runCallbacks() {

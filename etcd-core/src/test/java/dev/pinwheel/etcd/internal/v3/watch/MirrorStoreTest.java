@@ -11,6 +11,7 @@ import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.WatchPosition.ApiVersion;
 import dev.pinwheel.etcd.internal.observe.ClientEvents;
 import dev.pinwheel.etcd.internal.runtime.SystemRuntime;
+import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.watch.WatchEvent;
 import java.lang.management.ManagementFactory;
@@ -112,7 +113,7 @@ class MirrorStoreTest {
         return new ChangeListeners(
                 store,
                 executor,
-                runtime(),
+                new Timer(runtime()),
                 new ClientEvents(List.of(reports), Runnable::run, List::of, new SystemRuntime()));
     }
 
