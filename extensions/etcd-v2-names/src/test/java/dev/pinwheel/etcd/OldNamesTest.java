@@ -10,6 +10,7 @@ import dev.pinwheel.etcd.keys.WatchGapException;
 import dev.pinwheel.etcd.keys.WatchOptions;
 import dev.pinwheel.etcd.keys.WatchPosition;
 import dev.pinwheel.etcd.keys.Watcher;
+import dev.pinwheel.etcd.testing.ChildJvm;
 import java.io.File;
 import java.io.IOException;
 import java.lang.invoke.MethodType;
@@ -17,30 +18,25 @@ import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that programs written for the earliest releases, which use the v2 API's old names, still work. */
 @Tag("programs")
 class OldNamesTest {
-    @TempDir
-    private Path dir;
-
     /** Runs two builds of the program: a fresh one, and a jar compiled against the earliest releases. */
     @ParameterizedTest
     @ValueSource(strings = {"target/test-classes", "src/test/resources/first-programs.jar"})
-    void quickstart_runs(String programs) throws IOException, InterruptedException {
+    void quickstart_runs(String programs) {
         assertThat(run(programs, "Quickstart")).contains("And so was the one after it, at once: action set");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"target/test-classes", "src/test/resources/first-programs.jar"})
-    void exampleOfReadme_runs(String programs) throws IOException, InterruptedException {
+    void exampleOfReadme_runs(String programs) {
         try (EmbeddedEtcd cluster = EmbeddedEtcd.start(1)) {
             String endpoint = cluster.endpoints().get(0).toString();
 
@@ -51,7 +47,7 @@ class OldNamesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"target/test-classes", "src/test/resources/first-programs.jar"})
-    void replacedNames_stillWork(String programs) throws IOException, InterruptedException {
+    void replacedNames_stillWork(String programs) {
         assertThat(run(programs, "FirstNames"))
                 .contains(
                         "permissions: true false",
@@ -66,7 +62,7 @@ class OldNamesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"target/test-classes", "src/test/resources/released/programs-eca8a9c.jar"})
-    void restoredNames_workAgain(String programs) throws IOException, InterruptedException {
+    void restoredNames_workAgain(String programs) {
         try (EmbeddedEtcd cluster = EmbeddedEtcd.start(1)) {
             assertThat(run(programs, "RestoredNames", cluster.endpoints().get(0).toString()))
                     .contains("next change: second", "caught: text/html <p>Welcome</p>", "made: text/plain hi");
@@ -74,7 +70,7 @@ class OldNamesTest {
     }
 
     @Test
-    void programCompiledAgainst011_setsStartupTimeout() throws IOException, InterruptedException {
+    void programCompiledAgainst011_setsStartupTimeout() {
         try (EmbeddedEtcd cluster = EmbeddedEtcd.start(1)) {
             String endpoint = cluster.endpoints().get(0).toString();
 
@@ -83,21 +79,12 @@ class OldNamesTest {
         }
     }
 
-    private String run(String programs, String name, String... arguments) throws IOException, InterruptedException {
-        Path output = dir.resolve("output");
-        List<String> java = List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                programs + File.pathSeparator + System.getProperty("java.class.path"),
-                "dev.pinwheel.etcd.examples." + name);
-        Process process = new ProcessBuilder(
-                        Stream.concat(java.stream(), Stream.of(arguments)).toList())
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
-        assertThat(process.waitFor()).as(Files.readString(output)).isZero();
-        return Files.readString(output);
+    private static String run(String programs, String name, String... arguments) {
+        return ChildJvm.of("dev.pinwheel.etcd.examples." + name)
+                .classPath(programs + File.pathSeparator + System.getProperty("java.class.path"))
+                .arguments(arguments)
+                .run()
+                .all();
     }
 
     @Test

@@ -8,12 +8,10 @@ import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.tck.fixture.RecordingListener;
 import dev.pinwheel.etcd.tck.server.Http2Peer;
 import dev.pinwheel.etcd.tck.server.RawServer;
+import dev.pinwheel.etcd.testing.ChildJvm;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledForJreRange;
@@ -25,24 +23,11 @@ class VirtualCallerTest {
 
     /** Runs in a child JVM, because the number of carrier threads can only be set at startup. */
     @Test
-    void busyCarrier_stopsNoOtherCaller() throws Exception {
-        Process child = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Djdk.virtualThreadScheduler.parallelism=1",
-                        "-Djdk.virtualThreadScheduler.maxPoolSize=1",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        OneCarrier.class.getName())
-                .redirectErrorStream(true)
-                .start();
-        try (InputStream output = child.getInputStream()) {
-            assertThat(child.waitFor(2, TimeUnit.MINUTES)).isTrue();
-            assertThat(child.exitValue())
-                    .as(new String(output.readAllBytes(), StandardCharsets.UTF_8))
-                    .isZero();
-        } finally {
-            child.destroyForcibly();
-        }
+    void busyCarrier_stopsNoOtherCaller() {
+        ChildJvm.of(OneCarrier.class)
+                .options("-Djdk.virtualThreadScheduler.parallelism=1", "-Djdk.virtualThreadScheduler.maxPoolSize=1")
+                .start()
+                .awaitExit(0, Duration.ofMinutes(2));
     }
 
     static final class OneCarrier {

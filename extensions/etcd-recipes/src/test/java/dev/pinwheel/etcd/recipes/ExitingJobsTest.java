@@ -1,11 +1,9 @@
 package dev.pinwheel.etcd.recipes;
 
-import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pinwheel.etcd.testing.ChildJvm;
 import dev.pinwheel.etcd.v3.EtcdClient;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -13,7 +11,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that the JVM doesn't deadlock when jobs call System.exit and a shutdown hook waits for those jobs. */
 @Tag("slow")
@@ -21,26 +18,14 @@ class ExitingJobsTest extends WithCluster {
     private static final int STATUS = 7;
 
     @Test
-    void jobsCallExit_processEnds_afterASlowJobHasFinished(@TempDir Path dir) throws Exception {
-        Path log = dir.resolve("output");
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Application.class.getName(),
-                        cluster.endpoints().get(0).toString())
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
-        try {
-            assertThat(process.waitFor(50, SECONDS)).as(Files.readString(log)).isTrue();
-            assertThat(process.exitValue()).as(Files.readString(log)).isEqualTo(STATUS);
-            assertThat(entries("saved")).hasSize(1);
-            assertThat(entries("jobs/")).isEmpty();
-        } finally {
-            process.destroyForcibly().waitFor();
-        }
+    void jobsCallExit_processEnds_afterASlowJobHasFinished() {
+        ChildJvm.of(Application.class)
+                .arguments(cluster.endpoints().get(0).toString())
+                .start()
+                .awaitExit(STATUS, Duration.ofSeconds(50));
+
+        assertThat(entries("saved")).hasSize(1);
+        assertThat(entries("jobs/")).isEmpty();
     }
 
     /** Runs every kind of job in one JVM, because any of them could block the shutdown hook. */

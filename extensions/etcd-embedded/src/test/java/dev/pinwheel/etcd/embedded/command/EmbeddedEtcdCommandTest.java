@@ -5,20 +5,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.embedded.Waits;
+import dev.pinwheel.etcd.testing.ChildJvm;
+import dev.pinwheel.etcd.testing.ChildProcess;
 import dev.pinwheel.etcd.testing.Ports;
 import dev.pinwheel.etcd.testing.Project;
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.URISyntaxException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -29,44 +27,27 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class EmbeddedEtcdCommandTest {
 
-    private static Process run(String... arguments) throws IOException, URISyntaxException {
+    private static ChildJvm command(String... arguments) throws URISyntaxException {
         Path classes = Path.of(EmbeddedEtcdCommand.class
                 .getProtectionDomain()
                 .getCodeSource()
                 .getLocation()
                 .toURI());
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                classes.toString(),
-                EmbeddedEtcdCommand.class.getName()));
-        command.addAll(List.of(arguments));
-        // Keep stderr out of the output, because the JVM prints a notice there if JAVA_TOOL_OPTIONS is set.
-        return new ProcessBuilder(command)
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
+        return ChildJvm.of(EmbeddedEtcdCommand.class)
+                .classPath(classes.toString())
+                .arguments(arguments);
     }
 
     @Test
     void help_explainsEveryOption_andMatchesTheScript() throws Exception {
-        Process process = run("--help");
-        try (BufferedReader output = process.inputReader(StandardCharsets.UTF_8)) {
-            List<String> help = output.lines().toList();
+        List<String> help = command("--help").run().stdout().lines().toList();
 
-            assertThat(help.get(0)).startsWith("usage: bin/embedded-etcd [--members N]");
-            assertThat(Pattern.compile("--[a-z-]+")
-                            .matcher(help.get(0))
-                            .results()
-                            .map(MatchResult::group))
-                    .allSatisfy(option -> assertThat(help)
-                            .as("the description of %s", option)
-                            .anyMatch(line -> line.matches(" +" + option + "( [A-Z]+)? {2,}\\w.+")));
-            assertThat(help).isEqualTo(scriptHelp());
-            assertThat(process.waitFor()).isZero();
-        } finally {
-            process.destroyForcibly();
-        }
+        assertThat(help.get(0)).startsWith("usage: bin/embedded-etcd [--members N]");
+        assertThat(Pattern.compile("--[a-z-]+").matcher(help.get(0)).results().map(MatchResult::group))
+                .allSatisfy(option -> assertThat(help)
+                        .as("the description of %s", option)
+                        .anyMatch(line -> line.matches(" +" + option + "( [A-Z]+)? {2,}\\w.+")));
+        assertThat(help).isEqualTo(scriptHelp());
     }
 
     /** Returns the comment at the top of the script, which is what its {@code --help} prints. */
@@ -81,18 +62,14 @@ final class EmbeddedEtcdCommandTest {
     @Test
     @Tag("slow")
     void command_printsItsEndpoints_andRunsUntilSigterm() throws Exception {
-        Process process = run("--members", "2");
-        try (BufferedReader output = process.inputReader(StandardCharsets.UTF_8)) {
-            String line = output.readLine();
-            assertThat(line).matches("ready http://127\\.0\\.0\\.1:\\d+,http://127\\.0\\.0\\.1:\\d+");
-            for (String url : line.substring("ready ".length()).split(",", -1)) {
+        try (ChildProcess child = command("--members", "2").start()) {
+            String urls = child.awaitFirstLine("ready ");
+            assertThat(urls).matches("http://127\\.0\\.0\\.1:\\d+,http://127\\.0\\.0\\.1:\\d+");
+            for (String url : urls.split(",", -1)) {
                 assertThat(status(URI.create(url + "/version"))).isEqualTo(200);
             }
-            process.destroy(); // Sends SIGTERM.
-            assertThat(process.waitFor(Waits.LIMIT.toSeconds(), TimeUnit.SECONDS))
-                    .isTrue();
-        } finally {
-            process.destroyForcibly();
+            child.process().destroy(); // Sends SIGTERM.
+            child.awaitExit(Waits.LIMIT);
         }
     }
 

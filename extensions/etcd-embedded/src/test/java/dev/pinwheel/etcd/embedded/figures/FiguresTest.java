@@ -4,14 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.embedded.command.EmbeddedEtcdCommand;
-import java.io.BufferedReader;
+import dev.pinwheel.etcd.testing.ChildJvm;
+import dev.pinwheel.etcd.testing.ChildProcess;
 import java.io.IOException;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -93,19 +92,12 @@ class FiguresTest {
      * Runs the measurement against a member in a separate process. That gives the client and the server their own file
      * descriptor limits, and lets the test count the server's threads.
      */
-    private static void withMember(Measurement measurement) throws IOException, InterruptedException {
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-cp",
-                        Path.of("target", "classes").toString(),
-                        EmbeddedEtcdCommand.class.getName())
-                .redirectErrorStream(true)
-                .start();
-        try (BufferedReader output = process.inputReader(StandardCharsets.UTF_8)) {
-            measurement.of(URI.create(output.readLine().substring("ready ".length())), process);
-        } finally {
-            process.destroy();
-            process.waitFor(20, TimeUnit.SECONDS);
+    private static void withMember(Measurement measurement) throws IOException {
+        try (ChildProcess member = ChildJvm.of(EmbeddedEtcdCommand.class)
+                .options("-XX:TieredStopAtLevel=4")
+                .classPath("target/classes")
+                .start()) {
+            measurement.of(URI.create(member.awaitFirstLine("ready ")), member.process());
         }
     }
 

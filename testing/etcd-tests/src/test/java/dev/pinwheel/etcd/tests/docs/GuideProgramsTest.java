@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.tests.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
+import dev.pinwheel.etcd.testing.ChildJvm;
 import dev.pinwheel.etcd.testing.Project;
 import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
@@ -11,7 +12,6 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -106,21 +106,11 @@ class GuideProgramsTest {
         return Files.writeString(dir.resolve(file), programs.get(index)).toString();
     }
 
-    private String java(String... arguments) throws Exception {
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        List<String> command =
-                new ArrayList<>(List.of(java, "-XX:TieredStopAtLevel=1", "-cp", dir + File.pathSeparator + CLASS_PATH));
-        command.addAll(List.of(arguments));
-        Path output = dir.resolve("output");
-        Process process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
-        try {
-            assertThat(process.waitFor()).as(Files.readString(output)).isZero();
-            return Files.readString(output);
-        } finally {
-            process.destroyForcibly();
-        }
+    private String java(String main, String... arguments) {
+        return ChildJvm.of(main)
+                .classPath(dir + File.pathSeparator + CLASS_PATH)
+                .arguments(arguments)
+                .run()
+                .all();
     }
 }

@@ -7,9 +7,10 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.abort;
 
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
+import dev.pinwheel.etcd.testing.ChildJvm;
+import dev.pinwheel.etcd.testing.ChildProcess;
 import dev.pinwheel.etcd.testing.Relay;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -36,7 +37,7 @@ class DroppedPacketsTest {
             abort("Missing program: unshare and ip, with permission to create network namespaces ("
                     + unavailable.getMessage() + ")");
         }
-        run(inNewNamespace(Clients.class));
+        ChildProcess.run(inNewNamespace(Clients.class));
     }
 
     /**
@@ -66,9 +67,8 @@ class DroppedPacketsTest {
 
         public static void main(String... arguments) throws Exception {
             enableLoopback();
-            Process server = inNewNamespace(Server.class)
-                    .redirectError(ProcessBuilder.Redirect.INHERIT)
-                    .start();
+            Process server = inNewNamespace(Server.class).start();
+
             String port = server.inputReader(UTF_8).readLine();
             assertUnreachable(LOSSY + ":" + port, RELIABLE + ":" + port);
             shell("ip link add client up type veth peer name server netns " + server.pid());
@@ -138,26 +138,15 @@ class DroppedPacketsTest {
     }
 
     private static ProcessBuilder inNewNamespace(Class<?> program) {
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        String classPath = System.getProperty("java.class.path");
-        return new ProcessBuilder(
-                "unshare",
-                "--map-root-user",
-                "--net",
-                java,
-                "-XX:TieredStopAtLevel=1",
-                "-XX:-UsePerfData",
-                "-cp",
-                classPath,
-                program.getName());
+        ProcessBuilder java = ChildJvm.of(program).options("-XX:-UsePerfData").command();
+        java.command().addAll(0, List.of("unshare", "--map-root-user", "--net"));
+        return java;
     }
 
     private static String shell(String command) throws IOException, InterruptedException {
-        return run(new ProcessBuilder("sh", "-c", "PATH=$PATH:/usr/sbin; " + command));
-    }
-
-    private static String run(ProcessBuilder command) throws IOException, InterruptedException {
-        Process process = command.redirectErrorStream(true).start();
+        Process process = new ProcessBuilder("sh", "-c", "PATH=$PATH:/usr/sbin; " + command)
+                .redirectErrorStream(true)
+                .start();
         String output = new String(process.getInputStream().readAllBytes(), UTF_8).strip();
         if (process.waitFor() != 0) {
             throw new IOException(output);

@@ -9,6 +9,7 @@ import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.embedded.tls.CertificateAuthority;
 import dev.pinwheel.etcd.embedded.tls.CertificateSpec;
 import dev.pinwheel.etcd.embedded.tls.ServerTls;
+import dev.pinwheel.etcd.testing.ChildJvm;
 import dev.pinwheel.etcd.testing.Relay;
 import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
@@ -41,26 +42,13 @@ class HeadlessNameTest {
     @Test
     @Tag("real-time")
     void nameWithThreeAddresses_isAsGoodAsThreeEndpoints(@TempDir Path dir) throws Exception {
-        Path output = dir.resolve("output");
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
+        ChildJvm.of(HeadlessNameTest.class)
+                .options(
                         "-XX:+UseSerialGC",
                         "-Djdk.net.hosts.file=" + Files.writeString(dir.resolve("hosts"), "127.0.0.1 localhost\n"),
                         "-Dsun.net.inetaddr.ttl=0",
-                        "-DexcludedGroups=" + System.getProperty("excludedGroups", ""),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        HeadlessNameTest.class.getName())
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
-        try {
-            int status = process.waitFor();
-            assertThat(status).as(Files.readString(output)).isZero();
-        } finally {
-            process.destroyForcibly();
-        }
+                        "-DexcludedGroups=" + System.getProperty("excludedGroups", ""))
+                .run();
     }
 
     /** Runs in a child JVM with its own hosts file, and tests all transports in parallel. */

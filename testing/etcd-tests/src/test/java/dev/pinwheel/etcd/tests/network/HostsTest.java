@@ -8,6 +8,7 @@ import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.Tls;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.embedded.tls.CertificateAuthority;
+import dev.pinwheel.etcd.testing.ChildJvm;
 import dev.pinwheel.etcd.tests.support.Responder;
 import dev.pinwheel.etcd.tests.support.Timeouts;
 import dev.pinwheel.etcd.tests.support.Transports;
@@ -33,20 +34,13 @@ class HostsTest {
     @Tag("programs")
     void nameWithUnderscore_isReached(@TempDir Path dir) throws Exception {
         Path hosts = Files.writeString(dir.resolve("hosts"), "127.0.0.1 my_etcd\n");
-        Path output = dir.resolve("output");
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-Djdk.net.hosts.file=" + hosts,
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        HostsTest.class.getName())
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
 
-        assertThat(process.waitFor()).as(Files.readString(output)).isZero();
-        assertThat(Files.readAllLines(output))
+        String output = ChildJvm.of(HostsTest.class)
+                .options("-Djdk.net.hosts.file=" + hosts)
+                .run()
+                .all();
+
+        assertThat(output.lines())
                 .contains(
                         "http jdk: [http://my_etcd:PORT]",
                         "http apache: [http://my_etcd:PORT]",

@@ -12,6 +12,7 @@ import dev.pinwheel.etcd.embedded.tls.ServerTls;
 import dev.pinwheel.etcd.spi.TransportFactory;
 import dev.pinwheel.etcd.tck.server.RawServer;
 import dev.pinwheel.etcd.tck.server.ServerConnection;
+import dev.pinwheel.etcd.testing.ChildJvm;
 import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.transport.jetty.JettyTransportFactory;
 import dev.pinwheel.etcd.transport.okhttp.OkHttpTransportFactory;
@@ -47,27 +48,18 @@ class JvmOptionsTest {
         try (EmbeddedEtcd etcd =
                         EmbeddedEtcd.builder().tls(authority.mutualTls()).start();
                 RawServer proxy = RawServer.plain(ServerConnection::reset)) {
-            Path output = dir.resolve("output");
-            Process process = new ProcessBuilder(
-                            Path.of(System.getProperty("java.home"), "bin", "java")
-                                    .toString(),
-                            "-XX:TieredStopAtLevel=1",
+            ChildJvm.of(JvmOptionsTest.class)
+                    .options(
                             "-Djavax.net.ssl.keyStore=" + store,
                             "-Djavax.net.ssl.keyStorePassword=" + PASSWORD,
                             "-Djavax.net.ssl.trustStore=" + store,
                             "-Djavax.net.ssl.trustStorePassword=" + PASSWORD,
                             "-DsocksProxyHost=127.0.0.1",
                             "-DsocksProxyPort=" + proxy.uri("/").getPort(),
-                            "-DsocksNonProxyHosts=", // By default, loopback addresses bypass the proxy.
-                            "-cp",
-                            System.getProperty("java.class.path"),
-                            JvmOptionsTest.class.getName(),
-                            etcd.endpoints().get(0).toString())
-                    .redirectErrorStream(true)
-                    .redirectOutput(output.toFile())
-                    .start();
+                            "-DsocksNonProxyHosts=") // By default, loopback addresses bypass the proxy.
+                    .arguments(etcd.endpoints().get(0).toString())
+                    .run();
 
-            assertThat(process.waitFor()).as(Files.readString(output)).isZero();
             assertThat(proxy.accepted().availablePermits()).isZero();
         }
     }

@@ -1,6 +1,5 @@
 package dev.pinwheel.etcd.tests.released;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
@@ -8,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.provider.RecipeSupport;
 import dev.pinwheel.etcd.recipes.Recipes;
+import dev.pinwheel.etcd.testing.ChildJvm;
 import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.io.File;
@@ -17,8 +17,6 @@ import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -122,21 +120,14 @@ class MixedVersionsTest {
                         .getLocation()
                         .toURI())
                 .toString();
-        List<String> command = new ArrayList<>(
-                List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:TieredStopAtLevel=1"));
-        command.addAll(
-                packaging == Packaging.MODULE_PATH
-                        ? List.of("-p", dir.toString(), "--add-modules=ALL-MODULE-PATH", "-cp", program)
-                        : List.of("-cp", program + File.pathSeparator + dir + File.separator + "*"));
+        ChildJvm java = ChildJvm.of(Program.class);
+        if (packaging == Packaging.MODULE_PATH) {
+            java.options("-p", dir.toString(), "--add-modules=ALL-MODULE-PATH").classPath(program);
+        } else {
+            java.classPath(program + File.pathSeparator + dir + File.separator + "*");
+        }
         try (EmbeddedEtcd cluster = EmbeddedEtcd.start(1)) {
-            command.addAll(
-                    List.of(Program.class.getName(), cluster.endpoints().get(0).toString()));
-            Process java = new ProcessBuilder(command)
-                    .redirectError(ProcessBuilder.Redirect.INHERIT)
-                    .start();
-            String output = new String(java.getInputStream().readAllBytes(), UTF_8);
-            java.waitFor(); // Windows cannot delete the jars while they are open.
-            return output;
+            return java.arguments(cluster.endpoints().get(0).toString()).run().stdout();
         }
     }
 

@@ -3,6 +3,9 @@ package dev.pinwheel.etcd.tests.v2.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.pinwheel.etcd.embedded.command.EmbeddedEtcdCommand;
+import dev.pinwheel.etcd.testing.ChildJvm;
+import dev.pinwheel.etcd.testing.ChildProcess;
 import dev.pinwheel.etcd.tests.support.Transports;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v2.keys.WatchEvent;
@@ -39,14 +42,21 @@ class ManyWatchesTest {
         return Transports.EVERY_COMBINATION ? List.of("jetty", "apache") : List.of("jetty");
     }
 
+    private static String[] endpointsOf(ChildProcess servers) {
+        return servers.awaitFirstLine("ready ").split(",", -1);
+    }
+
     @ParameterizedTest
     @MethodSource("transports")
     void manyWatches_needFewThreadsAndLittleHeap(String transport) { // W10
-        try (EmbeddedProcess servers = EmbeddedProcess.start(3);
-                Members members = new Members(transport, servers.endpoints());
+        try (ChildProcess servers = ChildJvm.of(EmbeddedEtcdCommand.class)
+                        .options("-XX:TieredStopAtLevel=4")
+                        .arguments("--members", "3")
+                        .start();
+                Members members = new Members(transport, endpointsOf(servers));
                 EtcdV2Client etcd = EtcdV2Client.builder()
                         .transport(transport)
-                        .endpoints(servers.endpoints())
+                        .endpoints(endpointsOf(servers))
                         .responseTimeout(Duration.ofSeconds(20))
                         // Run the non-blocking subscribers inline. On one or two processors, the default executor would
                         // start a thread per event.

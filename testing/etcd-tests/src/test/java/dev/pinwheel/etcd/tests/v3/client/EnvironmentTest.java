@@ -1,15 +1,14 @@
 package dev.pinwheel.etcd.tests.v3.client;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pinwheel.etcd.testing.ChildJvm;
+import dev.pinwheel.etcd.testing.ChildProcess;
 import dev.pinwheel.etcd.testing.Programs;
 import dev.pinwheel.etcd.testing.RealEtcdCommand;
 import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
-import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,16 +30,10 @@ class EnvironmentTest {
                     "ETCDCTL_KEY", dir.resolve("client-key.pem").toString(),
                     "ETCDCTL_USER", "root:root");
 
-            String written =
-                    output(variables, Programs.require("etcdctl", V3Clients.VERSION), "put", "greeting", "hello");
-            String read = output(
-                    variables,
-                    Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                    "-XX:TieredStopAtLevel=1",
-                    "-Detcd.v3.transport=" + V3Clients.TRANSPORT,
-                    "-cp",
-                    System.getProperty("java.class.path"),
-                    EnvironmentTest.class.getName());
+            String etcdctl = Programs.require("etcdctl", V3Clients.VERSION);
+            ChildJvm client = ChildJvm.of(EnvironmentTest.class).options("-Detcd.v3.transport=" + V3Clients.TRANSPORT);
+            String written = output(variables, new ProcessBuilder(etcdctl, "put", "greeting", "hello"));
+            String read = output(variables, client.command());
 
             assertThat(written).contains("OK");
             assertThat(read)
@@ -59,9 +52,8 @@ class EnvironmentTest {
         }
     }
 
-    private static String output(Map<String, String> variables, String... command) throws IOException {
-        ProcessBuilder process = new ProcessBuilder(List.of(command)).redirectErrorStream(true);
-        process.environment().putAll(variables);
-        return new String(process.start().getInputStream().readAllBytes(), UTF_8);
+    private static String output(Map<String, String> variables, ProcessBuilder command) {
+        command.environment().putAll(variables);
+        return ChildProcess.run(command).all();
     }
 }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
+import dev.pinwheel.etcd.testing.ChildJvm;
+import dev.pinwheel.etcd.testing.ChildProcess;
 import dev.pinwheel.etcd.testing.RealEtcdCommand;
 import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
@@ -13,7 +15,6 @@ import dev.pinwheel.etcd.v3.kv.Kv;
 import dev.pinwheel.etcd.v3.kv.Put;
 import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +22,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -36,7 +36,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Compiles and runs the sample user programs in {@code src/test/resources/v3-programs}. The test changes only their
  * endpoint and one long sleep. To add a program, put it in that directory and list it in {@link #PROGRAMS}.
  */
-@SuppressWarnings("try") // Running.close() waits for a JVM to exit, so it can throw InterruptedException.
 @Tag("programs")
 class ProgramsTest {
     private static final Path SOURCES = Path.of("src/test/resources/v3-programs");
@@ -99,32 +98,20 @@ class ProgramsTest {
     }
 
     /** A JVM that runs programs until it is closed. */
-    private record Running(Process process, Path output, List<Program> programs) implements AutoCloseable {
+    private record Running(ChildProcess child, List<Program> programs) implements AutoCloseable {
 
-        static Running start(URI endpoint, Path classes, List<Program> programs) throws IOException {
-            Path output = Files.createTempFile(dir, "output", ".txt");
-            List<String> java = new ArrayList<>(List.of(
-                    Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                    "-XX:TieredStopAtLevel=1",
-                    "-Dendpoint=" + endpoint,
-                    "-cp",
-                    classes + File.pathSeparator + classPath(),
-                    ProgramRunner.class.getName()));
-            java.addAll(programs.stream().map(Program::command).distinct().toList());
-            Process process = new ProcessBuilder(java)
-                    .directory(dir.toFile())
-                    .redirectErrorStream(true)
-                    .redirectOutput(output.toFile())
-                    .start();
-            return new Running(process, output, programs);
+        static Running start(URI endpoint, Path classes, List<Program> programs) {
+            ProcessBuilder java = ChildJvm.of(ProgramRunner.class)
+                    .options("-Dendpoint=" + endpoint)
+                    .classPath(classes + File.pathSeparator + classPath())
+                    .arguments(
+                            programs.stream().map(Program::command).distinct().toArray(String[]::new))
+                    .command();
+            return new Running(ChildProcess.start(java.directory(dir.toFile())), programs);
         }
 
         List<String> printed() {
-            try {
-                return Files.readAllLines(output);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
+            return child.output().all().lines().toList();
         }
 
         /** Waits until every program has produced its expected output and writes. */
@@ -147,11 +134,9 @@ class ProgramsTest {
 
         /** Interrupts the programs, and checks that the JVM then exits on its own. */
         @Override
-        public void close() throws IOException, InterruptedException {
-            process.getOutputStream().close();
-            boolean hasEnded = process.waitFor(30, TimeUnit.SECONDS);
-            process.destroyForcibly();
-            assertThat(hasEnded).as(String.join("\n", printed())).isTrue();
+        public void close() throws IOException {
+            child.process().getOutputStream().close();
+            child.awaitExit(Duration.ofSeconds(30));
         }
     }
 
@@ -229,7 +214,7 @@ class ProgramsTest {
             auth.enable();
         }
         try (Running refused = Running.start(endpoint, dir, List.of(FAILURES))) {
-            assertThat(refused.process().waitFor()).isEqualTo(1);
+            refused.child().awaitExit(1, ChildProcess.DEFAULT_TIMEOUT);
             assertThat(refused.printed()).anyMatch(line -> line.startsWith("check the credentials: "));
         }
     }

@@ -1,14 +1,12 @@
 package dev.pinwheel.etcd.tests.v3.locks;
 
+import dev.pinwheel.etcd.testing.ChildJvm;
 import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.lock.Lock;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -19,17 +17,11 @@ final class LockHolder {
     private LockHolder() {}
 
     static Process start(String lock, String... endpoints) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-Detcd.v3.transport=" + V3Clients.TRANSPORT,
-                "-cp",
-                System.getProperty("java.class.path"),
-                LockHolder.class.getName(),
-                lock));
-        command.addAll(List.of(endpoints));
-        return new ProcessBuilder(command)
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
+        return ChildJvm.of(LockHolder.class)
+                .options("-Detcd.v3.transport=" + V3Clients.TRANSPORT)
+                .arguments(lock)
+                .arguments(endpoints)
+                .command()
                 .start();
     }
 
