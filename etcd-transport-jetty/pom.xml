@@ -44,6 +44,11 @@
       <artifactId>etcd-tck</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.pinwheel.etcd</groupId>
+      <artifactId>etcd-transport-tests</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Passes the HTTP stack's logs to java.util.logging, where the certification suite searches them for secrets. -->
     <dependency>
       <groupId>org.slf4j</groupId>
