@@ -7,7 +7,6 @@ import dev.pinwheel.etcd.tck.fixture.Fixture;
 import dev.pinwheel.etcd.tck.fixture.RecordingListener;
 import dev.pinwheel.etcd.tck.fixture.Timeouts;
 import java.time.Duration;
-import java.util.function.UnaryOperator;
 
 final class JettyFixtures {
     /**
@@ -33,11 +32,7 @@ final class JettyFixtures {
     }
 
     static Transport transport() {
-        return transport(builder -> builder);
-    }
-
-    static Transport transport(UnaryOperator<TransportConfig.Builder> options) {
-        return new JettyTransportFactory().create(options.apply(config()).build());
+        return new JettyTransportFactory().create(config().build());
     }
 
     static RecordingListener execute(Transport transport, HttpRequest request) {
