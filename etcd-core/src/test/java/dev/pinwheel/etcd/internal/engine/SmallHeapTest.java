@@ -1,10 +1,11 @@
 package dev.pinwheel.etcd.internal.engine;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pinwheel.etcd.testing.ChildJvm;
 import java.lang.ref.Reference;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
 /** Tests {@link BodyBuffer} in a JVM with a heap of 64 MiB (TC5). */
@@ -25,14 +26,24 @@ class SmallHeapTest {
         assertThat(receive(60_000_000, "readAhead", true)).startsWith("a response of 60000000 bytes");
     }
 
-    private static String receive(int size, String otherData, boolean exitsOnOutOfMemory) {
-        return ChildJvm.of(Receiver.class)
-                .options(
-                        "-Xmx64m", "-XX:+UseG1GC", "-XX:" + (exitsOnOutOfMemory ? "+" : "-") + "ExitOnOutOfMemoryError")
-                .arguments(Integer.toString(size), otherData)
-                .run()
-                .stdout()
-                .strip();
+    private static String receive(int size, String otherData, boolean exitsOnOutOfMemory) throws Exception {
+        Process jvm = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-Xmx64m",
+                        "-XX:+UseG1GC",
+                        "-XX:" + (exitsOnOutOfMemory ? "+" : "-") + "ExitOnOutOfMemoryError",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        Receiver.class.getName(),
+                        Integer.toString(size),
+                        otherData)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        try {
+            return new String(jvm.getInputStream().readAllBytes(), UTF_8).strip();
+        } finally {
+            jvm.destroyForcibly();
+        }
     }
 
     /** Starts a body while the heap holds 16 MiB of other data, which is freed in time only if it is read-ahead. */

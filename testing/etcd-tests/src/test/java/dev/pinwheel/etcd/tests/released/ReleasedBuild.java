@@ -3,7 +3,6 @@ package dev.pinwheel.etcd.tests.released;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pinwheel.etcd.testing.ChildJvm;
 import dev.pinwheel.etcd.testing.Programs;
 import dev.pinwheel.etcd.testing.Project;
 import java.io.File;
@@ -59,10 +58,15 @@ record ReleasedBuild(Path classes) {
     }
 
     Process start(Class<?> program, String... arguments) throws IOException {
-        return ChildJvm.of(program)
-                .classPath(classes + File.pathSeparator + libraries())
-                .arguments(arguments)
-                .command()
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                classes + File.pathSeparator + libraries(),
+                program.getName()));
+        command.addAll(List.of(arguments));
+        return new ProcessBuilder(command)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
     }
 
