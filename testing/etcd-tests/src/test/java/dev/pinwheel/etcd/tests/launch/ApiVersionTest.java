@@ -2,9 +2,8 @@ package dev.pinwheel.etcd.tests.launch;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pinwheel.etcd.provider.Rewrites;
 import dev.pinwheel.etcd.spi.TransportConfig;
-import dev.pinwheel.etcd.spi.support.ConnectionSilence;
+import dev.pinwheel.etcd.spi.VirtualThreadPolicy;
 import dev.pinwheel.etcd.transport.apache.ApacheTransportFactory;
 import dev.pinwheel.etcd.transport.jdk.JdkTransportFactory;
 import dev.pinwheel.etcd.transport.jetty.JettyTransportFactory;
@@ -20,14 +19,14 @@ class ApiVersionTest {
     @ParameterizedTest
     @ValueSource(classes = {EtcdClient.class, EtcdV2Client.class})
     void build_withAnOlderApi_namesTheFix(Class<?> client) throws Exception {
-        ClassLoader loader = new OlderApiLoader(Rewrites.class);
+        ClassLoader loader = new OlderApiLoader(VirtualThreadPolicy.class);
         var newBuilder = loader.loadClass(client.getName()).getMethod("builder");
         Object builder = newBuilder.invoke(null);
 
         assertThatThrownBy(() -> newBuilder.getReturnType().getMethod("build").invoke(builder))
                 .cause()
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageContainingAll("etcd-core needs etcd-api 0.13 or later", "etcd-bom");
+                .hasMessageContainingAll("etcd-core needs etcd-api 0.14 or later", "etcd-bom");
     }
 
     /** If etcd-core and etcd-api are both outdated, only the transport can detect the version mismatch. */
@@ -40,7 +39,7 @@ class ApiVersionTest {
                 OkHttpTransportFactory.class
             })
     void createTransport_withAnOlderApi_namesTheFix(Class<?> type) throws Exception {
-        ClassLoader loader = new OlderApiLoader(ConnectionSilence.class);
+        ClassLoader loader = new OlderApiLoader(VirtualThreadPolicy.class);
         Object factory = loader.loadClass(type.getName()).getConstructor().newInstance();
         Class<?> configType = loader.loadClass(TransportConfig.class.getName());
         Object builder = configType.getMethod("builder").invoke(null);
@@ -50,7 +49,7 @@ class ApiVersionTest {
                         () -> factory.getClass().getMethod("create", configType).invoke(factory, config))
                 .cause()
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageContainingAll("etcd-transport-", "etcd-api 0.12 or later", "etcd-bom");
+                .hasMessageContainingAll("etcd-transport-", "etcd-api 0.14 or later", "etcd-bom");
     }
 
     /** Simulates an older etcd-api by hiding a class that was added later. */
