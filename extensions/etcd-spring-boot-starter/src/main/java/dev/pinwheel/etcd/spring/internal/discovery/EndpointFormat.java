@@ -35,8 +35,8 @@ record EndpointFormat(String prefix, JsonParser json) {
         Map<String, Object> value = new LinkedHashMap<>();
         value.put("Op", 0);
         value.put("Addr", instance.address());
-        value.put("Metadata", new TreeMap<>(instance.getMetadata()));
-        return Put.of(prefix + instance.getService() + "/" + instance.getId(), toJson(value));
+        value.put("Metadata", new TreeMap<>(instance.metadata()));
+        return Put.of(prefix + instance.service() + "/" + instance.id(), toJson(value));
     }
 
     /**

@@ -2,81 +2,64 @@ package dev.pinwheel.etcd.spring.internal.discovery;
 
 import java.net.URI;
 import java.util.Map;
-import org.springframework.cloud.client.DefaultServiceInstance;
+import org.springframework.cloud.client.ServiceInstance;
 
 /**
- * An immutable instance of a service. Extends {@link DefaultServiceInstance}, because the load balancer ignores
- * {@code health-check.port} for other types. The setters throw, because all lookups share the instance.
+ * An instance of a service.
+ *
+ * @param id the part of the key after the name of the service
+ * @param host has brackets if it is an IPv6 address, as in a URL
  */
-final class Instance extends DefaultServiceInstance {
+record Instance(String service, String id, String host, int port, Map<String, String> metadata)
+        implements ServiceInstance {
     /** The metadata key whose value is "true" if the instance requires TLS. */
     static final String SECURE = "secure";
 
-    // These repeat serviceId and instanceId, because applications expose instances as JSON under both names.
-    private final String service;
-    private final String id;
-
-    /**
-     * Creates an instance with a copy of the metadata.
-     *
-     * @param id the part of the key after the name of the service
-     * @param host has brackets if it is an IPv6 address, as in a URL
-     */
-    Instance(String service, String id, String host, int port, Map<String, String> metadata) {
-        super(id, service, host, port, Boolean.parseBoolean(metadata.get(SECURE)), Map.copyOf(metadata));
-        this.service = service;
-        this.id = id;
+    Instance {
+        metadata = Map.copyOf(metadata);
     }
 
     static boolean isPort(int port) {
         return port >= 1 && port <= 65_535;
     }
 
-    public String getService() {
+    String address() {
+        return host + ":" + port;
+    }
+
+    @Override
+    public String getServiceId() {
         return service;
     }
 
-    public String getId() {
+    @Override
+    public String getInstanceId() {
         return id;
     }
 
-    String address() {
-        return getHost() + ":" + getPort();
+    @Override
+    public String getHost() {
+        return host;
     }
 
     @Override
-    public void setServiceId(String serviceId) {
-        throw immutable();
+    public int getPort() {
+        return port;
     }
 
     @Override
-    public void setInstanceId(String instanceId) {
-        throw immutable();
+    public boolean isSecure() {
+        return Boolean.parseBoolean(metadata.get(SECURE));
     }
 
     @Override
-    public void setHost(String host) {
-        throw immutable();
+    public URI getUri() {
+        return URI.create((isSecure() ? "https://" : "http://") + address());
     }
 
     @Override
-    public void setPort(int port) {
-        throw immutable();
-    }
-
-    @Override
-    public void setSecure(boolean secure) {
-        throw immutable();
-    }
-
-    @Override
-    public void setUri(URI uri) {
-        throw immutable();
-    }
-
-    private static UnsupportedOperationException immutable() {
-        return new UnsupportedOperationException(
-                "an instance from etcd is immutable; copy it to a new DefaultServiceInstance");
+    public Map<String, String> getMetadata() {
+        return metadata;
     }
 
     /** Omits the metadata, which may contain secrets. */

@@ -48,12 +48,12 @@ class EndpointFormatTest {
 
     @Test
     void read_anyMetadataFromGo_convertsItToStrings() {
-        assertThat(read("{\"Op\":0,\"Addr\":\"a:1\",\"Metadata\":null}").getMetadata())
+        assertThat(read("{\"Op\":0,\"Addr\":\"a:1\",\"Metadata\":null}").metadata())
                 .isEmpty();
         assertThat(read("{\"addr\":\"my_host:1\",\"metadata\":\"\\u003cb\"}"))
                 .isEqualTo(new Instance("go", "x/y", "my_host", 1, Map.of("metadata", "<b")));
         assertThat(read("{\"Addr\":\"a:1\",\"Metadata\":{\"weight\":2,\"no\":null,\"tags\":[\"a\",true]}}")
-                        .getMetadata())
+                        .metadata())
                 .isEqualTo(Map.of("weight", "2", "tags", "[\"a\",true]"));
     }
 
