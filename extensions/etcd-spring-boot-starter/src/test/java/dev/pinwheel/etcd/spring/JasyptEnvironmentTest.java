@@ -39,6 +39,7 @@ class JasyptEnvironmentTest extends ManualReloadFixture {
         return super.application()
                 .environment(StandardEncryptableEnvironment.builder()
                         .encryptor(jasypt)
+                        .filter((source, name) -> !source.getName().equals("etcd:excluded/"))
                         .propertySourcesInterceptionMode(mode)
                         .build());
     }
@@ -66,6 +67,18 @@ class JasyptEnvironmentTest extends ManualReloadFixture {
         assertThat(shop.getColor()).isEqualTo("red");
         assertThat(context.getEnvironment().getPropertySources()).hasSize(sourceCount);
         assertThat(output).doesNotContain("have no effect");
+    }
+
+    @Test
+    void reload_usesTheRealSourceNameInFiltersAndWarnings(CapturedOutput output) {
+        etcd.kv().put("app/greeting", "hi");
+        etcd.kv().put("excluded/paint", "ENC(for another library)");
+        ApplicationContext context = start(IMPORT + ",etcd:excluded/", "pinwheel.etcd.config.watch=false");
+
+        reload(context, List.of("paint=red", "shop.color=blue"));
+
+        assertThat(context.getBean(Shop.class).getColor()).isEqualTo("blue");
+        assertThat(output).contains("overrides them: paint (etcd:excluded/)");
     }
 
     @Test
