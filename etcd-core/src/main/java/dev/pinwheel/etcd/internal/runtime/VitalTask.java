@@ -58,6 +58,8 @@ public final class VitalTask implements Runnable {
     public static void isolate(Runnable part) {
         try {
             part.run();
+        } catch (StackOverflowError recursion) {
+            Futures.log(recursion); // A retry would overflow again, for example while logging a callback's exception.
         } catch (VirtualMachineError full) {
             throw full;
         } catch (Throwable thrown) {
