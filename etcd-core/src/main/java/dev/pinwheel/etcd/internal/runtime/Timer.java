@@ -140,8 +140,11 @@ public final class Timer implements AutoCloseable {
 
     /** Resubmits a task after a short pause, unless the timer is closed. Works even if the heap is full. */
     void postpone(VitalTask task) {
+        if (closed) {
+            return;
+        }
         postponed.add(task, runtime.nanoTime());
-        if (!closed && started.compareAndSet(false, true)) {
+        if (started.compareAndSet(false, true)) {
             start();
         } else {
             runtime.unpark(thread);
@@ -160,7 +163,7 @@ public final class Timer implements AutoCloseable {
     private void runLoop() {
         while (!closed) {
             try {
-                resubmitPostponed();
+                resubmitPostponed(0);
                 runOrSleep();
             } catch (Throwable thrown) {
                 Futures.log(thrown); // A task has thrown, or the heap is full. The other deadlines still have to fire.
@@ -168,15 +171,21 @@ public final class Timer implements AutoCloseable {
         }
         sorted.clear();
         distant.clear();
+        // Closing the client skips a watch that has already failed, so its postponed report needs a last try.
+        resubmitPostponed(PostponedTasks.PAUSE_NANOS);
     }
 
-    private void resubmitPostponed() {
+    private void resubmitPostponed(long dueWithinNanos) {
         while (!postponed.isEmpty()) {
-            VitalTask due = postponed.poll(runtime.nanoTime());
+            VitalTask due = postponed.poll(runtime.nanoTime() + dueWithinNanos);
             if (due == null) {
                 return;
             }
-            due.submit();
+            try {
+                due.submit();
+            } catch (Throwable thrown) {
+                Futures.log(thrown);
+            }
         }
     }
 
