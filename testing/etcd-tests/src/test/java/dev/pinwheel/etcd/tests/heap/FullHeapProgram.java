@@ -119,6 +119,10 @@ final class FullHeapProgram {
     /** Returns a transport that delivers the second change while the heap is full. */
     private TransportFactory squeezed(String transport) {
         return new InterceptedTransport(Transports.named(transport), "second", delivery -> {
+            if (isHeapFreeAgain) {
+                delivery.run(); // An observer rereads the value on the client's other transport.
+                return;
+            }
             written.join();
             try {
                 heap.during(room, 100, delivery);
