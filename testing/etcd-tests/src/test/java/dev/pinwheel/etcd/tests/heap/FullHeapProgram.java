@@ -167,7 +167,7 @@ final class FullHeapProgram {
         List<Operation> operations = new ArrayList<>(Collections.nCopies(100, Get.prefix("e")));
         operations.add(Put.of(key, "applied"));
         try {
-            etcd.kv().commit(Txn.when().then(operations));
+            var unused = etcd.kv().commit(Txn.when().then(operations));
             throw new AssertionError("the entries fit into the heap");
         } catch (CallCancelledException failure) {
             if (failure.outcome() != Outcome.UNKNOWN || !(failure.getCause() instanceof OutOfMemoryError)) {

@@ -1,20 +1,14 @@
 package dev.pinwheel.etcd.tests.heap;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
+import dev.pinwheel.etcd.testing.ChildJvm;
 import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Put;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -23,9 +17,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 class FullHeapTest {
     @AutoClose
     private final EmbeddedEtcd etcd = EmbeddedEtcd.start(1);
-
-    @TempDir
-    private Path dir;
 
     @ParameterizedTest // V1
     @CsvSource({
@@ -36,17 +27,17 @@ class FullHeapTest {
         "observer, 400 700",
         "v2, 800 1600"
     })
-    void changeThatArrivesWhileTheHeapIsFull_isDeliveredOrEndsTheWatch(String scenario, String rooms) throws Exception {
+    void changeThatArrivesWhileTheHeapIsFull_isDeliveredOrEndsTheWatch(String scenario, String rooms) {
         run(scenario, rooms);
     }
 
     @Test // L1
-    void leaseThatRunsOutWhileTheHeapIsFull_isReportedAfterwards() throws Exception {
+    void leaseThatRunsOutWhileTheHeapIsFull_isReportedAfterwards() {
         run("timers", "100");
     }
 
     @Test // TC5
-    void transactionWhoseEntriesDoNotFit_failsWithOutcomeUnknown() throws Exception {
+    void transactionWhoseEntriesDoNotFit_failsWithOutcomeUnknown() {
         try (EtcdClient client = V3Clients.builder().endpoints(etcd.endpoints()).build()) {
             client.kv()
                     .putAll(IntStream.range(0, 2_000)
@@ -56,30 +47,12 @@ class FullHeapTest {
         run("decoding", "0");
     }
 
-    private void run(String scenario, String rooms) throws Exception {
+    private void run(String scenario, String rooms) {
         // Without thread-local buffers or leftover garbage, the free memory is exactly what the program leaves.
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx24m",
-                "-XX:+UseSerialGC",
-                "-XX:-UseTLAB",
-                "-XX:MarkSweepDeadRatio=0",
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                FullHeapProgram.class.getName(),
-                etcd.endpoints().get(0).toString(),
-                scenario));
-        command.addAll(List.of(System.getProperty("rooms", rooms).split(" ", -1)));
-        Path output = dir.resolve("output");
-        Process jvm = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
-        try {
-            assertThat(jvm.waitFor()).as("%s", Files.readString(output)).isZero();
-        } finally {
-            jvm.destroyForcibly();
-        }
+        ChildJvm.of(FullHeapProgram.class)
+                .options("-Xmx24m", "-XX:+UseSerialGC", "-XX:-UseTLAB", "-XX:MarkSweepDeadRatio=0")
+                .arguments(etcd.endpoints().get(0).toString(), scenario)
+                .arguments(System.getProperty("rooms", rooms).split(" ", -1))
+                .run();
     }
 }
