@@ -6,6 +6,7 @@ import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Mailbox;
 import dev.pinwheel.etcd.internal.runtime.OrderedSet;
+import dev.pinwheel.etcd.internal.runtime.VitalTask;
 import dev.pinwheel.etcd.internal.v3.kv.KvOperations;
 import dev.pinwheel.etcd.internal.v3.lease.LeaseServices;
 import dev.pinwheel.etcd.internal.v3.lease.ManagedLease;
@@ -23,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A session: several keys on one shared lease, which is replaced after a loss. Tracks whether the session is alive,
@@ -53,6 +55,9 @@ final class ManagedSession {
     private final AtomicBoolean hasWarnedOfSize = new AtomicBoolean();
     private final AtomicBoolean mayFence = new AtomicBoolean(true);
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private final VitalTask abort;
+    private final VitalTask announceClosed;
+    private volatile @Nullable Throwable failure;
     private volatile State state = State.ALIVE;
     private volatile boolean isClosed;
 
@@ -69,6 +74,8 @@ final class ManagedSession {
         this.services = services;
         this.calls = calls;
         this.namespace = Namespace.of(namespace);
+        this.abort = new VitalTask(calls.timer(), this::abort);
+        this.announceClosed = new VitalTask(calls.timer(), mailbox, this::announceClosed);
         this.batches = new KeyBatches(calls, this::onInternalError);
         this.log = new SessionLog(calls.runtime());
         this.fences = services.guards().prefix().utf8() + Long.toHexString(first.id()) + "/";
@@ -234,8 +241,24 @@ final class ManagedSession {
 
     private void onInternalError(Throwable thrown) {
         Futures.log(thrown);
-        keys().forEach(key -> key.managedKey().abort(thrown));
-        discard();
+        failure = thrown;
+        abort.run();
+    }
+
+    private void abort() {
+        Throwable cause = failure;
+        if (cause != null) {
+            keys().forEach(key -> key.managedKey().abort(cause));
+            discard();
+        }
+    }
+
+    /** If a full heap has kept the session from reporting a lost lease, this is the listeners' only warning. */
+    private void announceClosed() {
+        while (!listeners.isEmpty()) {
+            listeners.get(0).accept(State.CLOSED);
+            listeners.remove(0);
+        }
     }
 
     /**
@@ -258,11 +281,12 @@ final class ManagedSession {
 
     private void end() {
         try {
-            become(State.CLOSED);
+            state = State.CLOSED;
+            announceClosed.run();
             keys().forEach(key -> key.managedKey().discard());
             claims.forEach(KeyClaim::onSessionClosed);
         } finally {
-            Futures.whenDone(lease.close(), (isGone, failure) -> ended.complete(null));
+            Futures.whenDone(lease.close(), (isGone, thrown) -> ended.complete(null));
         }
     }
 }
