@@ -90,9 +90,15 @@ final class FullHeapProgram {
                     expectChangeOrEnd(write, () -> fails(mirror::entries));
                 }
                 case "observer" -> {
-                    try (var leadership = writer.elections().campaign(key, "nobody");
-                            var observation = etcd.elections().observe(key, this::record)) {
-                        expectChangeOrEnd(leadership::proclaim, () -> false);
+                    // Write the candidate's key directly, because a real leader could lose its lease meanwhile.
+                    var lease = writer.leases().grant(Duration.ofHours(1));
+                    var unused = lease.detach();
+                    String candidate = key + "/" + Long.toHexString(lease.id());
+                    try (var observation = etcd.elections().observe(key, this::record)) {
+                        expectChangeOrEnd(
+                                value ->
+                                        writer.kv().put(Put.of(candidate, value).withLease(lease.id())),
+                                () -> false);
                     }
                 }
                 case "timers" -> missTimers(etcd, write);

@@ -56,9 +56,9 @@ class AcceptedApiTest {
         String releases = Files.readString(Project.file("docs/internals/releasing.md"));
         for (MatchResult release : RELEASE.matcher(releases).results().toList()) {
             if (ReleasedBuild.hasApiClass(release.group(2), check.group(1))) {
-                Set<String> missing = usedBy(module);
+                Set<String> missing = usedBy(module, current);
                 missing.retainAll(current);
-                assertThat(missing).as("what %s uses of etcd-api", module).isNotEmpty();
+                assertThat(missing).as("what %s uses of etcd-api", module).anyMatch(name -> name.contains("("));
                 missing.removeAll(releasedNames(release.group(2)));
                 assertThat(missing)
                         .as(
@@ -104,9 +104,13 @@ class AcceptedApiTest {
         return names;
     }
 
-    private static Set<String> usedBy(String module) {
+    private static Set<String> usedBy(String module, Set<String> api) {
         Set<String> names = new TreeSet<>();
-        for (JavaClass type : new ClassFileImporter().importPath(classesOf(module))) {
+        // Import etcd-api too, or its members would not resolve.
+        for (JavaClass type : new ClassFileImporter().importPaths(classesOf(module), classesOf("etcd-api"))) {
+            if (api.contains(type.getName())) {
+                continue;
+            }
             type.getDirectDependenciesFromSelf()
                     .forEach(use -> names.add(use.getTargetClass().getName()));
             type.getAccessesFromSelf()
