@@ -5,6 +5,7 @@ import dev.pinwheel.etcd.internal.runtime.Caller;
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.spi.VirtualThreadPolicy;
+import dev.pinwheel.etcd.spi.support.VirtualThreads;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -15,9 +16,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Applies a transport's {@link VirtualThreadPolicy}, and owns the platform threads that call the transport for threads
- * that {@linkplain ClientRuntime#mayStarve may starve}. Those threads start on demand. Thread-safe.
+ * that {@linkplain #mayStarve may starve}. Those threads start on demand. Thread-safe.
  */
-final class Handover {
+class Handover {
+    private static final boolean MONITORS_PIN = Runtime.version().feature() < 24;
+
     /** Steps don't block, but with a direct callback executor they can run the application's code, which might. */
     private static final Duration MAX_CLOSE_WAIT = Duration.ofSeconds(5);
 
@@ -40,11 +43,19 @@ final class Handover {
     }
 
     /**
+     * Returns whether the current thread is virtual, and Java is older than 24. Once such a thread has parked, it may
+     * not run again until pinned threads have finished their calls. So no other call may ever wait for it.
+     */
+    boolean mayStarve() {
+        return MONITORS_PIN && VirtualThreads.isCurrent();
+    }
+
+    /**
      * Returns whether the current thread may run its blocking call's exchanges. A starved thread would keep the call's
      * permit, because it has to run in order to release it.
      */
     boolean allowsCallerToRun() {
-        return policy == VirtualThreadPolicy.RUN_ON_CALLER || !runtime.mayStarve();
+        return policy == VirtualThreadPolicy.RUN_ON_CALLER || !mayStarve();
     }
 
     /**
@@ -52,7 +63,7 @@ final class Handover {
      * locks, it would block every thread that queues behind it.
      */
     boolean isRequired() {
-        return policy == VirtualThreadPolicy.HAND_OVER && runtime.mayStarve();
+        return policy == VirtualThreadPolicy.HAND_OVER && mayStarve();
     }
 
     /** Runs a step on a platform thread, after all earlier steps. The step must not block. */

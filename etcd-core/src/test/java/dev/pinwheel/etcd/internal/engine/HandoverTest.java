@@ -73,17 +73,18 @@ class HandoverTest {
     }
 
     private Handover handover(boolean mayStarve) {
-        return new Handover(VirtualThreadPolicy.HAND_OVER, new SystemRuntime() {
-            @Override
-            public boolean mayStarve() {
-                return mayStarve;
-            }
-
+        SystemRuntime runtime = new SystemRuntime() {
             @Override
             public boolean await(CompletableFuture<?> future, long nanos) throws InterruptedException {
                 closeWaits.complete(true);
                 return super.await(future, nanos);
             }
-        });
+        };
+        return new Handover(VirtualThreadPolicy.HAND_OVER, runtime) {
+            @Override
+            boolean mayStarve() {
+                return mayStarve;
+            }
+        };
     }
 }
