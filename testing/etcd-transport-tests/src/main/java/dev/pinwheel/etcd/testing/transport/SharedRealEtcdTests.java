@@ -110,6 +110,16 @@ public abstract class SharedRealEtcdTests {
     private void exchangeMessages(URI member, Transport transport) throws Exception {
         Relay relay = fixture.closing(Relay.to(member));
         URI endpoint = URI.create(member.getScheme() + "://127.0.0.1:" + relay.port());
+        // Connect with a single call. Jetty may open a second connection if a request starts just as the first opens.
+        RecordingListener unknown = fixture.execute(
+                transport, call(endpoint, "KV/None").body(EMPTY_MESSAGE).build());
+        unknown.awaitEnd();
+        // A response without a body may have its status in the headers.
+        assertThat(unknown.awaitHead()
+                        .headers()
+                        .first("grpc-status")
+                        .or(() -> unknown.trailers().first("grpc-status")))
+                .contains("12");
         List<RecordingListener> streams = new ArrayList<>();
         for (int i = 0; i < 300; i++) {
             streams.add(fixture.execute(
@@ -124,15 +134,6 @@ public abstract class SharedRealEtcdTests {
                 call(endpoint, "Maintenance/Status").body(EMPTY_MESSAGE).build());
         assertThat(status.awaitBody()).hasSizeGreaterThan(EMPTY_MESSAGE.length);
         assertThat(status.trailers().first("grpc-status")).contains("0");
-        RecordingListener unknown = fixture.execute(
-                transport, call(endpoint, "KV/None").body(EMPTY_MESSAGE).build());
-        unknown.awaitEnd();
-        // A response without a body may have its status in the headers.
-        assertThat(unknown.awaitHead()
-                        .headers()
-                        .first("grpc-status")
-                        .or(() -> unknown.trailers().first("grpc-status")))
-                .contains("12");
         for (RecordingListener stream : streams) {
             stream.exchange().send(new byte[0], true);
         }
