@@ -8,6 +8,14 @@ import org.apache.hc.client5.http.impl.classic.HttpClientBuilder;
 record Customizers(Consumer<HttpAsyncClientBuilder> asynchronous, Consumer<HttpClientBuilder> classic) {
     static final Customizers NONE = new Customizers(builder -> {}, builder -> {});
 
+    boolean hasAsynchronous() {
+        return !asynchronous.equals(NONE.asynchronous);
+    }
+
+    boolean hasClassic() {
+        return !classic.equals(NONE.classic);
+    }
+
     Customizers and(Consumer<HttpAsyncClientBuilder> next) {
         return new Customizers(asynchronous.andThen(next), classic);
     }

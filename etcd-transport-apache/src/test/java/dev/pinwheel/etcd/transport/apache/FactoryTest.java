@@ -13,6 +13,7 @@ import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportConfig;
 import dev.pinwheel.etcd.spi.TransportFactory;
 import dev.pinwheel.etcd.spi.UnsupportedOptionException;
+import dev.pinwheel.etcd.spi.VirtualThreadPolicy;
 import dev.pinwheel.etcd.tck.fixture.RecordingListener;
 import dev.pinwheel.etcd.tck.server.RawServer;
 import java.util.ArrayList;
@@ -20,6 +21,8 @@ import java.util.List;
 import java.util.ServiceLoader;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the factory, and its hooks for customizing HttpClient's builders. */
 class FactoryTest {
@@ -64,6 +67,17 @@ class FactoryTest {
             assertThat(server.requests())
                     .extracting(request -> request.headers().first("User-Agent").orElse("none"))
                     .containsExactly("asynchronous", "classic");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"OFF, RUN_ON_CALLER", "PRIOR_KNOWLEDGE, HAND_OVER"})
+    void customizeClassic_keepsVirtualCallers_onlyIfTheClassicClientIsUsed(Http2 mode, VirtualThreadPolicy expected) {
+        ApacheTransportFactory custom = new ApacheTransportFactory().customizeClassic(builder -> {});
+
+        try (Transport transport =
+                custom.create(ApacheFixtures.config().http2(mode).build())) {
+            assertThat(transport.virtualThreadPolicy()).isEqualTo(expected);
         }
     }
 
