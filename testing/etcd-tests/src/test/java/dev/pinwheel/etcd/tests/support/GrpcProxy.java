@@ -11,26 +11,28 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
 /** A real {@code etcd grpc-proxy} process, which coalesces its clients' watches and lease renewals. */
 public record GrpcProxy(Process process, URI endpoint, Path dir) implements AutoCloseable {
 
-    public static GrpcProxy start(List<URI> members) {
+    public static GrpcProxy start(List<URI> members, String... flags) {
         try {
             Path dir = Files.createTempDirectory("grpc-proxy");
             String address = "127.0.0.1:" + Ports.free(1).get(0);
-            Process process = new ProcessBuilder(
-                            Programs.require("etcd", V3Clients.VERSION),
-                            "grpc-proxy",
-                            "start",
-                            "--endpoints="
-                                    + members.stream().map(URI::getAuthority).collect(Collectors.joining(",")),
-                            "--listen-addr=" + address,
-                            // The proxy exits if it cannot reach its own advertised URL.
-                            "--advertise-client-url=" + address,
-                            "--data-dir=" + dir)
+            List<String> command = new ArrayList<>(List.of(
+                    Programs.require("etcd", V3Clients.VERSION),
+                    "grpc-proxy",
+                    "start",
+                    "--endpoints=" + members.stream().map(URI::getAuthority).collect(Collectors.joining(",")),
+                    "--listen-addr=" + address,
+                    // The proxy exits if it cannot reach its own advertised URL.
+                    "--advertise-client-url=" + address,
+                    "--data-dir=" + dir));
+            command.addAll(List.of(flags));
+            Process process = new ProcessBuilder(command)
                     .redirectErrorStream(true)
                     .redirectOutput(dir.resolve("log").toFile())
                     .start();
