@@ -75,6 +75,6 @@ class HandedOverCancelTest {
     }
 
     private EtcdV2Client.Builder v2() {
-        return Timeouts.steady(EtcdV2Client.builder()).transport("okhttp").endpoints(etcd.endpoints());
+        return Timeouts.steady(EtcdV2Client.builder()).transport("jetty").endpoints(etcd.endpoints());
     }
 }
