@@ -17,8 +17,8 @@ public enum VirtualThreadPolicy {
 
     /**
      * Virtual threads may start and control exchanges, but never call {@link Transport#executeOnCaller}. Choose this if
-     * {@link Transport#execute} and the methods of {@link Exchange} never park, as they would at a contended
-     * {@code ReentrantLock}. Monitors are safe.
+     * {@link Transport#execute}, {@link Transport#close} and the methods of {@link Exchange} never park at a lock, such
+     * as a {@code ReentrantLock} or the one inside a {@code ThreadPoolExecutor}. Monitors are safe.
      */
     START_ON_CALLER,
 

@@ -39,6 +39,19 @@ final class LockFreePool implements Executor, AutoCloseable {
         return MONITORS_PIN && VirtualThreads.isCurrent();
     }
 
+    /** Runs a step that takes such a lock: in this pool if {@linkplain #isRequired required}, and otherwise inline. */
+    void runLocking(Runnable step) {
+        if (!isRequired()) {
+            step.run();
+            return;
+        }
+        try {
+            execute(step);
+        } catch (RuntimeException | OutOfMemoryError noThread) {
+            step.run();
+        }
+    }
+
     @Override
     public void execute(Runnable task) {
         if (isClosed) {

@@ -20,9 +20,7 @@ import java.net.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
@@ -90,7 +88,7 @@ class ThreadsTest {
 
     @Test
     @EnabledForJreRange(min = JRE.JAVA_21, max = JRE.JAVA_23)
-    void virtualCaller_doesNotWaitForTheThreadPoolsLock() throws Exception {
+    void virtualCaller_callsAndClosesWithoutWaitingForTheThreadPoolsLock() throws Exception {
         CompletableFuture<Boolean> isLocked = new CompletableFuture<>();
         CompletableFuture<Boolean> unlock = new CompletableFuture<>();
         ThreadFactory stalling = task -> new Thread(task) {
@@ -114,6 +112,9 @@ class ThreadsTest {
             virtual.newThread(() -> transport.execute(request, response)).start();
 
             response.awaitBody("x");
+            assertThat(CompletableFuture.runAsync(
+                            transport::close, task -> virtual.newThread(task).start()))
+                    .succeedsWithin(OkHttpFixtures.LONG_TIMEOUT);
         } finally {
             unlock.complete(true);
         }
@@ -122,22 +123,19 @@ class ThreadsTest {
     @Test
     @EnabledForJreRange(min = JRE.JAVA_21, max = JRE.JAVA_23)
     void virtualCaller_cancelsWithoutTakingTheTimersLock() throws Exception {
-        List<Thread> schedulers = new CopyOnWriteArrayList<>();
-        ScheduledThreadPoolExecutor timer =
-                new ScheduledThreadPoolExecutor(1, (rejected, executor) -> schedulers.add(Thread.currentThread()));
+        List<String> schedulers = new CopyOnWriteArrayList<>();
+        ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(
+                1, (rejected, executor) -> schedulers.add(Thread.currentThread().getName()));
         timer.shutdown(); // So that the handler sees every task.
-        Queue<Runnable> handedOver = new ConcurrentLinkedQueue<>();
-        ExchangeProgress progress = new ExchangeProgress(Duration.ZERO, timer, handedOver::add, null);
+        LockFreePool pool = new LockFreePool(task -> new Thread(task, "pooled"), Duration.ZERO);
+        ExchangeProgress progress = new ExchangeProgress(Duration.ZERO, timer, pool::runLocking, null);
         Call call = new OkHttpClient()
                 .newCall(new Request.Builder().url("http://unused.invalid/").build());
         progress.tookStream(new Http2Input(InputStream.nullInputStream()), call, null);
 
-        Thread caller = virtualThreads().newThread(progress::aborted);
-        caller.start();
-        caller.join();
-        handedOver.forEach(Runnable::run);
+        virtualThreads().newThread(progress::aborted).start();
 
-        assertThat(schedulers).containsExactly(Thread.currentThread());
+        await().untilAsserted(() -> assertThat(schedulers).containsExactly("pooled"));
     }
 
     @Test
