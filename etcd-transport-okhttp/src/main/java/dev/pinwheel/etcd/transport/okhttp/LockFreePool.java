@@ -47,7 +47,7 @@ final class LockFreePool implements Executor, AutoCloseable {
         }
         try {
             execute(step);
-        } catch (RuntimeException | OutOfMemoryError noThread) {
+        } catch (RuntimeException | Error noThread) {
             step.run();
         }
     }

@@ -140,6 +140,19 @@ class ThreadsTest {
 
     @Test
     @EnabledForJreRange(min = JRE.JAVA_21)
+    void virtualCaller_closesEvenIfTheThreadFactoryFails() throws Exception {
+        Transport transport = fixture.transport(options -> options.threads(task -> {
+            throw new NoClassDefFoundError("undeployed");
+        }));
+        ThreadFactory virtual = virtualThreads();
+
+        assertThat(CompletableFuture.runAsync(
+                        transport::close, task -> virtual.newThread(task).start()))
+                .succeedsWithin(OkHttpFixtures.LONG_TIMEOUT);
+    }
+
+    @Test
+    @EnabledForJreRange(min = JRE.JAVA_21)
     void virtualThreads_runAThousandWatches_andEndThem() throws Exception {
         // T7.2
         ThreadFactory virtual = virtualThreads();
