@@ -34,7 +34,7 @@ final class LockFreePool implements Executor, AutoCloseable {
         this.maxIdle = maxIdle;
     }
 
-    /** Returns whether the current thread must stay away from the locks of the JDK's executors. */
+    /** Returns whether the current thread must not take the locks of the JDK's executors. */
     static boolean isRequired() {
         return MONITORS_PIN && VirtualThreads.isCurrent();
     }
@@ -48,7 +48,7 @@ final class LockFreePool implements Executor, AutoCloseable {
         try {
             execute(step);
         } catch (RuntimeException | Error noThread) {
-            step.run();
+            step.run(); // The step must still run. If the factory is broken, new exchanges report that.
         }
     }
 
