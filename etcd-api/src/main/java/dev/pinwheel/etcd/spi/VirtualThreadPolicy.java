@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.spi;
 
 /**
  * How the client calls a transport on behalf of a virtual thread, on Java 21 to 23. It has no effect on platform
- * threads or on other Java versions.
+ * threads or on other Java versions. Later versions may add constants, so a switch needs a default.
  *
  * <p>On those versions, a virtual thread that blocks inside {@code synchronized} is pinned to its carrier thread. If
  * all carriers are pinned, no other virtual thread runs. A pinned thread's call therefore stalls if it needs a permit

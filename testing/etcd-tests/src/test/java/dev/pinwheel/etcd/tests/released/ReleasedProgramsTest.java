@@ -46,7 +46,8 @@ class ReleasedProgramsTest {
                 "programs-0.10.0.jar",
                 "programs-0.11.0.jar",
                 "programs-0.12.0.jar",
-                "programs-0.13.0.jar"
+                "programs-0.13.0.jar",
+                "programs-0.14.0.jar"
             })
     void sources_compile(String jar) throws IOException {
         assertCompiles(jar);
@@ -96,6 +97,11 @@ class ReleasedProgramsTest {
     @Test
     void programsCompiledAgainst013_behaveTheSame() throws Exception {
         run("programs-0.13.0.jar", "Attachments");
+    }
+
+    @Test
+    void programsCompiledAgainst014_behaveTheSame() throws Exception {
+        run("programs-0.14.0.jar", "Policies");
     }
 
     /** The class file is the same for 0.1.0-SNAPSHOT and 0.2.0-SNAPSHOT. Neither has {@code ContextException}. */

@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.tests.released;
 
 import dev.pinwheel.etcd.spi.Capability;
+import dev.pinwheel.etcd.spi.VirtualThreadPolicy;
 import java.lang.reflect.AnnotatedType;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
@@ -27,7 +28,7 @@ final class TypeSignature {
     private static final Set<String> OF_OBJECT = Set.of("equals", "hashCode", "toString");
 
     /** Transports declare a set of these, and nothing has to handle them all. */
-    private static final Set<Class<?>> GROWING_ENUMS = Set.of(Capability.class);
+    private static final Set<Class<?>> GROWING_ENUMS = Set.of(Capability.class, VirtualThreadPolicy.class);
 
     private final Class<?> type;
     private final Map<String, String> facts = new TreeMap<>();
