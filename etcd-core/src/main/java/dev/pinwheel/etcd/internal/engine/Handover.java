@@ -107,7 +107,7 @@ class Handover {
         return caller.await(result);
     }
 
-    /** Closes the transport after the queued steps have run, so that requests made before closing are still sent. */
+    /** Closes the transport after the queued steps have run. It may still cancel their requests before sending them. */
     void close(Runnable closeTransport) {
         boolean isClosed = false;
         if (Thread.currentThread().equals(running)) {
