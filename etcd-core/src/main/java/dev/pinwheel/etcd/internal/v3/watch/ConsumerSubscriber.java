@@ -4,6 +4,7 @@ import dev.pinwheel.etcd.internal.engine.CallFuture;
 import dev.pinwheel.etcd.internal.observe.ClientEvents;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Timer;
+import dev.pinwheel.etcd.internal.runtime.VitalFailure;
 import dev.pinwheel.etcd.internal.runtime.VitalTask;
 import dev.pinwheel.etcd.v3.watch.WatchEvent;
 import java.util.concurrent.CancellationException;
@@ -11,7 +12,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /** Passes a watch's events to the application's consumer, one at a time. Thread-safe. */
 final class ConsumerSubscriber implements Flow.Subscriber<WatchEvent> {
@@ -19,11 +19,10 @@ final class ConsumerSubscriber implements Flow.Subscriber<WatchEvent> {
     private final ClientEvents events;
     private final CallFuture<Void> future = new CallFuture<>(this::cancel);
     private final CompletableFuture<Flow.Subscription> subscription = new CompletableFuture<>();
-    private final VitalTask reportFailure;
-    private volatile @Nullable Throwable failure;
+    private final VitalFailure failure;
 
     ConsumerSubscriber(Consumer<WatchEvent> consumer, ClientEvents events, Timer timer, Executor callbacks) {
-        this.reportFailure = new VitalTask(timer, callbacks, this::reportFailure);
+        this.failure = new VitalFailure(timer, callbacks, this::onFailure);
         this.consumer = consumer;
         this.events = events;
     }
@@ -61,16 +60,12 @@ final class ConsumerSubscriber implements Flow.Subscriber<WatchEvent> {
 
     @Override
     public void onError(Throwable reason) {
-        failure = reason;
-        reportFailure.run();
+        failure.report(reason);
     }
 
-    private void reportFailure() {
-        Throwable reason = failure;
-        if (reason != null) {
-            Futures.onSuccess(subscription, Flow.Subscription::cancel);
-            future.fail(reason);
-        }
+    private void onFailure(Throwable reason) {
+        Futures.onSuccess(subscription, Flow.Subscription::cancel);
+        future.fail(reason);
     }
 
     @Override
