@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
  * Applies a transport's {@link VirtualThreadPolicy}, and owns the platform threads that call the transport for threads
  * that {@linkplain #mayStarve may starve}. Those threads start on demand. Thread-safe.
  */
-class Handover {
-    private static final boolean MONITORS_PIN = Runtime.version().feature() < 24;
+public class Handover {
+    /** Whether a virtual thread that blocks inside {@code synchronized} keeps its carrier thread. */
+    public static final boolean MONITORS_PIN = Runtime.version().feature() < 24;
 
     /** Steps don't block, but with a direct callback executor they can run the application's code, which might. */
     private static final Duration MAX_CLOSE_WAIT = Duration.ofSeconds(5);
@@ -42,6 +43,11 @@ class Handover {
         return policy;
     }
 
+    /** Returns whether any thread can need a handover, given the policy and the Java version. */
+    boolean isEnabled() {
+        return MONITORS_PIN && policy != VirtualThreadPolicy.RUN_ON_CALLER;
+    }
+
     /**
      * Returns whether the current thread is virtual, and Java is older than 24. Once such a thread has parked, it may
      * not run again until pinned threads have finished their calls. So no other call may ever wait for it.
@@ -51,10 +57,10 @@ class Handover {
     }
 
     /**
-     * Returns whether the current thread may run its blocking call's exchanges. A starved thread would keep the call's
-     * permit, because it has to run in order to release it.
+     * Returns whether the current thread may run work that other threads wait for, such as its blocking call's
+     * exchanges. A starved thread would keep the call's permit, because it has to run in order to release it.
      */
-    boolean allowsCallerToRun() {
+    public boolean allowsCallerToRun() {
         return policy == VirtualThreadPolicy.RUN_ON_CALLER || !mayStarve();
     }
 
@@ -88,7 +94,7 @@ class Handover {
     }
 
     /** Runs blocking work on its own platform thread, and waits for it. Forwards an interrupt to that thread. */
-    <T> T call(Supplier<T> work) {
+    public <T> T call(Supplier<T> work) {
         if (Thread.currentThread().isInterrupted()) {
             return work.get(); // Fails without sending anything.
         }
