@@ -13,6 +13,7 @@ import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import dev.pinwheel.etcd.internal.runtime.Mailbox;
 import dev.pinwheel.etcd.internal.runtime.Timer;
+import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.v3.watch.WatchOptions;
@@ -69,6 +70,29 @@ class SecondErrorTest {
         }
     }
 
+    @Test // V1
+    void v2Poll_whoseTimeoutIsLost_isSentAgain() throws InterruptedException {
+        ScriptedTransport transport = new ScriptedTransport().onAny(request -> ScriptedTransport.silence());
+        try (EtcdV2Client client = new V2ClientBuilder(failingRuntime())
+                        .transport(transport)
+                        .endpoints("http://a:1")
+                        .livenessProbeAfter(Duration.ZERO)
+                        .quorumProbeInterval(Duration.ZERO)
+                        .build();
+                var watcher = client.keys().watcher("/foo", dev.pinwheel.etcd.v2.keys.WatchOptions.after(4))) {
+            assertThat(watcher.next(Duration.ofMillis(100))).isEmpty();
+
+            isFull = true;
+            pass(Duration.ofSeconds(5));
+            isFull = false;
+            pass(Duration.ofSeconds(50));
+            assertThat(transport.count("a", "/v2/keys/foo")).isOne();
+            pass(Duration.ofSeconds(10));
+
+            assertThat(transport.count("a", "/v2/keys/foo")).isGreaterThan(1);
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void mailbox_whoseExecutorRanOutOfMemory_runsEachTaskOnce(boolean wasQueued) {
@@ -95,16 +119,19 @@ class SecondErrorTest {
         assertThat(seen).containsExactly(1, 2);
     }
 
-    private EtcdClient clientOf(ScriptedEtcd etcd) {
+    private ClientRuntime failingRuntime() {
         ClientRuntime real = runtime();
-        Object failing = Proxy.newProxyInstance(
+        return (ClientRuntime) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {ClientRuntime.class}, (proxy, method, arguments) -> {
                     if (isFull && isScheduling()) {
                         throw full;
                     }
                     return method.invoke(real, arguments);
                 });
-        return CoreClientProvider.newV3Builder((ClientRuntime) failing)
+    }
+
+    private EtcdClient clientOf(ScriptedEtcd etcd) {
+        return CoreClientProvider.newV3Builder(failingRuntime())
                 .transport(etcd.transport())
                 .endpoints("http://a:1")
                 .livenessProbeAfter(Duration.ZERO)

@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.tests.heap;
 import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.spi.TransportFactory;
+import dev.pinwheel.etcd.testing.FullHeap;
 import dev.pinwheel.etcd.tests.support.Timeouts;
 import dev.pinwheel.etcd.tests.support.Transports;
 import dev.pinwheel.etcd.tests.support.V3Clients;

@@ -1,17 +1,17 @@
-package dev.pinwheel.etcd.tests.heap;
+package dev.pinwheel.etcd.testing;
 
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /** Fills the heap of a small JVM for a while. */
-final class FullHeap {
+public final class FullHeap {
     private volatile @Nullable Object rows;
 
     @SuppressWarnings("UnusedVariable") // Only occupies memory.
     private volatile @Nullable Object spare;
 
     /** Runs an action with only {@code room} bytes free, and then keeps the heap full for {@code millis}. */
-    void during(int room, long millis, Runnable action) {
+    public void during(int room, long millis, Runnable action) {
         hold(1); // Links the methods while that is still possible.
         spare = new byte[room];
         try {
@@ -39,7 +39,7 @@ final class FullHeap {
     }
 
     /** Waits without allocating. */
-    static void hold(long millis) {
+    public static void hold(long millis) {
         long end = System.nanoTime() + millis * 1_000_000;
         do {
             LockSupport.parkNanos(end - System.nanoTime());
