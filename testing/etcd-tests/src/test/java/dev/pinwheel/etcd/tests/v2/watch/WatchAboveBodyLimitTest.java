@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class WatchAboveBodyLimitTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void oversizedEventOrSnapshot_warnsOnce_andTheWatchRecovers(boolean isSnapshot) {
+    void oversizedEventOrSnapshot_warnsOnce_untilTheWatchHasRecovered(boolean isSnapshot) {
         try (EmbeddedEtcd etcd = EmbeddedEtcd.start(1);
                 ClientLog log = new ClientLog(Level.FINE);
                 EtcdV2Client writer = clientOf(etcd).build();
@@ -49,6 +49,13 @@ class WatchAboveBodyLimitTest {
                         .singleElement()
                         .asString()
                         .contains("/large", "body limit of 1000 bytes");
+
+                writer.keys().set("/large", "x".repeat(2_000));
+
+                await().until(() -> {
+                    var unused = watcher.next(Duration.ofMillis(50)); // The watch polls only on demand.
+                    return log.warningsContaining("is stuck").size() == 2;
+                });
             }
         }
     }
