@@ -8,9 +8,9 @@ import java.io.Serial;
  * failure's direct cause, the client includes its message in the error that users see.
  *
  * <p>A stream reset has kind CONNECTION_LOST, except for REFUSED_STREAM, which you report with
- * {@link TransportFailures#refused}. NO_ERROR after a complete response is not a failure. The cause can be the
- * stack's own exception, but users may then be told only that the connection was lost. Use this class to show them the
- * error code, or if the stack has no exception for a reset.
+ * {@link TransportFailures#refused}. NO_ERROR after a complete response is not a failure. The cause can be the stack's
+ * own exception, but users may then be told only that the connection was lost. Use this class to show them the error
+ * code, or if the stack has no exception for a reset.
  */
 public final class StreamEndedException extends IOException {
     @Serial
