@@ -1,3 +1,4 @@
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
@@ -73,7 +74,7 @@ public final class OldNames extends Remapper {
     private void copy(Path source, Path target) throws IOException {
         try (Stream<Path> files = Files.walk(source)) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
-                String name = source.relativize(file).toString();
+                String name = source.relativize(file).toString().replace(File.separatorChar, '/');
                 withoutClass.removeIf(name::startsWith);
                 Path copy = target.resolve(map(name));
                 if (map(name).equals(name) || name.startsWith(ROOT + "v2/package-info.")) {
