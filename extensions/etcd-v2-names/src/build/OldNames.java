@@ -84,7 +84,8 @@ public final class OldNames extends Remapper {
                     sources.put(name.replace(".java", ""), Files.readString(file));
                 } else {
                     ClassWriter writer = new ClassWriter(0);
-                    ClassRemapper renaming = new ClassRemapper(writer, this);
+                    boolean isBuilder = name.equals(ROOT + "internal/client/V2ClientBuilder.class");
+                    ClassRemapper renaming = new ClassRemapper(isBuilder ? new CoreCheck(writer) : writer, this);
                     new ClassReader(Files.readAllBytes(file)).accept(new GapAsRefusal(renaming), 0);
                     if (name.equals(ROOT + "v2/EtcdV2Client$Builder.class")) {
                         byte[] options = Files.readAllBytes(source.resolve(ROOT + "ClientBuilder.class"));
@@ -174,6 +175,30 @@ public final class OldNames extends Remapper {
     @Override
     public String mapRecordComponentName(String owner, String name, String type) {
         return mapMethodName(owner, name, type);
+    }
+
+    /** Makes the old builder's {@code build()} check the core's version first. */
+    private static final class CoreCheck extends ClassVisitor {
+        private static final String VERSION = ROOT + "internal/old/CoreVersion";
+
+        CoreCheck(ClassVisitor next) {
+            super(Opcodes.ASM9, next);
+        }
+
+        @Override
+        public MethodVisitor visitMethod(int access, String name, String type, String signature, String[] exceptions) {
+            MethodVisitor method = super.visitMethod(access, name, type, signature, exceptions);
+            if (!name.equals("build") || (access & Opcodes.ACC_BRIDGE) != 0) {
+                return method;
+            }
+            return new MethodVisitor(Opcodes.ASM9, method) {
+                @Override
+                public void visitCode() {
+                    super.visitCode();
+                    visitMethodInsn(Opcodes.INVOKESTATIC, VERSION, "requireSupported", "()V", false);
+                }
+            };
+        }
     }
 
     /** Lets the old exception of watches extend {@code RefusedException}, because {@code EtcdException} is sealed. */
