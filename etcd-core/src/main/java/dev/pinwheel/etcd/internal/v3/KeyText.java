@@ -11,11 +11,15 @@ import java.util.function.Function;
 
 /**
  * Formats ranges and operations for messages. The result matches their {@code toString()}, which is public and must not
- * change, except that a prefix appears as {@code prefix "a/"} rather than {@code ["a/", "a0")}.
+ * change, except that a prefix appears as {@code prefix "a/"} rather than {@code ["a/", "a0")}, and deeply nested
+ * transactions are omitted.
  */
 public final class KeyText {
     /** Keeps a long transaction from burying the cause that follows it in a message. */
     private static final int MAX_SHOWN = 4;
+
+    /** Shows a transaction and those directly inside it, for the same reason. */
+    private static final int MAX_SHOWN_DEPTH = 2;
 
     private KeyText() {}
 
@@ -25,15 +29,23 @@ public final class KeyText {
     }
 
     static String of(Operation operation) {
+        return of(operation, 1);
+    }
+
+    private static String of(Operation operation, int depth) {
         if (operation instanceof Get get) {
             return "get " + of(get.range());
         } else if (operation instanceof Delete delete) {
             return "delete " + of(delete.range());
         } else if (operation instanceof Txn txn) {
+            if (depth > MAX_SHOWN_DEPTH) {
+                return "transaction: ...";
+            }
+            Function<Operation, String> inner = nested -> of(nested, depth + 1);
             List<Operation> otherwise = txn.otherwiseBranch();
             return "transaction: when " + abbreviate(txn.conditions(), KeyText::of)
-                    + " then " + abbreviate(txn.thenBranch(), KeyText::of)
-                    + (otherwise.isEmpty() ? "" : " otherwise " + abbreviate(otherwise, KeyText::of));
+                    + " then " + abbreviate(txn.thenBranch(), inner)
+                    + (otherwise.isEmpty() ? "" : " otherwise " + abbreviate(otherwise, inner));
         }
         return operation.toString();
     }
