@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.v2.auth;
 
 import dev.pinwheel.etcd.internal.v2.json.Utf8;
+import dev.pinwheel.etcd.spi.ServerText;
 import java.util.List;
 
 /** Checks the names, passwords and patterns that users give. Refuses those that etcd would misunderstand (E6). */
@@ -18,8 +19,8 @@ final class AuthArguments {
         }
         if (name.contains("/")) {
             throw new IllegalArgumentException(
-                    what + " name must not contain a slash, which etcd treats as a path separator: \"" + name + "\""
-                            + remedy);
+                    what + " name must not contain a slash, which etcd treats as a path separator: \""
+                            + ServerText.printable(name) + "\"" + remedy);
         }
         if (name.equals(".") || name.equals("..")) {
             throw new IllegalArgumentException(
@@ -35,7 +36,7 @@ final class AuthArguments {
     static void requireGrantable(String role) {
         List<String> segments = List.of(role.split("/", -1));
         if (segments.contains("..") || List.of("", ".").containsAll(segments)) {
-            throw new IllegalArgumentException("role name must not be \"" + role
+            throw new IllegalArgumentException("role name must not be \"" + ServerText.printable(role)
                     + "\", which etcd treats as a path. Use a name such as \"reader\"");
         }
     }
