@@ -60,6 +60,26 @@ class ClientTest extends ApplicationFixture {
                         .isEqualTo(given));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {",", " , "})
+    void endpointsWithATrailingComma_serveImportAndClient(String end) {
+        etcd.kv().put("app/shop/limit", "3");
+
+        ApplicationContext context = start(IMPORT, "pinwheel.etcd.endpoints=" + member.uri() + end);
+
+        assertThat(context.getBean(Shop.class).getLimit()).isEqualTo(3);
+        assertThat(context.getBean(EtcdClient.class).endpoints()).containsExactly(member.uri());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {",", "a:1,,", "a:1,,b:1", ",a:1"})
+    void otherEmptyEndpoints_areRejected(String endpoints) {
+        new ApplicationContextRunner()
+                .withUserConfiguration(EtcdAutoConfiguration.class)
+                .withPropertyValues("pinwheel.etcd.endpoints=" + endpoints, "pinwheel.etcd.transport=jdk")
+                .run(context -> assertThat(context).getFailure().hasMessageContaining("empty"));
+    }
+
     @Test
     void customizers_runInOrderAfterProperties() {
         sources.add(Customizers.class);
