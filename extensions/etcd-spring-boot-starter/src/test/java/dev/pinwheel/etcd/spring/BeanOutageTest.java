@@ -1,0 +1,188 @@
+package dev.pinwheel.etcd.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.pinwheel.etcd.spring.internal.reload.WaitingRefresh;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.cloud.context.config.annotation.RefreshScope;
+import org.springframework.cloud.context.scope.GenericScope;
+import org.springframework.cloud.endpoint.RefreshEndpoint;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.util.Assert;
+
+/** Checks that a change is applied in the end if a refresh-scoped bean only failed because its server was down. */
+@Tag("slow")
+class BeanOutageTest extends ApplicationFixture {
+    private static final String NOT_THE_CAUSE = "also fails with the previous values";
+
+    @EnableScheduling
+    static class Servers {
+        final AtomicInteger connects = new AtomicInteger();
+
+        /** The name of each other bean that was created. */
+        final List<String> created = new CopyOnWriteArrayList<>();
+
+        volatile String down = "";
+    }
+
+    @RefreshScope
+    static class Cache {
+        Cache(Servers servers, @Value("${host:first}") String host) {
+            boolean isDown = servers.down.equals(host);
+            servers.connects.incrementAndGet();
+            Assert.state(!isDown && !host.equals("unknown"), SECRET);
+        }
+    }
+
+    @RefreshScope
+    static class CacheWithJob extends Cache {
+        CacheWithJob(Servers servers, @Value("${host:first}") String host) {
+            super(servers, host);
+        }
+
+        @Scheduled(initialDelayString = "PT1H", fixedDelayString = "PT1H")
+        void evict() {}
+    }
+
+    @RefreshScope
+    static class Greeter {
+        Greeter(Servers servers) {
+            servers.created.add("greeter");
+        }
+    }
+
+    @RefreshScope
+    static class Report {
+        Report(Servers servers) {
+            servers.created.add("report");
+        }
+
+        @Scheduled(initialDelayString = "PT1H", fixedDelayString = "PT1H")
+        void send() {}
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {Cache.class, CacheWithJob.class})
+    void changeDuringAnOutage_retriesOnlyThatBeanAndIsAppliedAfterwards(Class<?> cache, CapturedOutput output) {
+        ApplicationContext context = startInOutage(cache);
+        Servers servers = context.getBean(Servers.class);
+        etcd.kv().put("app/all.yaml", "shop.color: red");
+        awaitLog(output, "configuration refused");
+        List<String> created = List.copyOf(servers.created);
+
+        int connects = servers.connects.get();
+        await().until(() -> servers.connects.get() >= connects + 2);
+
+        assertThat(servers.created).isEqualTo(created);
+        assertThat(states(context)).containsExactly("refused");
+        assertThat(output).containsOnlyOnce(NOT_THE_CAUSE).doesNotContain("Correct the value", "failed to restore");
+
+        servers.down = "";
+
+        await().until(() -> states(context), List.of("current")::equals);
+        assertThat(context.getEnvironment().getProperty("shop.color")).isEqualTo("red");
+        assertThat(context.getBean(GenericScope.class).getErrors()).isEmpty();
+    }
+
+    @Test
+    void requestDuringAnOutage_isAppliedAfterwardsWithoutLaterChanges() {
+        ApplicationContext context = startInOutage(Cache.class, "pinwheel.etcd.config.watch=false");
+        etcd.kv().put("app/shop/limit", "2");
+        assertThat(context.getBean(WaitingRefresh.class).refresh().getStatus()).isEqualTo(409);
+        etcd.kv().put("app/shop/limit", "3");
+
+        context.getBean(Servers.class).down = "";
+
+        await().until(() -> states(context), List.of("current")::equals);
+        assertThat(context.getBean(Shop.class).getLimit()).isEqualTo(2);
+    }
+
+    @Test
+    void contextRestartsDuringAnOutage_changeIsStillApplied() {
+        ConfigurableApplicationContext context = startInOutage(Cache.class, "pinwheel.etcd.config.watch=false");
+        etcd.kv().put("app/shop/limit", "2");
+        context.getBean(WaitingRefresh.class).refresh();
+
+        context.stop();
+        context.getBean(Servers.class).down = "";
+        context.start();
+
+        await().until(() -> context.getBean(Shop.class).getLimit() == 2);
+    }
+
+    @Test
+    void laterChangeThatAvoidsTheOutage_isAppliedAndEndsTheRetries(CapturedOutput output) {
+        ApplicationContext context = startInOutage(Cache.class);
+        etcd.kv().put("app/shop/limit", "2");
+        awaitLog(output, NOT_THE_CAUSE);
+
+        etcd.kv().put("app/host", "second");
+
+        await().until(() -> states(context), List.of("current")::equals);
+        assertThat(context.getBean(Shop.class).getLimit()).isEqualTo(2);
+        assertNothingIsRetried(context);
+    }
+
+    @Test
+    void badValueDuringAnOutage_isTriedOnceAfterwardsAndNeverAgain(CapturedOutput output) {
+        ApplicationContext context = startInOutage(Cache.class);
+        etcd.kv().put("app/host", "unknown");
+        awaitLog(output, NOT_THE_CAUSE);
+
+        context.getBean(Servers.class).down = "";
+
+        awaitLog(output, "Correct the value");
+        assertNothingIsRetried(context);
+        assertThat(states(context)).containsExactly("refused");
+    }
+
+    @RefreshScope
+    static class Painter {
+        Painter(Shop shop) {
+            Assert.state(!shop.getColor().equals("plaid"), "not a color");
+        }
+    }
+
+    /** On Boot 3.5, a rollback cannot remove a new property from a singleton, so the bean fails again. */
+    @Test
+    void badValueThatSurvivesTheRollback_isBlamed(CapturedOutput output) {
+        startInOutage(Painter.class);
+
+        etcd.kv().put("app/shop/color", "plaid");
+
+        awaitLog(output, "configuration refused");
+        assertThat(output).contains("Correct the value").doesNotContain(NOT_THE_CAUSE);
+    }
+
+    private ConfigurableApplicationContext startInOutage(Class<?> cache, String... properties) {
+        etcd.kv().put("app/shop/limit", "1");
+        sources.addAll(List.of(SimpleMeterRegistry.class, RefreshEndpoint.class, Servers.class));
+        sources.addAll(List.of(Greeter.class, Report.class, cache));
+        ConfigurableApplicationContext context =
+                start(Stream.concat(Stream.of(IMPORT), Stream.of(properties)).toArray(String[]::new));
+        context.getBean(Servers.class).down = "first";
+        return context;
+    }
+
+    /** Waits for longer than the first two retry delays. */
+    private static void assertNothingIsRetried(ApplicationContext context) {
+        AtomicInteger connects = context.getBean(Servers.class).connects;
+        int before = connects.get();
+        await().during(Duration.ofMillis(2500)).until(() -> connects.get() == before);
+    }
+}
