@@ -43,7 +43,7 @@ public class Handover {
         return policy;
     }
 
-    /** Returns whether any thread can need a handover, given the policy and the Java version. */
+    /** Returns false if the policy or Java 24 rules out a handover, whatever the thread. */
     boolean isEnabled() {
         return MONITORS_PIN && policy != VirtualThreadPolicy.RUN_ON_CALLER;
     }
