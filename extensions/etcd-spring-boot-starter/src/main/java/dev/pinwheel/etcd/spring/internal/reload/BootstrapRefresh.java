@@ -51,6 +51,7 @@ final class BootstrapRefresh implements BeanPostProcessor, ApplicationContextAwa
         List<String> names = new ArrayList<>(
                 Objects.requireNonNullElse(properties.getAdditionalPropertySourcesToRetain(), List.of()));
         names.add(carrier.getName());
-        properties.setAdditionalPropertySourcesToRetain(names);
+        // Spring Cloud's refresher keeps this list, and rebinding the property would overwrite a mutable one.
+        properties.setAdditionalPropertySourcesToRetain(List.copyOf(names));
     }
 }
