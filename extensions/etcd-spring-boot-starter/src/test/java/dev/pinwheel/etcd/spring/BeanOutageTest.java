@@ -100,6 +100,18 @@ class BeanOutageTest extends ApplicationFixture {
     }
 
     @Test
+    void rollbackDuringAnOutage_recreatesTheOtherBeans(CapturedOutput output) {
+        Servers servers = startInOutage(Cache.class).getBean(Servers.class);
+        servers.created.clear();
+
+        etcd.kv().put("app/shop/limit", "2");
+
+        awaitLog(output, "configuration refused");
+        // The greeter is created first with the new values, and then with the previous ones.
+        assertThat(servers.created).containsExactly("greeter", "greeter", "report");
+    }
+
+    @Test
     void requestDuringAnOutage_isAppliedAfterwardsWithoutLaterChanges() {
         ApplicationContext context = startInOutage(Cache.class, "pinwheel.etcd.config.watch=false");
         etcd.kv().put("app/shop/limit", "2");
