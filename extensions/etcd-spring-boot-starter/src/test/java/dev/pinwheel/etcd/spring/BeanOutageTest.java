@@ -14,13 +14,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.cloud.context.config.annotation.RefreshScope;
 import org.springframework.cloud.context.scope.GenericScope;
 import org.springframework.cloud.endpoint.RefreshEndpoint;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Import;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.util.Assert;
@@ -170,10 +174,47 @@ class BeanOutageTest extends ApplicationFixture {
         }
     }
 
-    /** On Boot 3.5, a rollback cannot remove a new property from a singleton, so the bean fails again. */
-    @Test
-    void badValueThatSurvivesTheRollback_isBlamed(CapturedOutput output) {
-        startInOutage(Painter.class);
+    @RefreshScope
+    static class Palette {
+        private final Shop shop;
+
+        Palette(Shop shop) {
+            this.shop = shop;
+        }
+
+        public String color() {
+            return shop.getColor();
+        }
+    }
+
+    @RefreshScope
+    @Import(Palette.class)
+    static class PainterWithPalette {
+        PainterWithPalette(Palette palette) {
+            Assert.state(!palette.color().equals("plaid"), "not a color");
+        }
+    }
+
+    /** No version of Spring Cloud resets a bean that has no default constructor. */
+    @ConfigurationProperties("shop")
+    static class Paint extends Shop {
+        @Autowired
+        Paint(Servers servers) {}
+    }
+
+    @RefreshScope
+    @EnableConfigurationProperties(Paint.class)
+    static class PainterWithPaint {
+        PainterWithPaint(Paint paint) {
+            Assert.state(!paint.getColor().equals("plaid"), "not a color");
+        }
+    }
+
+    /** If a rollback cannot remove a new property from a singleton, as on Boot 3.5, the bean fails again. */
+    @ParameterizedTest
+    @ValueSource(classes = {Painter.class, PainterWithPalette.class, PainterWithPaint.class})
+    void badValueThatSurvivesTheRollback_isBlamed(Class<?> painter, CapturedOutput output) {
+        startInOutage(painter);
 
         etcd.kv().put("app/shop/color", "plaid");
 
