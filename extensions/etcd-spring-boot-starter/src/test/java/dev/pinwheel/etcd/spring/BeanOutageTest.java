@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -85,7 +86,7 @@ class BeanOutageTest extends ApplicationFixture {
     void changeDuringAnOutage_retriesOnlyThatBeanAndIsAppliedAfterwards(Class<?> cache, CapturedOutput output) {
         ApplicationContext context = startInOutage(cache);
         Servers servers = context.getBean(Servers.class);
-        etcd.kv().put("app/all.yaml", "shop.color: red");
+        etcd.kv().put("app/all.yaml", "banner.color: red");
         awaitLog(output, "configuration refused");
         List<String> created = List.copyOf(servers.created);
 
@@ -99,7 +100,7 @@ class BeanOutageTest extends ApplicationFixture {
         servers.down = "";
 
         await().until(() -> states(context), List.of("current")::equals);
-        assertThat(context.getEnvironment().getProperty("shop.color")).isEqualTo("red");
+        assertThat(context.getEnvironment().getProperty("banner.color")).isEqualTo("red");
         assertThat(context.getBean(GenericScope.class).getErrors()).isEmpty();
     }
 
@@ -210,13 +211,51 @@ class BeanOutageTest extends ApplicationFixture {
         }
     }
 
+    @RefreshScope
+    static class PainterWithProvider {
+        PainterWithProvider(ObjectProvider<Shop> shop) {
+            Assert.state(!shop.getObject().getColor().equals("plaid"), "not a color");
+        }
+    }
+
+    @RefreshScope
+    @EnableConfigurationProperties(StaticPaint.class)
+    static class PainterWithStaticField {
+        PainterWithStaticField() {
+            Assert.state(!StaticPaint.color.equals("plaid"), "not a color");
+        }
+    }
+
+    @ConfigurationProperties("paint")
+    public static class StaticPaint {
+        private static volatile String color = "";
+
+        public String getColor() {
+            return color;
+        }
+
+        public void setColor(String value) {
+            color = value;
+        }
+    }
+
     /** If a rollback cannot remove a new property from a singleton, as on Boot 3.5, the bean fails again. */
     @ParameterizedTest
-    @ValueSource(classes = {Painter.class, PainterWithPalette.class, PainterWithPaint.class})
+    @ValueSource(classes = {Painter.class, PainterWithPalette.class, PainterWithPaint.class, PainterWithProvider.class})
     void badValueThatSurvivesTheRollback_isBlamed(Class<?> painter, CapturedOutput output) {
         startInOutage(painter);
 
         etcd.kv().put("app/shop/color", "plaid");
+
+        awaitLog(output, "configuration refused");
+        assertThat(output).contains("Correct the value").doesNotContain(NOT_THE_CAUSE);
+    }
+
+    @Test
+    void badValueInAStaticField_isBlamed(CapturedOutput output) {
+        startInOutage(PainterWithStaticField.class);
+
+        etcd.kv().put("app/paint/color", "plaid");
 
         awaitLog(output, "configuration refused");
         assertThat(output).contains("Correct the value").doesNotContain(NOT_THE_CAUSE);
