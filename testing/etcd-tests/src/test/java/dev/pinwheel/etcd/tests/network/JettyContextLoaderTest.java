@@ -17,10 +17,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.FutureTask;
 import javax.net.ssl.SSLContext;
 import org.eclipse.jetty.client.HttpClient;
 import org.eclipse.jetty.util.component.LifeCycle;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -50,6 +52,30 @@ class JettyContextLoaderTest {
             assertThat(Thread.currentThread().getContextClassLoader()).isSameAs(foreign);
         } finally {
             Thread.currentThread().setContextClassLoader(before);
+        }
+    }
+
+    /** On Java 25, NIO completion handlers run on such a thread. */
+    @Test
+    void build_onThreadWhoseLoaderCannotChange_works() {
+        try (EmbeddedEtcd etcd = EmbeddedEtcd.start(1)) {
+            ClassLoader other = new ClassLoader(getClass().getClassLoader()) {};
+            FutureTask<Set<ClassLoader>> write = new FutureTask<>(
+                    () -> Application.write(etcd.endpoints().get(0).toString(), SSLContext.getDefault()));
+
+            new Thread(write) {
+                @Override
+                public ClassLoader getContextClassLoader() {
+                    return other;
+                }
+
+                @Override
+                public void setContextClassLoader(ClassLoader loader) {
+                    throw new SecurityException("setContextClassLoader");
+                }
+            }.start();
+
+            assertThat(write).succeedsWithin(Duration.ofMinutes(1));
         }
     }
 
