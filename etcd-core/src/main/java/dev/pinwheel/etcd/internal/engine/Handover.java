@@ -43,7 +43,7 @@ public class Handover {
         return policy;
     }
 
-    /** Returns false if the policy or Java 24 rules out a handover, whatever the thread. */
+    /** Returns whether the policy allows handovers, and Java is older than 24. */
     boolean isEnabled() {
         return MONITORS_PIN && policy != VirtualThreadPolicy.RUN_ON_CALLER;
     }
