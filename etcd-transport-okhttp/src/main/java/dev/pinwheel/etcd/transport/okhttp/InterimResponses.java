@@ -3,7 +3,7 @@ package dev.pinwheel.etcd.transport.okhttp;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** Drops interim responses, whose status is 1xx. OkHttp 4 fails if there are several before a response. */
+/** Drops interim (1xx) responses over HTTP/1.1. OkHttp 4 fails if there are several before a response. */
 final class InterimResponses {
     private static final int STATUS_AT = "HTTP/1.1 ".length();
     private static final int STATUS_END = STATUS_AT + 3;

@@ -13,6 +13,7 @@ import dev.pinwheel.etcd.tck.fixture.Fixture;
 import dev.pinwheel.etcd.tck.fixture.RecordingListener;
 import dev.pinwheel.etcd.tck.server.Http2Peer;
 import dev.pinwheel.etcd.tck.server.RawServer;
+import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
@@ -85,6 +86,49 @@ class Http2Test {
         RecordingListener write = fixture.execute(transport(), put(server.uri("/"), "value=1"));
         assertThat(write.awaitFailure().requestNotSent()).isFalse();
         assertThat(write.awaitFailure().kind()).isEqualTo(Kind.CONNECTION_LOST);
+    }
+
+    @Test
+    void interimResponses_areSkipped() throws Exception {
+        // T3.2
+        RawServer server = server(peer -> {
+            int stream = afterInterimResponses(peer);
+            peer.headers(stream, 0, ":status", "404", "a", "1");
+            peer.data(stream, 0, "late");
+            peer.trailers(stream, "b", "2");
+            peer.stall();
+        });
+        RecordingListener read = fixture.execute(transport(), get(server.uri("/")));
+        assertThat(read.awaitBody()).isEqualTo("late");
+        assertThat(read.awaitHead().status()).isEqualTo(404);
+        assertThat(read.awaitHead().headers().first("a")).contains("1");
+        assertThat(read.trailers().first("b")).contains("2");
+    }
+
+    @Test
+    void interimResponses_thenReset_failOnlyThatStream() throws Exception {
+        // T3.2, T5.2
+        RawServer server = server(peer -> {
+            int sibling = peer.awaitRequest();
+            peer.head(sibling, 0);
+            peer.reset(afterInterimResponses(peer), Http2Peer.INTERNAL_ERROR);
+            peer.data(sibling, Http2Peer.END_STREAM, "whole");
+            peer.stall();
+        });
+        Transport transport = transport();
+        RecordingListener sibling = fixture.execute(transport, get(server.uri("/")));
+        sibling.awaitHead();
+        RecordingListener write = fixture.execute(transport, put(server.uri("/"), "value=1"));
+        assertThat(write.awaitFailure(Kind.CONNECTION_LOST).requestNotSent()).isFalse();
+        assertThat(sibling.awaitBody()).isEqualTo("whole");
+    }
+
+    private static int afterInterimResponses(Http2Peer peer) throws IOException {
+        int stream = peer.awaitRequest();
+        for (int i = 0; i < 3; i++) {
+            peer.interim(stream);
+        }
+        return stream;
     }
 
     @RepeatedTest(20)
