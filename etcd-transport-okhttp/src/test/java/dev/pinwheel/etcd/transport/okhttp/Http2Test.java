@@ -112,7 +112,7 @@ class Http2Test {
             int sibling = peer.awaitRequest();
             peer.head(sibling, 0);
             peer.reset(afterInterimResponses(peer), Http2Peer.INTERNAL_ERROR);
-            peer.data(sibling, Http2Peer.END_STREAM, "whole");
+            peer.data(sibling, END_STREAM, "whole");
             peer.stall();
         });
         Transport transport = transport();
@@ -120,6 +120,40 @@ class Http2Test {
         sibling.awaitHead();
         RecordingListener write = fixture.execute(transport, put(server.uri("/"), "value=1"));
         assertThat(write.awaitFailure(Kind.CONNECTION_LOST).requestNotSent()).isFalse();
+        assertThat(sibling.awaitBody()).isEqualTo("whole");
+    }
+
+    @Test
+    void interimResponses_thenResponseWithoutBody_complete() throws Exception {
+        // T3.2
+        RawServer server = server(peer -> {
+            peer.headers(afterInterimResponses(peer), END_STREAM, ":status", "404", "a", "1");
+            peer.stall();
+        });
+        RecordingListener read = fixture.execute(transport(), get(server.uri("/")));
+        assertThat(read.awaitBody()).isEmpty();
+        assertThat(read.awaitHead().status()).isEqualTo(404);
+        assertThat(read.trailers().first("a")).isEmpty();
+    }
+
+    @Test
+    void interimResponses_thenCancel_resetOnlyThatStream() throws Exception {
+        // T4.2, T4.3
+        RawServer server = server(peer -> {
+            int sibling = peer.awaitRequest();
+            peer.head(sibling, 0);
+            peer.head(afterInterimResponses(peer), 0);
+            peer.await(Http2Peer.RST_STREAM);
+            peer.data(sibling, END_STREAM, "whole");
+            peer.stall();
+        });
+        Transport transport = transport();
+        RecordingListener sibling = fixture.execute(transport, get(server.uri("/")));
+        sibling.awaitHead();
+        RecordingListener read = fixture.execute(transport, get(server.uri("/")));
+        read.awaitHead();
+        read.cancel();
+        assertThat(read.awaitFailure().kind()).isEqualTo(Kind.CANCELLED);
         assertThat(sibling.awaitBody()).isEqualTo("whole");
     }
 

@@ -1,0 +1,124 @@
+package dev.pinwheel.etcd.transport.okhttp;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.io.Serial;
+import java.lang.reflect.Field;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.net.ProtocolException;
+import java.util.Queue;
+import okhttp3.Headers;
+import okhttp3.Interceptor.Chain;
+import okhttp3.Response;
+import okhttp3.ResponseBody;
+
+/**
+ * Skips interim (1xx) responses over HTTP/2. OkHttp 4 skips only the first, and has no public method that reads on. Our
+ * sockets can't drop these frames, because they update the HPACK table.
+ *
+ * <p>The reflection runs only on OkHttp 4.12, and only after a second interim response.
+ */
+final class Http2InterimResponses {
+    private static final int SWITCHING_PROTOCOLS = 101;
+
+    private Http2InterimResponses() {}
+
+    /**
+     * Stops OkHttp before it opens an interim response's empty body. It would then consider the call complete, ignore
+     * cancellation, and return the connection to the pool.
+     */
+    static final class UnskippedException extends ProtocolException {
+        @Serial
+        private static final long serialVersionUID = 1L;
+
+        private final transient Response response;
+
+        UnskippedException(Response response) {
+            super("OkHttp did not skip an interim response");
+            this.response = response;
+        }
+    }
+
+    static boolean isInterim(Response response) {
+        return response.code() < 200
+                && response.code() >= 100
+                && response.code() != SWITCHING_PROTOCOLS
+                && HeadInterceptor.isHttp2(response.protocol());
+    }
+
+    /** Sends the request, and returns the final response. Only the last network interceptor may call this. */
+    static Response proceed(Chain chain) throws IOException {
+        try {
+            return chain.proceed(chain.request());
+        } catch (UnskippedException unskipped) {
+            try {
+                return finalResponseAfter(unskipped.response);
+            } catch (ReflectiveOperationException failed) {
+                if (failed instanceof InvocationTargetException && failed.getCause() instanceof IOException cause) {
+                    throw cause;
+                }
+                unskipped.initCause(failed);
+                throw unskipped;
+            }
+        }
+    }
+
+    private static Response finalResponseAfter(Response interim) throws IOException, ReflectiveOperationException {
+        Object exchange = field(interim, "exchange").get(interim);
+        Object codec = field(exchange, "codec").get(exchange);
+        Object stream = field(codec, "stream").get(codec);
+        Method readHeaders = exchange.getClass().getMethod("readResponseHeaders", boolean.class);
+        Response response = interim;
+        while (isInterim(response)) {
+            awaitHeaders(stream);
+            response = ((Response.Builder) readHeaders.invoke(exchange, false))
+                    .request(interim.request())
+                    .handshake(interim.handshake())
+                    .sentRequestAtMillis(interim.sentRequestAtMillis())
+                    .receivedResponseAtMillis(System.currentTimeMillis())
+                    .build();
+        }
+        exchange.getClass().getMethod("responseHeadersEnd", Response.class).invoke(exchange, response);
+        Method openBody = exchange.getClass().getMethod("openResponseBody", Response.class);
+        return response.newBuilder()
+                .body((ResponseBody) openBody.invoke(exchange, response))
+                .build();
+    }
+
+    /**
+     * Waits until the stream has headers to read, or has failed. OkHttp stores a final response without a body as
+     * trailers, and would keep waiting, so this method moves them to the queue of headers.
+     */
+    @SuppressWarnings("unchecked") // The field is an ArrayDeque<Headers>.
+    private static void awaitHeaders(Object stream) throws IOException, ReflectiveOperationException {
+        Queue<Headers> queue = (Queue<Headers>) field(stream, "headersQueue").get(stream);
+        Object source = field(stream, "source").get(stream);
+        Field finished = field(source, "finished");
+        Field trailers = field(source, "trailers");
+        Field errorCode = field(stream, "errorCode");
+        synchronized (stream) {
+            try {
+                while (queue.isEmpty() && !finished.getBoolean(source) && errorCode.get(stream) == null) {
+                    stream.wait();
+                }
+            } catch (InterruptedException interrupted) {
+                Thread.currentThread().interrupt();
+                throw new InterruptedIOException("interrupted while waiting for the final response");
+            }
+            if (queue.isEmpty() && finished.getBoolean(source)) {
+                if (!(trailers.get(source) instanceof Headers headers)) {
+                    throw new ProtocolException("the stream ended without a final response");
+                }
+                queue.add(headers);
+                trailers.set(source, null);
+            }
+        }
+    }
+
+    private static Field field(Object owner, String name) throws NoSuchFieldException {
+        Field field = owner.getClass().getDeclaredField(name);
+        field.setAccessible(true);
+        return field;
+    }
+}
