@@ -7,11 +7,14 @@ import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.net.ProtocolException;
+import java.net.SocketTimeoutException;
 import java.util.Queue;
+import java.util.stream.Stream;
 import okhttp3.Headers;
 import okhttp3.Interceptor.Chain;
 import okhttp3.Response;
 import okhttp3.ResponseBody;
+import okio.AsyncTimeout;
 
 /**
  * Skips interim (1xx) responses over HTTP/2. OkHttp 4 skips only the first, and has no public method that reads on. Our
@@ -21,6 +24,8 @@ import okhttp3.ResponseBody;
  */
 final class Http2InterimResponses {
     private static final int SWITCHING_PROTOCOLS = 101;
+    // OkHttp queues headers without a limit, so an endless series of interim responses would fill the heap.
+    private static final int MAX_SKIPPED = 100;
 
     private Http2InterimResponses() {}
 
@@ -51,14 +56,19 @@ final class Http2InterimResponses {
     static Response proceed(Chain chain) throws IOException {
         try {
             return chain.proceed(chain.request());
-        } catch (UnskippedException unskipped) {
+        } catch (IOException failure) {
+            // If writing the request has failed too, OkHttp throws that exception and suppresses ours.
+            UnskippedException unskipped = Stream.concat(Stream.of(failure), Stream.of(failure.getSuppressed()))
+                    .filter(UnskippedException.class::isInstance)
+                    .map(UnskippedException.class::cast)
+                    .findFirst()
+                    .orElseThrow(() -> failure);
             try {
                 return finalResponseAfter(unskipped.response);
-            } catch (ReflectiveOperationException failed) {
-                if (failed instanceof InvocationTargetException && failed.getCause() instanceof IOException cause) {
-                    throw cause;
-                }
-                unskipped.initCause(failed);
+            } catch (InvocationTargetException failed) {
+                throw RequestWriter.causeOf(failed);
+            } catch (ReflectiveOperationException unavailable) {
+                unskipped.initCause(unavailable);
                 throw unskipped;
             }
         }
@@ -70,7 +80,10 @@ final class Http2InterimResponses {
         Object stream = field(codec, "stream").get(codec);
         Method readHeaders = exchange.getClass().getMethod("readResponseHeaders", boolean.class);
         Response response = interim;
-        while (isInterim(response)) {
+        for (int skipped = 1; isInterim(response); skipped++) {
+            if (skipped == MAX_SKIPPED) {
+                throw new ProtocolException("more than " + MAX_SKIPPED + " interim responses");
+            }
             awaitHeaders(stream);
             response = ((Response.Builder) readHeaders.invoke(exchange, false))
                     .request(interim.request())
@@ -97,7 +110,10 @@ final class Http2InterimResponses {
         Field finished = field(source, "finished");
         Field trailers = field(source, "trailers");
         Field errorCode = field(stream, "errorCode");
+        AsyncTimeout readTimeout = (AsyncTimeout) field(stream, "readTimeout").get(stream);
+        boolean isTimedOut;
         synchronized (stream) {
+            readTimeout.enter();
             try {
                 while (queue.isEmpty() && !finished.getBoolean(source) && errorCode.get(stream) == null) {
                     stream.wait();
@@ -105,6 +121,11 @@ final class Http2InterimResponses {
             } catch (InterruptedException interrupted) {
                 Thread.currentThread().interrupt();
                 throw new InterruptedIOException("interrupted while waiting for the final response");
+            } finally {
+                isTimedOut = readTimeout.exit();
+            }
+            if (isTimedOut) {
+                throw new SocketTimeoutException("timeout");
             }
             if (queue.isEmpty() && finished.getBoolean(source)) {
                 if (!(trailers.get(source) instanceof Headers headers)) {

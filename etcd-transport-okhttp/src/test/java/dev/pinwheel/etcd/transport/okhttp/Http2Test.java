@@ -4,6 +4,7 @@ import static dev.pinwheel.etcd.tck.fixture.Requests.get;
 import static dev.pinwheel.etcd.tck.fixture.Requests.put;
 import static dev.pinwheel.etcd.tck.server.Http2Peer.END_STREAM;
 import static dev.pinwheel.etcd.tck.server.Http2Peer.speaking;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.spi.Http2;
@@ -14,6 +15,8 @@ import dev.pinwheel.etcd.tck.fixture.RecordingListener;
 import dev.pinwheel.etcd.tck.server.Http2Peer;
 import dev.pinwheel.etcd.tck.server.RawServer;
 import java.io.IOException;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
@@ -139,10 +142,13 @@ class Http2Test {
     @Test
     void interimResponses_thenCancel_resetOnlyThatStream() throws Exception {
         // T4.2, T4.3
+        Semaphore received = new Semaphore(0);
         RawServer server = server(peer -> {
             int sibling = peer.awaitRequest();
             peer.head(sibling, 0);
-            peer.head(afterInterimResponses(peer), 0);
+            afterInterimResponses(peer);
+            peer.awaitPingAck();
+            received.release();
             peer.await(Http2Peer.RST_STREAM);
             peer.data(sibling, END_STREAM, "whole");
             peer.stall();
@@ -151,10 +157,38 @@ class Http2Test {
         RecordingListener sibling = fixture.execute(transport, get(server.uri("/")));
         sibling.awaitHead();
         RecordingListener read = fixture.execute(transport, get(server.uri("/")));
-        read.awaitHead();
+        assertThat(received.tryAcquire(OkHttpFixtures.LONG_TIMEOUT.toMillis(), MILLISECONDS))
+                .isTrue();
+        assertThat(read.endsWithin(Duration.ofMillis(300))).isFalse();
         read.cancel();
         assertThat(read.awaitFailure().kind()).isEqualTo(Kind.CANCELLED);
         assertThat(sibling.awaitBody()).isEqualTo("whole");
+    }
+
+    @Test
+    void interimResponses_thenSilence_hitTheCustomizersReadTimeout() throws Exception {
+        try (Fixture impatient = OkHttpFixtures.fixture(client -> client.readTimeout(Duration.ofMillis(300)))) {
+            RawServer server = impatient.plain(speaking(peer -> {
+                afterInterimResponses(peer);
+                peer.stall();
+            }));
+            Transport transport = impatient.transport(options -> options.http2(Http2.PRIOR_KNOWLEDGE));
+            RecordingListener read = impatient.execute(transport, get(server.uri("/")));
+            assertThat(read.awaitFailure()).hasCauseInstanceOf(SocketTimeoutException.class);
+        }
+    }
+
+    @Test
+    void interimResponses_thenEarlyResponse_completeAnUnfinishedUpload() throws Exception {
+        RawServer server = server(peer -> {
+            int stream = afterInterimResponses(peer);
+            peer.headers(stream, 0, ":status", "413");
+            peer.data(stream, END_STREAM, "too large");
+            peer.reset(stream, Http2Peer.NO_ERROR);
+            peer.stall();
+        });
+        RecordingListener write = fixture.execute(transport(), put(server.uri("/"), "x".repeat(300_000)));
+        assertThat(write.awaitBody()).isEqualTo("too large");
     }
 
     private static int afterInterimResponses(Http2Peer peer) throws IOException {
