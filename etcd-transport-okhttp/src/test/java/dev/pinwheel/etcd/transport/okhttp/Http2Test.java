@@ -6,6 +6,7 @@ import static dev.pinwheel.etcd.tck.server.Http2Peer.END_STREAM;
 import static dev.pinwheel.etcd.tck.server.Http2Peer.speaking;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.pinwheel.etcd.spi.Http2;
 import dev.pinwheel.etcd.spi.Transport;
@@ -189,6 +190,20 @@ class Http2Test {
         });
         RecordingListener write = fixture.execute(transport(), put(server.uri("/"), "x".repeat(300_000)));
         assertThat(write.awaitBody()).isEqualTo("too large");
+    }
+
+    @Test
+    void interimResponses_withoutEnd_failOnOkHttp4() throws Exception {
+        assumeTrue(System.getProperty("stack.version", "").startsWith("4"), "OkHttp 5 skips them by itself");
+        RawServer server = server(peer -> {
+            int stream = peer.awaitRequest();
+            for (int i = 0; i <= 100; i++) {
+                peer.interim(stream);
+            }
+            peer.stall();
+        });
+        RecordingListener read = fixture.execute(transport(), get(server.uri("/")));
+        assertThat(read.awaitFailure(Kind.PROTOCOL)).hasMessageContaining("more than 100 interim responses");
     }
 
     private static int afterInterimResponses(Http2Peer peer) throws IOException {
