@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.transport.jetty;
 
 import static dev.pinwheel.etcd.tck.fixture.Requests.put;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.embedded.wire.http2.Frame;
 import dev.pinwheel.etcd.spi.Http2;
@@ -48,7 +49,8 @@ class ReadAheadTest {
     void unreadFrames_retainNoNetworkBuffers() throws Exception {
         RecordingListener paused = receiveWhilePaused();
 
-        assertThat(buffers.getLeaks()).hasSizeLessThan(EVENTS / 5);
+        // Jetty reads the two bodies on different threads, so the second can end before the first has been copied.
+        await().untilAsserted(() -> assertThat(buffers.getLeaks()).hasSizeLessThan(EVENTS / 5));
         assertThat(paused.isEnded()).isFalse();
         paused.request(Long.MAX_VALUE);
         paused.awaitBody("e".repeat(EVENTS));
