@@ -57,10 +57,12 @@ final class Http2InterimResponses {
         try {
             return chain.proceed(chain.request());
         } catch (IOException failure) {
-            // If writing the request has failed too, OkHttp throws that exception and suppresses ours.
+            // If writing the request has failed too, OkHttp throws that exception and suppresses ours. All streams of
+            // a failed connection share that exception, so it may also hold another call's response.
             UnskippedException unskipped = Stream.concat(Stream.of(failure), Stream.of(failure.getSuppressed()))
                     .filter(UnskippedException.class::isInstance)
                     .map(UnskippedException.class::cast)
+                    .filter(candidate -> candidate.response.request().equals(chain.request()))
                     .findFirst()
                     .orElseThrow(() -> failure);
             try {

@@ -14,13 +14,17 @@ import dev.pinwheel.etcd.spi.TransportException.Kind;
 import dev.pinwheel.etcd.tck.fixture.Fixture;
 import dev.pinwheel.etcd.tck.fixture.RecordingListener;
 import dev.pinwheel.etcd.tck.server.Http2Peer;
+import dev.pinwheel.etcd.tck.server.RawScript;
 import dev.pinwheel.etcd.tck.server.RawServer;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
+import okhttp3.Call;
+import okhttp3.EventListener;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
@@ -190,6 +194,42 @@ class Http2Test {
         });
         RecordingListener write = fixture.execute(transport(), put(server.uri("/"), "x".repeat(300_000)));
         assertThat(write.awaitBody()).isEqualTo("too large");
+    }
+
+    @Test
+    void interimResponses_thenConnectionLoss_doNotAnswerASibling() throws Exception {
+        // The sibling sees the connection's exception only after the upload has added its own to it.
+        CompletableFuture<Boolean> uploadEnded = new CompletableFuture<>();
+        EventListener delaying = new EventListener() {
+            @Override
+            public void responseFailed(Call call, IOException failure) {
+                uploadEnded
+                        .completeOnTimeout(false, OkHttpFixtures.LONG_TIMEOUT.toMillis(), MILLISECONDS)
+                        .join();
+            }
+        };
+        try (Fixture delayed = OkHttpFixtures.fixture(client -> client.eventListener(delaying))) {
+            Semaphore received = new Semaphore(0);
+            RawServer server = delayed.plain((RawScript) connection -> speaking(peer -> {
+                        peer.stopUpdatingStreams();
+                        peer.awaitRequest();
+                        received.release();
+                        int stream = afterInterimResponses(peer);
+                        peer.headers(stream, 0, ":status", "413");
+                        peer.data(stream, END_STREAM, "too large");
+                        peer.awaitPingAck();
+                        connection.abort();
+                    })
+                    .serve(connection));
+            Transport transport = delayed.transport(options -> options.http2(Http2.PRIOR_KNOWLEDGE));
+            RecordingListener sibling = delayed.execute(transport, get(server.uri("/")));
+            assertThat(received.tryAcquire(OkHttpFixtures.LONG_TIMEOUT.toMillis(), MILLISECONDS))
+                    .isTrue();
+            RecordingListener upload = delayed.execute(transport, put(server.uri("/"), "x".repeat(300_000)));
+            assertThat(upload.endsWithin(OkHttpFixtures.LONG_TIMEOUT)).isTrue();
+            uploadEnded.complete(true);
+            assertThat(sibling.awaitFailure().kind()).isEqualTo(Kind.CONNECTION_LOST);
+        }
     }
 
     @Test
