@@ -14,6 +14,7 @@ import dev.pinwheel.etcd.tck.server.Http2Peer;
 import dev.pinwheel.etcd.tck.server.RawServer;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.eclipse.jetty.io.ArrayByteBufferPool;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -49,8 +50,7 @@ class ReadAheadTest {
     void unreadFrames_retainNoNetworkBuffers() throws Exception {
         RecordingListener paused = receiveWhilePaused();
 
-        // Jetty reads the two bodies on different threads, so the second can end before the first has been copied.
-        await().untilAsserted(() -> assertThat(buffers.getLeaks()).hasSizeLessThan(EVENTS / 5));
+        awaitReleasedBuffers();
         assertThat(paused.isEnded()).isFalse();
         paused.request(Long.MAX_VALUE);
         paused.awaitBody("e".repeat(EVENTS));
@@ -59,6 +59,7 @@ class ReadAheadTest {
     @Test
     void cancel_afterTheUnreadResponseIsComplete_endsTheExchange() throws Exception {
         RecordingListener paused = receiveWhilePaused();
+        awaitReleasedBuffers();
 
         paused.cancel();
 
@@ -68,12 +69,14 @@ class ReadAheadTest {
     @Test
     void readingAfterTheEnd_sendsNoWindowUpdate() throws Exception {
         List<Frame> late = new CopyOnWriteArrayList<>();
+        AtomicBoolean isReceived = new AtomicBoolean();
         RawServer filling = fixture.plain(Http2Peer.speaking(peer -> {
             int watch = peer.awaitRequest();
             peer.head(watch, 0);
             peer.flood(watch, 700_000, sent -> {}); // More than half of the window.
-            int other = peer.awaitRequest();
             peer.awaitPingAck();
+            isReceived.set(true);
+            int other = peer.awaitRequest();
             peer.trailers(watch, "grpc-status", "0");
             peer.emptyResponse(other);
             Frame frame = peer.next();
@@ -84,7 +87,8 @@ class ReadAheadTest {
             peer.stall();
         }));
         RecordingListener paused = fixture.execute(transport, put(filling.uri("/"), "x"), fixture.withoutDemand());
-        paused.awaitHead();
+        await().untilTrue(isReceived);
+        awaitReleasedBuffers(); // Copying the data has queued a window update.
         fixture.execute(transport, put(filling.uri("/"), "x")).awaitBody();
 
         paused.request(Long.MAX_VALUE);
@@ -92,6 +96,11 @@ class ReadAheadTest {
         fixture.execute(transport, put(filling.uri("/"), "x")).awaitBody();
 
         assertThat(late).noneMatch(frame -> frame.type() == Frame.WINDOW_UPDATE && frame.stream() != Frame.CONNECTION);
+    }
+
+    /** Jetty reads each body on a pool thread, so copying may lag behind the connection's other streams. */
+    private void awaitReleasedBuffers() {
+        await().untilAsserted(() -> assertThat(buffers.getLeaks()).hasSizeLessThan(EVENTS / 5));
     }
 
     private RecordingListener receiveWhilePaused() throws InterruptedException {
