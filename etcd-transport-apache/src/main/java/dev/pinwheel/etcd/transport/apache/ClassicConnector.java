@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.transport.apache;
 
+import dev.pinwheel.etcd.spi.support.ConnectFailures;
 import dev.pinwheel.etcd.spi.support.Timeouts;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -62,14 +63,21 @@ final class ClassicConnector implements HttpClientConnectionOperator {
             throws IOException {
         InetAddress[] addresses = addressesOf(host, context);
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Timeouts.millis(connectTimeout));
+        ConnectFailures<IOException> failures = new ConnectFailures<>();
         for (int i = 0; ; i++) {
             HttpHost there = new HttpHost(host.getSchemeName(), addresses[i], host.getHostName(), host.getPort());
+            long share = (deadline - System.nanoTime()) / (addresses.length - i);
+            OpeningSocket opening = new OpeningSocket();
             try {
-                connect(connection, there, sockets, context, (deadline - System.nanoTime()) / (addresses.length - i));
+                connect(connection, there, opening, sockets, context, share);
                 return;
             } catch (IOException failure) {
-                if (i == addresses.length - 1 || Thread.currentThread().isInterrupted()) {
+                if (Thread.currentThread().isInterrupted()) {
                     throw failure;
+                }
+                IOException toReport = failures.add(failure, opening.wasAccepted());
+                if (i == addresses.length - 1) {
+                    throw toReport;
                 }
             }
         }
@@ -78,11 +86,11 @@ final class ClassicConnector implements HttpClientConnectionOperator {
     private void connect(
             ManagedHttpClientConnection connection,
             HttpHost there,
+            OpeningSocket opening,
             SocketConfig sockets,
             HttpContext context,
             long nanos)
             throws IOException {
-        OpeningSocket opening = new OpeningSocket();
         CallerExchange.onEarlyEnd(context, opening);
         Future<?> alarm = connectTimeout.isZero()
                 ? CompletableFuture.completedFuture(null)

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.transport.apache;
 
+import dev.pinwheel.etcd.spi.support.ConnectFailures;
 import dev.pinwheel.etcd.spi.support.Timeouts;
 import dev.pinwheel.etcd.spi.support.TransportFailures;
 import java.net.InetAddress;
@@ -45,6 +46,7 @@ final class ConnectAttempts {
     private final ScheduledExecutorService timer;
     private final boolean limited;
     private final long deadline;
+    private final ConnectFailures<Exception> failures = new ConnectFailures<>();
     private int tried;
 
     /**
@@ -164,8 +166,9 @@ final class ConnectAttempts {
         }
 
         private void goOn(Exception failure) {
+            Exception toReport = failures.add(failure, session != null);
             if (tried == addresses.length) {
-                result.failed(failure);
+                result.failed(toReport);
             } else {
                 next();
             }

@@ -43,6 +43,11 @@ final class OpeningSocket implements Cancellable {
         };
     }
 
+    /** Whether the TCP connect succeeded and the TLS handshake has started. */
+    boolean wasAccepted() {
+        return connected;
+    }
+
     void ready() throws IOException {
         if (!outcome.compareAndSet(Outcome.OPENING, Outcome.READY)) {
             throw new IOException("the connection was cancelled just before it was ready");

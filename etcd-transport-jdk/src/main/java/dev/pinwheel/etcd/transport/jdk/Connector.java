@@ -4,6 +4,7 @@ import dev.pinwheel.etcd.spi.TlsConfig;
 import dev.pinwheel.etcd.spi.TransportConfig;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
 import dev.pinwheel.etcd.spi.support.CertificateNames;
+import dev.pinwheel.etcd.spi.support.ConnectFailures;
 import dev.pinwheel.etcd.spi.support.DefaultTls;
 import dev.pinwheel.etcd.spi.support.HttpUris;
 import dev.pinwheel.etcd.spi.support.ServerNames;
@@ -113,7 +114,8 @@ final class Connector {
 
     /** Tries each address in turn, dividing the remaining connect timeout equally among the untried addresses. */
     private SocketChannel connect(InetAddress[] addresses, int port) throws IOException {
-        IOException last = null;
+        ConnectFailures<IOException> failures = new ConnectFailures<>();
+        IOException toReport = null;
         for (int i = 0; i < addresses.length; i++) {
             SocketChannel channel = SocketChannel.open();
             try {
@@ -126,21 +128,20 @@ final class Connector {
                     }
                 }
                 return channel;
-            } catch (IOException failed) {
+            } catch (IOException | RuntimeException failed) { // Without IPv6, UnsupportedAddressTypeException.
                 channel.close();
-                if (last != null) {
-                    failed.addSuppressed(last);
+                IOException latest = failed instanceof IOException checked ? checked : new IOException(failed);
+                IOException earlier = toReport;
+                toReport = failures.add(latest, false);
+                if (earlier != null) {
+                    toReport.addSuppressed(toReport.equals(earlier) ? latest : earlier);
                 }
-                last = failed;
-            } catch (RuntimeException failed) { // For example, UnsupportedAddressTypeException.
-                channel.close();
-                throw new IOException(failed);
             }
             if (isGivenUp.getAsBoolean()) {
                 break;
             }
         }
-        throw last == null ? new IOException("the hostname did not resolve to any address") : last;
+        throw toReport == null ? new IOException("the hostname did not resolve to any address") : toReport;
     }
 
     private Wire secure(SocketChannel channel, int port) throws IOException {

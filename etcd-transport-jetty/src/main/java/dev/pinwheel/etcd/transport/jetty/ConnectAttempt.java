@@ -55,6 +55,11 @@ final class ConnectAttempt extends Transport.TCPIP implements Promise<Connection
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - started);
     }
 
+    /** Whether the TCP connect has succeeded. */
+    boolean wasAccepted() {
+        return socket instanceof EndPoint;
+    }
+
     /** Called if the connection speaks HTTP/2, before it is opened. */
     void speaksHttp2(Http2Streams following) {
         streams = following;

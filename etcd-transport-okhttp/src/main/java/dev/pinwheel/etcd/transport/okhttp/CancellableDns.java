@@ -72,7 +72,7 @@ final class CancellableDns extends EventListener implements Dns {
             if (call.isCanceled()) {
                 throw new UnknownHostException(host + ": DNS lookup was cancelled");
             }
-            return afterTheFailed(host, addresses.get());
+            return ExchangeProgress.of(call).onResolved(afterTheFailed(host, addresses.get()));
         } catch (ExecutionException failed) {
             Throwable cause = requireNonNullElse(failed.getCause(), failed);
             throw unknown(host + ": " + cause.getMessage(), cause);

@@ -5,6 +5,7 @@ import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.Serial;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -123,7 +124,22 @@ final class TcpSocket extends Socket {
         SocketAddress chosen = address != null && endpoint instanceof InetSocketAddress asked
                 ? new InetSocketAddress(address, asked.getPort())
                 : endpoint;
-        socket.connect(chosen, millis);
+        try {
+            socket.connect(chosen, millis);
+        } catch (SocketException failure) {
+            throw failure.getClass() == SocketException.class ? new NotConnectedException(failure) : failure;
+        }
+    }
+
+    /** Distinguishes a failed connect, such as "Network is unreachable", from a failed write on a new connection. */
+    private static final class NotConnectedException extends SocketException {
+        @Serial
+        private static final long serialVersionUID = 1L;
+
+        NotConnectedException(SocketException cause) {
+            super(cause.getMessage());
+            initCause(cause);
+        }
     }
 
     @Override

@@ -5,7 +5,6 @@ import static dev.pinwheel.etcd.tck.server.Scripts.answering;
 import static dev.pinwheel.etcd.tck.server.Scripts.ok;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.pinwheel.etcd.spi.Http2;
 import dev.pinwheel.etcd.spi.Transport;
@@ -17,7 +16,6 @@ import dev.pinwheel.etcd.tck.fixture.Timeouts;
 import dev.pinwheel.etcd.tck.server.RawServer;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.lang.reflect.Method;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
@@ -29,8 +27,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
-import java.util.stream.Stream;
 import okhttp3.Call;
 import okhttp3.OkHttpClient;
 import okhttp3.Request;
@@ -98,12 +96,6 @@ class ConnectTest {
     @Test
     void deadAddress_nextOneIsTried() throws Exception {
         assumeLoopback("127.0.0.2");
-        // OkHttp 4 does not try the next address until the next request.
-        assumeTrue(
-                Stream.of(OkHttpClient.Builder.class.getMethods())
-                        .map(Method::getName)
-                        .anyMatch("fastFallback"::equals),
-                "this test needs OkHttp 5");
         InetAddress dead = InetAddress.getByAddress("two.test", new byte[] {127, 0, 0, 2});
         InetAddress alive = InetAddress.getByAddress("two.test", new byte[] {127, 0, 0, 1});
         try (Fixture fixture = OkHttpFixtures.fixture(builder -> builder.dns(host -> List.of(dead, alive)))) {
@@ -118,8 +110,12 @@ class ConnectTest {
     void lookup_afterAFailedConnect_beginsWithTheNextAddress() throws Exception {
         List<InetAddress> addresses = List.of(
                 InetAddress.getByAddress(new byte[] {10, 0, 0, 1}), InetAddress.getByAddress(new byte[] {10, 0, 0, 2}));
+        ExchangeProgress progress = new ExchangeProgress(Duration.ZERO, Executors.newScheduledThreadPool(0), null);
         Call call = new OkHttpClient()
-                .newCall(new Request.Builder().url("http://two.test/").build());
+                .newCall(new Request.Builder()
+                        .url("http://two.test/")
+                        .tag(ExchangeProgress.class, progress)
+                        .build());
         CancellableDns dns = new CancellableDns(host -> addresses, Runnable::run);
         dns.dnsStart(call, "two.test");
         assertThat(dns.lookup("two.test")).isEqualTo(addresses);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pinwheel.etcd.spi.TransportConfig;
 import dev.pinwheel.etcd.spi.VirtualThreadPolicy;
+import dev.pinwheel.etcd.spi.support.ConnectFailures;
 import dev.pinwheel.etcd.transport.apache.ApacheTransportFactory;
 import dev.pinwheel.etcd.transport.jdk.JdkTransportFactory;
 import dev.pinwheel.etcd.transport.jetty.JettyTransportFactory;
@@ -39,7 +40,7 @@ class ApiVersionTest {
                 OkHttpTransportFactory.class
             })
     void createTransport_withAnOlderApi_namesTheFix(Class<?> type) throws Exception {
-        ClassLoader loader = new OlderApiLoader(VirtualThreadPolicy.class);
+        ClassLoader loader = new OlderApiLoader(ConnectFailures.class);
         Object factory = loader.loadClass(type.getName()).getConstructor().newInstance();
         Class<?> configType = loader.loadClass(TransportConfig.class.getName());
         Object builder = configType.getMethod("builder").invoke(null);
@@ -49,7 +50,7 @@ class ApiVersionTest {
                         () -> factory.getClass().getMethod("create", configType).invoke(factory, config))
                 .cause()
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageContainingAll("etcd-transport-", "etcd-api 0.14 or later", "etcd-bom");
+                .hasMessageContainingAll("etcd-transport-", "etcd-api 0.16 or later", "etcd-bom");
     }
 
     /** Simulates an older etcd-api by hiding a class that was added later. */

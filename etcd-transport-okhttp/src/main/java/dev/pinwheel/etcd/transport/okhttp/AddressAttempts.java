@@ -1,0 +1,74 @@
+package dev.pinwheel.etcd.transport.okhttp;
+
+import dev.pinwheel.etcd.spi.support.ConnectFailures;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.SocketException;
+import java.util.ArrayList;
+import java.util.List;
+import okhttp3.Interceptor;
+import okhttp3.Response;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes one call try each address of its host, and report the failure that explains the problem. On their own, OkHttp 4
+ * gives up after the first address, and OkHttp 5 always reports the first address's failure. Thread-safe.
+ */
+final class AddressAttempts {
+    private final List<InetAddress> resolved = new ArrayList<>();
+    private final List<InetAddress> tried = new ArrayList<>();
+    private final List<IOException> failures = new ArrayList<>();
+    private final ConnectFailures<IOException> ranking = new ConnectFailures<>();
+    private @Nullable IOException toReport;
+
+    /** An application interceptor. It retries only after a failed connect, so it never sends a request twice. */
+    static Response intercept(Interceptor.Chain chain) throws IOException {
+        AddressAttempts attempts = ExchangeProgress.of(chain.call()).beginAddressAttempts();
+        while (true) {
+            try {
+                return chain.proceed(chain.request());
+            } catch (IOException failure) {
+                IOException explanation = attempts.explain(failure);
+                if (explanation == null) {
+                    throw failure;
+                }
+                if (!attempts.hasUntried()
+                        || chain.call().isCanceled()
+                        || Thread.currentThread().isInterrupted()) {
+                    throw explanation;
+                }
+            }
+        }
+    }
+
+    /** Records the result of a DNS lookup. Returns the addresses that this call has not tried, or else all of them. */
+    synchronized List<InetAddress> onResolved(List<InetAddress> addresses) {
+        resolved.clear();
+        resolved.addAll(addresses);
+        List<InetAddress> untried = new ArrayList<>(addresses);
+        untried.removeAll(tried);
+        return untried.isEmpty() ? addresses : untried;
+    }
+
+    /** Leaves the choice among a proxy's failures to OkHttp, because no event says whether a proxy has accepted. */
+    synchronized void onFailed(InetSocketAddress address, Proxy proxy, IOException failure, boolean isHandshaking) {
+        tried.add(address.getAddress());
+        if (proxy.type() == Proxy.Type.DIRECT) {
+            failures.add(failure);
+            // A plain SocketException comes from writing the HTTP/2 preface, because TcpSocket.connect throws
+            // subclasses.
+            toReport = ranking.add(failure, isHandshaking || failure.getClass() == SocketException.class);
+        }
+    }
+
+    private synchronized boolean hasUntried() {
+        return !tried.containsAll(resolved);
+    }
+
+    /** Returns the failure to report instead of {@code thrown}, or null if that isn't a failed connect. */
+    private synchronized @Nullable IOException explain(IOException thrown) {
+        return failures.contains(thrown) ? toReport : null;
+    }
+}
