@@ -65,7 +65,8 @@ public abstract class FailureChapter {
     @Test
     @Certifies(Rule.T5_2)
     void unknownHost_failsWithConnectFailed(Fixture fixture) throws Exception {
-        URI unknown = URI.create("http://no-such-host.invalid:2379/");
+        // The trailing dot keeps a search domain with a wildcard record from completing the name.
+        URI unknown = URI.create("http://no-such-host.invalid.:2379/");
         fixture.execute(fixture.transport(), get(unknown))
                 .as("a request to a hostname that does not resolve")
                 .awaitFailure(Kind.CONNECT_FAILED);

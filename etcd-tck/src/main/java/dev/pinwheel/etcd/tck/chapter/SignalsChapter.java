@@ -158,7 +158,8 @@ public abstract class SignalsChapter {
     @Test
     @Certifies(Rule.T2_2)
     void execute_doesNotLookUpHost(Fixture fixture) throws Exception {
-        URI unknown = URI.create("http://no-such-host-" + System.nanoTime() + ".invalid/");
+        // The trailing dot keeps a search domain with a wildcard record from completing the name.
+        URI unknown = URI.create("http://no-such-host-" + System.nanoTime() + ".invalid./");
         RecordingListener listener = fixture.unlimited();
         fixture.transport().execute(get(unknown), listener);
         listener.as("a request to a hostname that does not resolve").awaitFailure();
