@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # etcd.sh DIR : one etcd with the v2 API and its data in DIR, on free ports; prints "ready URL" and runs until it is terminated.
 set -euo pipefail
+unset ${!ETCD_*} # They are meant for the user's own cluster, and conflict with the options below.
 # Asks the kernel for two free ports, and hopes that no other process takes them before etcd does.
 read -r client peer < <(python3 -c '
 import socket

@@ -16,6 +16,7 @@ ETCD = os.environ.get("ETCD", "etcd")
 ETCDCTL = os.environ.get("ETCDCTL", "etcdctl")
 TOOLS = os.path.join(BUILD, "fault-tools")
 MEMBERS = range(3)
+WITHOUT_PROXY = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
 
 def url(port):
@@ -51,7 +52,7 @@ class Member:
 
     def expired_leases(self):
         """Returns how many leases this member has revoked since its start, because it took them for expired."""
-        with urllib.request.urlopen(f"{self.url}/metrics", timeout=10) as response:
+        with WITHOUT_PROXY.open(f"{self.url}/metrics", timeout=10) as response:
             return int(re.search(r"^etcd_debugging_server_lease_expired_total (\d+)", response.read().decode(), re.MULTILINE)[1])
 
     def terminate(self):

@@ -32,6 +32,15 @@ public final class Programs {
                         + " gets it, or says what to install)"));
     }
 
+    /**
+     * Prepares a command that starts etcd or one of its tools. Removes variables such as {@code ETCD_NAME} and
+     * {@code ETCDCTL_ENDPOINTS}, which are meant for the user's own cluster and conflict with our options.
+     */
+    public static ProcessBuilder withoutEtcdVariables(ProcessBuilder command) {
+        command.environment().keySet().removeIf(name -> name.matches("ETCD(CTL|UTL)?_.*"));
+        return command;
+    }
+
     /** Sends a signal such as {@code STOP} to a process. */
     public static void signal(Process process, String name) {
         if (outputOf(require("sh"), "-c", "kill -" + name + " " + process.pid()).isEmpty()) {

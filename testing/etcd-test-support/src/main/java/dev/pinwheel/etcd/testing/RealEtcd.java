@@ -185,7 +185,7 @@ public final class RealEtcd implements AutoCloseable {
                 "--initial-cluster=m1=" + peer,
                 "--initial-advertise-peer-urls=" + peer));
         command.addAll(List.of(options));
-        Process restore = new ProcessBuilder(command)
+        Process restore = Programs.withoutEtcdVariables(new ProcessBuilder(command))
                 .redirectErrorStream(true)
                 .redirectOutput(dir.resolve("restore.log").toFile())
                 .start();
@@ -333,7 +333,7 @@ public final class RealEtcd implements AutoCloseable {
                 "--strict-reconfig-check=false"));
         // etcd uses the last value if an option is repeated.
         Stream.of(options).map(option -> option.replace(CLIENT_URL, client)).forEach(command::add);
-        return new ProcessBuilder(command)
+        return Programs.withoutEtcdVariables(new ProcessBuilder(command))
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(
                         dir.resolve(name + ".log").toFile()));

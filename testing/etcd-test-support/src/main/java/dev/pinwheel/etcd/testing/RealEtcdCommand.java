@@ -55,7 +55,8 @@ public final class RealEtcdCommand implements AutoCloseable {
                 new ArrayList<>(List.of(Project.file("bin/real-etcd").toString(), "--no-install", "--no-build"));
         command.addAll(arguments.toList());
         try {
-            ProcessBuilder process = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
+            ProcessBuilder process = Programs.withoutEtcdVariables(new ProcessBuilder(command))
+                    .redirectError(ProcessBuilder.Redirect.INHERIT);
             // The lowest bcrypt cost makes password checks 64 times cheaper than the default.
             process.environment().put("ETCD_BCRYPT_COST", "4");
             process.environment().put("ETCD_UNSAFE_NO_FSYNC", "true");

@@ -109,7 +109,7 @@ class RestoreGuideTest {
     }
 
     private void run(String command) throws IOException, InterruptedException {
-        Process shell = new ProcessBuilder(Programs.require("sh"), "-c", command)
+        Process shell = Programs.withoutEtcdVariables(new ProcessBuilder(Programs.require("sh"), "-c", command))
                 .directory(dir.toFile())
                 .redirectErrorStream(true)
                 .start();

@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.tests.migrate;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pinwheel.etcd.testing.Programs;
 import dev.pinwheel.etcd.testing.Project;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,7 +22,7 @@ record Program(Process process, Path log) implements AutoCloseable {
     static Program start(Path dir, List<String> command) throws IOException {
         Path log = Files.createTempFile(dir, "output", ".log");
         return new Program(
-                new ProcessBuilder(command)
+                Programs.withoutEtcdVariables(new ProcessBuilder(command))
                         .redirectErrorStream(true)
                         .redirectOutput(log.toFile())
                         .start(),

@@ -32,7 +32,7 @@ public record GrpcProxy(Process process, URI endpoint, Path dir) implements Auto
                     "--advertise-client-url=" + address,
                     "--data-dir=" + dir));
             command.addAll(List.of(flags));
-            Process process = new ProcessBuilder(command)
+            Process process = Programs.withoutEtcdVariables(new ProcessBuilder(command))
                     .redirectErrorStream(true)
                     .redirectOutput(dir.resolve("log").toFile())
                     .start();

@@ -53,7 +53,7 @@ class EnvironmentTest {
     }
 
     private static String output(Map<String, String> variables, ProcessBuilder command) {
-        command.environment().putAll(variables);
+        Programs.withoutEtcdVariables(command).environment().putAll(variables);
         return ChildProcess.run(command).all();
     }
 }

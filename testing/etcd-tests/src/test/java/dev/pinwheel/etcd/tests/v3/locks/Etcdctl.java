@@ -21,7 +21,7 @@ final class Etcdctl {
                 "--keepalive-timeout=30s",
                 "--endpoints=" + etcd.endpoints().get(0)));
         command.addAll(List.of(arguments));
-        return new ProcessBuilder(command)
+        return Programs.withoutEtcdVariables(new ProcessBuilder(command))
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
     }
