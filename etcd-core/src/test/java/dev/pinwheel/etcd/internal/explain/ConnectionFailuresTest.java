@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pinwheel.etcd.spi.TransportException;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
 import java.io.EOFException;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.SocketException;
@@ -37,6 +38,27 @@ class ConnectionFailuresTest {
 
         assertThat(ConnectionFailures.explain(PLAIN, failure, false, Optional.empty(), Optional.empty()))
                 .isEqualTo("cannot connect: unknown host squid. Check the hostname and DNS (via proxy squid:3128)");
+    }
+
+    @Test // E11.2
+    void proxyRejection_isNamedWithoutAdvice() {
+        assertThat(explainViaProxy(new IOException("Unexpected response code for CONNECT: 403")))
+                .isEqualTo("cannot connect: Unexpected response code for CONNECT: 403 (via proxy squid:3128)");
+    }
+
+    @Test // E11.2
+    void tunnelClosedByTheServer_stillSuggestsTls() {
+        for (IOException closed : List.of(
+                new EOFException(),
+                new IOException("Broken pipe"),
+                new IOException("unexpected end of stream", new EOFException()))) {
+            assertThat(explainViaProxy(closed)).contains("If it expects TLS", "(via proxy squid:3128)");
+        }
+    }
+
+    private static String explainViaProxy(IOException cause) {
+        TransportException failure = new TransportException(Kind.CONNECT_FAILED, true, "", cause).viaProxy("squid", 3128);
+        return ConnectionFailures.explain(PLAIN, failure, false, Optional.empty(), Optional.empty());
     }
 
     @Test

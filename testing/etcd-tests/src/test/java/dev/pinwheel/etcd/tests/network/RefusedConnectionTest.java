@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.embedded.EmbeddedMember;
 import dev.pinwheel.etcd.spi.TransportFactory;
+import dev.pinwheel.etcd.tck.server.RawServer;
+import dev.pinwheel.etcd.tck.server.Scripts;
 import dev.pinwheel.etcd.tests.support.EachTransport;
 import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
@@ -45,6 +47,29 @@ class RefusedConnectionTest {
                     .hasMessageContainingAll(
                             "Connection refused (via proxy ",
                             ":" + stopped.uri().getPort() + ")");
+        }
+    }
+
+    /** Omits Jetty with an HTTP proxy, because that transport does not report the status of a rejected tunnel. */
+    @ParameterizedTest // E11.2
+    @EnumSource(names = "JETTY", mode = EnumSource.Mode.EXCLUDE)
+    @Tag("other-transports")
+    void get_throughRejectingProxy_reportsTheProxysReason(ProxySetup setup) {
+        for (int status : new int[] {403, 407}) {
+            boolean isSocks = setup.uses("SOCKS");
+            try (RawServer server = RawServer.plain(Scripts.silent());
+                    RawServer proxy = RawServer.plain(isSocks ? Tunnels.socksRejecting() : Tunnels.httpRejecting(status))) {
+                TransportFactory transport = setup.factory(proxy.uri("").getPort());
+                String reason = isSocks ? "not allowed" : "(status|CONNECT:) " + status + "|authenticate with proxy";
+                for (String scheme : List.of("http://", "https://")) {
+                    List<URI> endpoints = List.of(URI.create(scheme + server.authority()));
+
+                    assertThatThrownBy(() -> get(setup, transport, endpoints))
+                            .message()
+                            .containsPattern(reason)
+                            .doesNotContain("connection was lost", "TLS", "gRPC");
+                }
+            }
         }
     }
 
