@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pinwheel.etcd.spi.TransportException;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
 import java.io.EOFException;
-import java.io.EOFException;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.SocketException;
@@ -57,7 +56,8 @@ class ConnectionFailuresTest {
     }
 
     private static String explainViaProxy(IOException cause) {
-        TransportException failure = new TransportException(Kind.CONNECT_FAILED, true, "", cause).viaProxy("squid", 3128);
+        TransportException failure =
+                new TransportException(Kind.CONNECT_FAILED, true, "", cause).viaProxy("squid", 3128);
         return ConnectionFailures.explain(PLAIN, failure, false, Optional.empty(), Optional.empty());
     }
 

@@ -58,7 +58,8 @@ class RefusedConnectionTest {
         for (int status : new int[] {403, 407}) {
             boolean isSocks = setup.uses("SOCKS");
             try (RawServer server = RawServer.plain(Scripts.silent());
-                    RawServer proxy = RawServer.plain(isSocks ? Tunnels.socksRejecting() : Tunnels.httpRejecting(status))) {
+                    RawServer proxy =
+                            RawServer.plain(isSocks ? Tunnels.socksRejecting() : Tunnels.httpRejecting(status))) {
                 TransportFactory transport = setup.factory(proxy.uri("").getPort());
                 String reason = isSocks ? "not allowed" : "(status|CONNECT:) " + status + "|authenticate with proxy";
                 for (String scheme : List.of("http://", "https://")) {

@@ -39,7 +39,10 @@ final class Tunnels {
         return client -> {
             client.readRequest();
             client.write(Scripts.responseHead(
-                    status + " Rejected", "Proxy-Authenticate: Basic realm=\"proxy\"", "Content-Length: 0", "Connection: close"));
+                    status + " Rejected",
+                    "Proxy-Authenticate: Basic realm=\"proxy\"",
+                    "Content-Length: 0",
+                    "Connection: close"));
         };
     }
 

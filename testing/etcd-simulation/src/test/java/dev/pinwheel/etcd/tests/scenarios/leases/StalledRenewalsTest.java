@@ -81,7 +81,9 @@ class StalledRenewalsTest {
 
                 world.sleep(ofSeconds(seconds * 2L));
 
-                assertThat(lease.isAlive()).as("after a fault at %s", untilFault).isTrue();
+                assertThat(lease.isAlive())
+                        .as("after a fault at %s", untilFault)
+                        .isTrue();
             });
         }
     }
@@ -92,7 +94,8 @@ class StalledRenewalsTest {
             world.keep(world.client("client").leases().grant(TTL));
             hitNext(world, 1, RENEWAL, RequestFault.REQUEST_SWALLOWED);
 
-            assertThat(world.awaitUntil(() -> !world.cluster().renewals().isEmpty(), TTL)).isTrue();
+            assertThat(world.awaitUntil(() -> !world.cluster().renewals().isEmpty(), TTL))
+                    .isTrue();
 
             assertThat(sent(world, RENEWAL)).isEqualTo(2);
         });
@@ -105,7 +108,10 @@ class StalledRenewalsTest {
             long id = client.leases().grantOnce(TTL);
 
             assertTakes(world, ofMillis(500), () -> client.leases().renew(id));
-            assertTakes(world, ofMillis(200), () -> client.withDeadline(ofMillis(400)).leases().renew(id));
+            assertTakes(
+                    world,
+                    ofMillis(200),
+                    () -> client.withDeadline(ofMillis(400)).leases().renew(id));
             assertThatThrownBy(() -> client.leases().renew(id + 1)).isInstanceOf(RefusedException.class);
 
             world.sleep(ofMillis(10));
@@ -157,7 +163,9 @@ class StalledRenewalsTest {
             assertTakes(world, Duration.ZERO, client::close);
 
             world.sleep(ofMillis(10));
-            assertThat(world.remainingResources().isEmpty()).as("%s", world.remainingResources()).isTrue();
+            assertThat(world.remainingResources().isEmpty())
+                    .as("%s", world.remainingResources())
+                    .isTrue();
             assertThat(world.uncaught()).isEmpty();
         });
     }
