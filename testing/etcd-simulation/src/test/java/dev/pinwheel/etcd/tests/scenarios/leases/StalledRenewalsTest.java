@@ -13,6 +13,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.tests.simulation.world.EndpointLayout;
+import dev.pinwheel.etcd.tests.simulation.world.Request;
 import dev.pinwheel.etcd.tests.simulation.world.RequestFault;
 import dev.pinwheel.etcd.tests.simulation.world.World;
 import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class StalledRenewalsTest {
     private static final String RENEWAL = "Lease/LeaseKeepAlive";
     private static final Duration TTL = ofSeconds(15);
+    private static final Duration RENEWAL_TIMEOUT = ofSeconds(2);
 
     @ParameterizedTest // L2.2
     @EnumSource
@@ -68,24 +70,19 @@ class StalledRenewalsTest {
         });
     }
 
-    /** A backup that replaced the retry would use up an attempt on the connection for calls, which is also dead. */
+    /** Either connection may be unusable, and a short TTL leaves no time to try one after the other. */
     @ParameterizedTest // L2.2
-    @ValueSource(ints = {3, 4, 5})
-    void allConnectionsDropped_costsNoLease(int seconds) {
-        for (int millis = 0; millis < seconds * 1_000 / 3; millis += 100) {
-            Duration untilFault = ofSeconds(seconds).plusMillis(millis);
-            World.run(ONE_MEMBER, world -> {
-                Lease lease = world.keep(world.client("client").leases().grant(ofSeconds(seconds)));
-                world.sleep(untilFault);
-                world.network().silenceConnections("client");
-
-                world.sleep(ofSeconds(seconds * 2L));
-
-                assertThat(lease.isAlive())
-                        .as("after a fault at %s", untilFault)
-                        .isTrue();
+    @ValueSource(ints = {2, 3})
+    void retry_succeedsIfEitherConnectionWorks(int alsoSwallowed) {
+        World.run(ONE_MEMBER, world -> {
+            world.keep(world.client("client").leases().grant(TTL));
+            world.requestFaults(request -> {
+                long number = request.method().equals(RENEWAL) ? sent(world, RENEWAL) : 0;
+                return number == 1 || number == alsoSwallowed ? RequestFault.REQUEST_SWALLOWED : RequestFault.NONE;
             });
-        }
+
+            assertThat(timeFromFirstAttemptToRenewal(world)).isCloseTo(RENEWAL_TIMEOUT, ofMillis(10));
+        });
     }
 
     @Test // L2.2
@@ -94,9 +91,7 @@ class StalledRenewalsTest {
             world.keep(world.client("client").leases().grant(TTL));
             hitNext(world, 1, RENEWAL, RequestFault.REQUEST_SWALLOWED);
 
-            assertThat(world.awaitUntil(() -> !world.cluster().renewals().isEmpty(), TTL))
-                    .isTrue();
-
+            assertThat(timeFromFirstAttemptToRenewal(world)).isCloseTo(RENEWAL_TIMEOUT, ofMillis(10));
             assertThat(sent(world, RENEWAL)).isEqualTo(2);
         });
     }
@@ -174,6 +169,15 @@ class StalledRenewalsTest {
         world.keep(client.kv().watch(KeyRange.key("k")));
         world.network().stallRenewalsBehindWatches();
         return client;
+    }
+
+    private static Duration timeFromFirstAttemptToRenewal(World world) {
+        world.awaitUntil(() -> !world.cluster().renewals().isEmpty(), TTL);
+        Request first = world.requests().stream()
+                .filter(request -> request.method().equals(RENEWAL))
+                .findFirst()
+                .orElseThrow();
+        return world.cluster().renewals().get(0).sentAt().minus(first.sentAt());
     }
 
     private static long sentBy(World world, String client, int firstRequest) {
