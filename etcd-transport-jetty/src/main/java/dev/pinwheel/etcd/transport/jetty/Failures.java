@@ -41,6 +41,14 @@ record Failures(URI asked) {
         if (failure instanceof TransportException ours) {
             return new TransportException(ours.kind(), !begun, String.valueOf(ours.getMessage()), ours.getCause());
         }
+        if (!begun
+                && failure instanceof HttpResponseException tunnel
+                && tunnel.getResponse().getStatus() >= 300) {
+            // Only a proxy's response to CONNECT can arrive before the request is sent.
+            String reason = "the proxy rejected CONNECT with status "
+                    + tunnel.getResponse().getStatus();
+            return TransportFailures.failed(asked, Kind.CONNECT_FAILED, false, new IOException(reason));
+        }
         Kind kind = begun ? afterBegin(failure, connectionEnded) : beforeBegin(failure);
         return TransportFailures.failed(asked, kind, begun, readable(failure, connectionEnded));
     }

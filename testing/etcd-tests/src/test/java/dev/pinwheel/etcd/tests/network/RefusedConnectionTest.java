@@ -50,9 +50,8 @@ class RefusedConnectionTest {
         }
     }
 
-    /** Omits Jetty with an HTTP proxy, because that transport does not report the status of a rejected tunnel. */
     @ParameterizedTest // E11.2
-    @EnumSource(names = "JETTY", mode = EnumSource.Mode.EXCLUDE)
+    @EnumSource
     @Tag("other-transports")
     void get_throughRejectingProxy_reportsTheProxysReason(ProxySetup setup) {
         for (int status : new int[] {403, 407}) {
