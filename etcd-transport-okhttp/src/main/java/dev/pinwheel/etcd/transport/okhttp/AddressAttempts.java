@@ -6,6 +6,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.SocketException;
+import java.net.SocketTimeoutException;
 import java.util.ArrayList;
 import java.util.List;
 import okhttp3.Interceptor;
@@ -21,11 +22,21 @@ final class AddressAttempts {
     private final List<InetAddress> tried = new ArrayList<>();
     private final List<IOException> failures = new ArrayList<>();
     private final ConnectFailures<IOException> ranking = new ConnectFailures<>();
+    private final boolean hasOwnSockets;
     private @Nullable IOException toReport;
 
-    /** An application interceptor. It retries only after a failed connect, so it never sends a request twice. */
-    static Response intercept(Interceptor.Chain chain) throws IOException {
-        AddressAttempts attempts = ExchangeProgress.of(chain.call()).beginAddressAttempts();
+    private AddressAttempts(boolean hasOwnSockets) {
+        this.hasOwnSockets = hasOwnSockets;
+    }
+
+    /**
+     * An application interceptor. It retries only after a failed connect, so it never sends a request twice.
+     *
+     * @param hasOwnSockets false if a customizer has replaced {@link TcpSocketFactory}
+     */
+    static Response intercept(Interceptor.Chain chain, boolean hasOwnSockets) throws IOException {
+        AddressAttempts attempts = new AddressAttempts(hasOwnSockets);
+        ExchangeProgress.of(chain.call()).reportAddressesTo(attempts);
         while (true) {
             try {
                 return chain.proceed(chain.request());
@@ -34,7 +45,9 @@ final class AddressAttempts {
                 if (explanation == null) {
                     throw failure;
                 }
+                // After a timeout, the next address would be cut off at once, and the next call would avoid it.
                 if (!attempts.hasUntried()
+                        || failure instanceof SocketTimeoutException
                         || chain.call().isCanceled()
                         || Thread.currentThread().isInterrupted()) {
                     throw explanation;
@@ -57,9 +70,9 @@ final class AddressAttempts {
         tried.add(address.getAddress());
         if (proxy.type() == Proxy.Type.DIRECT) {
             failures.add(failure);
-            // A plain SocketException comes from writing the HTTP/2 preface, because TcpSocket.connect throws
-            // subclasses.
-            toReport = ranking.add(failure, isHandshaking || failure.getClass() == SocketException.class);
+            // TcpSocket.connect throws only subclasses, so a plain SocketException comes from the HTTP/2 preface.
+            boolean isPrefaceFailure = hasOwnSockets && failure.getClass() == SocketException.class;
+            toReport = ranking.add(failure, isHandshaking || isPrefaceFailure);
         }
     }
 

@@ -10,6 +10,7 @@ import dev.pinwheel.etcd.spi.Http2;
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportException;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
+import dev.pinwheel.etcd.tck.fixture.Certificates;
 import dev.pinwheel.etcd.tck.fixture.Fixture;
 import dev.pinwheel.etcd.tck.fixture.RecordingListener;
 import dev.pinwheel.etcd.tck.fixture.Timeouts;
@@ -29,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
+import javax.net.ssl.SSLHandshakeException;
 import okhttp3.Call;
 import okhttp3.OkHttpClient;
 import okhttp3.Request;
@@ -103,6 +105,23 @@ class ConnectTest {
             URI uri = URI.create("http://two.test:" + server.uri("/").getPort() + "/");
             assertThat(fixture.execute(fixture.transport(), get(uri)).awaitBody())
                     .isEqualTo("x");
+        }
+    }
+
+    @Test
+    void untrustedServer_afterARefusingAddress_failsWithTls() throws Exception {
+        assumeLoopback("127.0.0.2");
+        List<InetAddress> addresses = List.of(InetAddress.getByName("127.0.0.2"), InetAddress.getByName("127.0.0.1"));
+        try (Fixture fixture = OkHttpFixtures.fixture(builder -> builder.dns(host -> addresses))) {
+            RawServer server = fixture.tls(Certificates.ofAnotherAuthority().server(), answering(ok("x")));
+            URI uri = URI.create("https://two.test:" + server.uri("/").getPort() + "/");
+
+            TransportException failure =
+                    fixture.execute(fixture.tlsTransport(), get(uri)).awaitFailure();
+
+            assertThat(failure.kind()).isEqualTo(Kind.TLS);
+            assertThat(failure).hasCauseInstanceOf(SSLHandshakeException.class);
+            assertThat(failure.requestNotSent()).isTrue();
         }
     }
 

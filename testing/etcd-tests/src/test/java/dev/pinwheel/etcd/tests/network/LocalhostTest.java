@@ -18,10 +18,16 @@ import dev.pinwheel.etcd.tests.support.Transports;
 import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v3.EtcdClient;
+import java.io.IOException;
+import java.net.BindException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.params.ParameterizedTest;
 
@@ -39,11 +45,25 @@ class LocalhostTest {
         assumeTrue(InetAddress.getAllByName("localhost").length == 2, "needs the POM's hosts file");
         TlsOptions tls = TlsOptions.of(UNTRUSTED.serverContext(UNTRUSTED.issue(CertificateSpec.server())));
         for (Host host : Host.IPV6.isAvailable() ? List.of(Host.IPV4, Host.IPV6) : List.of(Host.IPV4)) {
-            try (RawServer untrusted = RawServer.tls(host, tls, ServerConnection::stall, false);
-                    RawServer closing = RawServer.plain(host, CLOSING, false)) {
-                assertSameFailures(transport, untrusted.uri(""), "not issued by a trusted CA");
-                assertSameFailures(transport, closing.uri(""), "the connection was lost");
+            check(transport, () -> RawServer.tls(host, tls, CLOSING, false), "not issued by a trusted CA");
+            check(transport, () -> RawServer.plain(host, CLOSING, false), "the connection was lost");
+        }
+    }
+
+    /** For a server on ::1, also reserves its port on 127.0.0.1, where another test's server could be listening. */
+    private static void check(String transport, Supplier<RawServer> start, String explanation) throws IOException {
+        InetAddress ipv4 = InetAddress.getByName("127.0.0.1");
+        try (RawServer server = start.get();
+                ServerSocket peer = new ServerSocket(0, 1, ipv4);
+                Socket reservation = new Socket()) {
+            URI uri = server.uri("");
+            if (!uri.getHost().equals("127.0.0.1")) {
+                reservation.bind(new InetSocketAddress(ipv4, uri.getPort()));
+                reservation.connect(peer.getLocalSocketAddress()); // On macOS, a port that is only bound stays silent.
             }
+            assertSameFailures(transport, uri, explanation);
+        } catch (BindException taken) {
+            check(transport, start, explanation);
         }
     }
 
