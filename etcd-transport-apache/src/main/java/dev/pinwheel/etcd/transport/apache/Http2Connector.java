@@ -22,13 +22,13 @@ import org.jspecify.annotations.Nullable;
 final class Http2Connector implements AsyncClientConnectionOperator {
     private final AsyncConnector connector;
     private final int maxConnections;
-    private final int window;
+    private final TransportConfig config;
     private final Map<HttpHost, Http2Connections> origins = new ConcurrentHashMap<>();
 
     Http2Connector(AsyncConnector connector, TransportConfig config) {
         this.connector = connector;
         this.maxConnections = config.maxConnectionsPerEndpoint();
-        this.window = config.flowControlWindow();
+        this.config = config;
     }
 
     @Override
@@ -86,7 +86,7 @@ final class Http2Connector implements AsyncClientConnectionOperator {
             @Nullable Object attachment) {
         connector
                 .speaking(
-                        session -> new Http2Connection(session, opening, window),
+                        session -> new Http2Connection(session, opening, config),
                         (noExchange, step) -> opening.steps.setDependency(step))
                 .connect(initiator, origin, localAddress, null, attachment, opening);
     }

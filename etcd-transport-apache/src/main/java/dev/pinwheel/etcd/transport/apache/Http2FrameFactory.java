@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.transport.apache;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -9,7 +10,7 @@ import org.apache.hc.core5.http2.frame.RawFrame;
 
 /**
  * Creates the frames that HttpCore sends on one connection, and delays the ACKs for etcd's bandwidth-probing pings
- * (T8.8.1). Its state is confined to the connection's I/O thread.
+ * (T8.8.1). Only the connection's I/O thread changes its state.
  *
  * <p>HttpCore 5.5 closes a connection that receives more than 128 pings per second. Go's gRPC server sends a ping after
  * each request, unless the previous ping is still unacknowledged, so sending at most one ACK every 10 ms keeps it below
@@ -18,8 +19,10 @@ import org.apache.hc.core5.http2.frame.RawFrame;
 final class Http2FrameFactory extends DefaultFrameFactory {
     private static final long MEASURING_PAYLOAD = 0x02_04_10_10_09_0e_07_07L;
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final int NO_STREAM = -1;
 
     private final LongSupplier nanoTime;
+    private volatile int alreadyUpdated = NO_STREAM;
     private long nextAckAt;
     private boolean owesAck;
 
@@ -35,6 +38,21 @@ final class Http2FrameFactory extends DefaultFrameFactory {
         }
         owesAck = true;
         return pollDelayedAck().orElse(Http2Output.NO_FRAME);
+    }
+
+    /** Runs a step that updates a stream's window in HttpCore, but discards the resulting WINDOW_UPDATE frame. */
+    void withoutWindowUpdate(int stream, IoStep step) throws IOException {
+        alreadyUpdated = stream;
+        try {
+            step.run();
+        } finally {
+            alreadyUpdated = NO_STREAM;
+        }
+    }
+
+    @Override
+    public RawFrame createWindowUpdate(int stream, int increment) {
+        return stream == alreadyUpdated ? Http2Output.NO_FRAME : super.createWindowUpdate(stream, increment);
     }
 
     /** Returns the delayed PING ACK if it is due. The caller must send it. */
