@@ -5,6 +5,7 @@ import static dev.pinwheel.etcd.tck.fixture.Requests.get;
 import static dev.pinwheel.etcd.tck.server.Scripts.ok;
 import static dev.pinwheel.etcd.tck.server.Scripts.responseHead;
 
+import dev.pinwheel.etcd.spi.Route;
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.tck.certification.OverHttp1;
 import dev.pinwheel.etcd.tck.fixture.Fixture;
@@ -13,7 +14,9 @@ import dev.pinwheel.etcd.tck.rule.Rule;
 import dev.pinwheel.etcd.tck.server.RawServer;
 import dev.pinwheel.etcd.tck.server.Script;
 import dev.pinwheel.etcd.tck.server.ServerConnection;
+import java.net.InetAddress;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,9 +27,17 @@ public abstract class ReuseChapter {
     private static final int ROUNDS = 3;
     private static final Duration SHORT_PAUSE = Duration.ofMillis(30);
 
+    /** A stack that reads idle connections in the background often notices unread bytes in time by chance. */
+    private static final int RACING_ROUNDS = 30;
+
+    /** A route with an address skips the DNS lookup, which would give such a stack more time. */
+    private static final Route WITH_ADDRESS = new Route(Optional.of(InetAddress.getLoopbackAddress()), 0);
+
     private static void assertAnswered(String path, RawServer server, Transport transport, Fixture fixture)
             throws InterruptedException {
-        fixture.execute(transport, get(server.uri(path)))
+        fixture.execute(
+                        transport,
+                        get(server.uri(path)).toBuilder().route(WITH_ADDRESS).build())
                 .as("the request " + path
                         + " to a server that echoes the path, but leaves some connections unfit for reuse")
                 .awaitBody(path);
@@ -61,6 +72,18 @@ public abstract class ReuseChapter {
         assertNotReusedAfter(ok("/surplus"), ServerConnection::stall, tls, pause, fixture);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Certifies(
+            value = Rule.T4_5,
+            failureHint = "does the stack's decoder keep an incomplete response, and prepend it to the next one?")
+    @OverHttp1
+    void partOfResponseWhileIdle_connectionIsNotReused(boolean tls, Fixture fixture) throws Exception {
+        Script responding =
+                connection -> connection.write(ok(connection.readRequest().target()));
+        assertNotReusedAfter("HTTP/1.1 2", responding, tls, true, fixture);
+    }
+
     /** Some proxies send a 408 before they close an idle connection. */
     @ParameterizedTest
     @CsvSource({"false, false", "false, true", "true, false", "true, true"})
@@ -88,7 +111,8 @@ public abstract class ReuseChapter {
             afterwards.serve(connection);
         });
         Transport transport = fixture.transportTo(server);
-        for (int round = 0; round < ROUNDS; round++) {
+        int rounds = pause ? ROUNDS : RACING_ROUNDS;
+        for (int round = 0; round < rounds; round++) {
             assertAnswered("/first" + round, server, transport, fixture);
             idle.release();
             fixture.timeouts()

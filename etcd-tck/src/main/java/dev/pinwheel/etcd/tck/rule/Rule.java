@@ -329,7 +329,7 @@ public enum Rule {
             "does the stack acknowledge PING frames? Is one of its own ping or keep-alive options enabled?"),
     T8_9(
             REQUIRED,
-            "each stream's flow-control window is at least 1 MiB",
+            "each stream's flow-control window is at least 1 MiB, and a large request leaves room for other responses",
             "does the stack announce an INITIAL_WINDOW_SIZE of at least 1 MiB, and enlarge"
                     + " the connection's window too?"),
     T8_10(

@@ -152,10 +152,26 @@ final class Connection {
             if (flaws.has(Flaw.OVERLOOKS_UNREAD_BYTES) && in.available() > 0) {
                 return true;
             }
+            if (flaws.has(Flaw.OVERLOOKS_PART_OF_A_RESPONSE) && hasPartOfAStatusLine()) {
+                return true;
+            }
             channel.configureBlocking(false);
             int unexpected = channel.read(ByteBuffer.allocate(1));
             channel.configureBlocking(true);
             return unexpected == 0;
+        } catch (IOException broken) {
+            return false;
+        }
+    }
+
+    private boolean hasPartOfAStatusLine() throws IOException {
+        int unread = in.available();
+        return unread > 0 && unread < "HTTP/1.1 200".length();
+    }
+
+    boolean hasUnreadBytes() {
+        try {
+            return in.available() > 0;
         } catch (IOException broken) {
             return false;
         }

@@ -450,6 +450,17 @@ final class Http2Connection {
         return window;
     }
 
+    /** Widens a new stream's window to fit its whole response, so that no update has to follow an upload (T8.9). */
+    void makeRoomForResponse(int stream) {
+        boolean isUploading = streams.keySet().stream().anyMatch(this::isBlocked);
+        Flaw skipsThisStream = isUploading
+                ? Flaw.LEAVES_NO_ROOM_FOR_CALLS_DURING_AN_UPLOAD
+                : Flaw.LEAVES_NO_ROOM_FOR_CALLS_BEFORE_AN_UPLOAD;
+        if (!flaws.has(skipsThisStream)) {
+            widen(stream, Math.min(config.bodyLimit(), WIDE_WINDOW));
+        }
+    }
+
     void widen(int stream, int bytes) {
         if (bytes > 0) {
             send(Frame.ofNumbers(Frame.WINDOW_UPDATE, stream, bytes));

@@ -83,6 +83,9 @@ final class Http2Stream implements SerialExchange.Stack {
         }
         startedBehindBacklog = connection.isBacklogged();
         connection.send(new Frame(Frame.HEADERS, Frame.END_HEADERS, id, connection.encode(fields)));
+        if (exchange.takesWholeResponse()) {
+            connection.makeRoomForResponse(id);
+        }
         sendBody();
     }
 

@@ -40,6 +40,7 @@ final class Pool {
     private final Flaws flaws;
     private final Map<Origin, PerOrigin> origins = new HashMap<>();
     private boolean closed;
+    private int races;
 
     Pool(TransportConfig config, ScheduledExecutorService timer, Flaws flaws) {
         this.config = config;
@@ -63,7 +64,7 @@ final class Pool {
         while (!here.newestFirst.isEmpty()) {
             Idle idle = here.newestFirst.pop();
             idle.eviction().ifPresent(task -> task.cancel(false));
-            if (idle.connection().isQuiet()) {
+            if (losesRaceWithUnreadBytes(idle.connection()) || idle.connection().isQuiet()) {
                 return CompletableFuture.completedFuture(new Place(Optional.of(idle.connection())));
             }
             idle.connection().close();
@@ -76,6 +77,14 @@ final class Pool {
         CompletableFuture<Place> later = new CompletableFuture<>();
         here.waiting.add(later);
         return later;
+    }
+
+    /** Imitates a stack whose background reader notices unread bytes in time in nine cases out of ten. */
+    private boolean losesRaceWithUnreadBytes(Connection connection) {
+        return flaws.has(Flaw.SOMETIMES_OVERLOOKS_BYTES_IF_THE_ROUTE_HAS_AN_ADDRESS)
+                && connection.origin().address(flaws).isPresent()
+                && connection.hasUnreadBytes()
+                && ++races % 10 == 0;
     }
 
     /** Releases an unused slot. */
