@@ -31,6 +31,17 @@ class BenchCompareTest {
         assertThat(rows(driver, "--", "--turns")).singleElement().asString().contains("| a | 50 |");
     }
 
+    @Test
+    void v3Driver_takesTurnsWithoutPrintingReady_andItsWarmUpIsLeftOut() throws Exception {
+        // The timeout ends the driver if bench-compare waits for it instead of giving it a turn.
+        String driver = "a=for rate in 1 50; do read -t 20 || exit 1; echo bench get 8 $rate 2 3 0 4; done; :";
+
+        assertThat(rows(driver, "--", "--bench", "get", "--seconds", "1", "--warmup", "1", "--turns"))
+                .singleElement()
+                .asString()
+                .contains("| a | 50 | 2 | 3 |");
+    }
+
     private static String print(String mode, int throughput) {
         return "echo '{\"op\":\"get\",\"mode\":\"" + mode + "\",\"concurrency\":1,\"throughput\":" + throughput + "}'";
     }
