@@ -36,12 +36,13 @@ final class AddressAttempts {
      */
     static Response intercept(Interceptor.Chain chain, boolean hasOwnSockets) throws IOException {
         AddressAttempts attempts = new AddressAttempts(hasOwnSockets);
-        ExchangeProgress.of(chain.call()).reportAddressesTo(attempts);
+        ExchangeProgress progress = ExchangeProgress.of(chain.call());
+        progress.reportAddressesTo(attempts);
         while (true) {
             try {
                 return chain.proceed(chain.request());
             } catch (IOException failure) {
-                IOException explanation = attempts.explain(failure);
+                IOException explanation = attempts.explain(failure, progress.isTimedOut());
                 if (explanation == null) {
                     throw failure;
                 }
@@ -80,8 +81,12 @@ final class AddressAttempts {
         return !tried.containsAll(resolved);
     }
 
-    /** Returns the failure to report instead of {@code thrown}, or null if that isn't a failed connect. */
-    private synchronized @Nullable IOException explain(IOException thrown) {
-        return failures.contains(thrown) ? toReport : null;
+    /**
+     * Returns the failure to report instead of {@code thrown}, or null if the call did not fail while connecting.
+     *
+     * @param isTimedOut whether the connect timeout has cancelled the call, which can happen between two addresses
+     */
+    private synchronized @Nullable IOException explain(IOException thrown, boolean isTimedOut) {
+        return isTimedOut || failures.contains(thrown) ? toReport : null;
     }
 }
