@@ -5,10 +5,14 @@ import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.spring.internal.reload.WaitingRefresh;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import jakarta.annotation.PostConstruct;
+import jakarta.annotation.PreDestroy;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,11 +25,16 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.cloud.context.config.annotation.RefreshScope;
+import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
+import org.springframework.cloud.context.properties.ConfigurationPropertiesRebinder;
+import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.cloud.context.scope.GenericScope;
 import org.springframework.cloud.endpoint.RefreshEndpoint;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.event.EventListener;
+import org.springframework.core.annotation.Order;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.util.Assert;
@@ -42,16 +51,22 @@ class BeanOutageTest extends ApplicationFixture {
         /** The name of each other bean that was created. */
         final List<String> created = new CopyOnWriteArrayList<>();
 
+        /** Runs once, at the start of the next connection attempt. */
+        final AtomicReference<Runnable> onNextConnect = new AtomicReference<>(() -> {});
+
         volatile String down = "";
     }
 
     @RefreshScope
     static class Cache {
         Cache(Servers servers, @Value("${host:first}") String host) {
+            servers.onNextConnect.getAndSet(() -> {}).run();
             boolean isDown = servers.down.equals(host);
             servers.connects.incrementAndGet();
             Assert.state(!isDown && !host.equals("unknown"), SECRET);
         }
+
+        public void clear() {}
     }
 
     @RefreshScope
@@ -166,6 +181,158 @@ class BeanOutageTest extends ApplicationFixture {
         awaitLog(output, "Correct the value");
         assertNothingIsRetried(context);
         assertThat(states(context)).containsExactly("refused");
+    }
+
+    @Test
+    void beanRecoversWhileEtcdIsDown_changeWaitsForARead(CapturedOutput output) {
+        ApplicationContext context = startInOutage(Cache.class);
+        etcd.kv().put("app/shop/limit", "2");
+        awaitLog(output, NOT_THE_CAUSE);
+
+        member.kill(); // The starter cannot know whether the change is still in etcd.
+        context.getBean(Servers.class).down = "";
+
+        awaitLog(output, "cannot watch");
+        assertThat(context.getBean(Shop.class).getLimit()).isEqualTo(1);
+        member.restart();
+        await().until(() -> context.getBean(Shop.class).getLimit() == 2);
+    }
+
+    @Test
+    void revertAndRefreshDuringARetry_changeIsNeverApplied(CapturedOutput output) {
+        ApplicationContext context = startInOutage(Cache.class, "pinwheel.etcd.config.watch=false");
+        Servers servers = context.getBean(Servers.class);
+        etcd.kv().put("app/shop/limit", "2");
+        context.getBean(WaitingRefresh.class).refresh();
+
+        servers.onNextConnect.set(() -> {
+            etcd.kv().put("app/shop/limit", "1");
+            CompletableFuture.runAsync(context.getBean(ContextRefresher.class)::refresh)
+                    .join();
+            servers.down = "";
+        });
+
+        await().until(() -> states(context), List.of("current")::equals);
+        assertThat(output).doesNotContain("configuration changed");
+    }
+
+    @Test
+    void revertDuringAnOutage_healthRecoversAfterwards(CapturedOutput output) {
+        ApplicationContext context = startInOutage(Cache.class);
+        etcd.kv().put("app/shop/limit", "2");
+        awaitLog(output, NOT_THE_CAUSE);
+        etcd.kv().put("app/shop/limit", "1");
+        await().until(() -> states(context), List.of("current")::equals);
+        assertThat(context.getBean(GenericScope.class).getErrors()).isNotEmpty();
+
+        context.getBean(Servers.class).down = "";
+
+        await().until(context.getBean(GenericScope.class).getErrors()::isEmpty);
+    }
+
+    @Test
+    void serverHasMovedForGood_logSaysWhatToDoAndThatWorks(CapturedOutput output) {
+        ApplicationContext context = startInOutage(Cache.class);
+
+        etcd.kv().put("app/host", "unknown");
+
+        awaitLog(output, NOT_THE_CAUSE);
+        assertThat(output)
+                .contains("Retrying the bean with the previous values", "write a key again or send a refresh request")
+                .doesNotContain("is not the cause");
+        etcd.kv().put("app/host", "second");
+        await().until(() -> states(context), List.of("current")::equals);
+    }
+
+    static class Port {
+        final AtomicInteger busyAttempts = new AtomicInteger();
+    }
+
+    /** Releases its port too late for a reload and the rollback, but in time for a retry. */
+    @RefreshScope
+    @Import(Port.class)
+    static class SlowToClose {
+        private final Port port;
+
+        SlowToClose(Port port) {
+            this.port = port;
+            Assert.state(port.busyAttempts.getAndDecrement() <= 0, "the port is in use");
+        }
+
+        @PreDestroy
+        void close() {
+            port.busyAttempts.set(2);
+        }
+    }
+
+    @Test
+    void beanThatOnlyFailsInReloads_getsTwoMoreReloadsAndRecovers(CapturedOutput output) {
+        ApplicationContext context = startInOutage(SlowToClose.class, "pinwheel.etcd.config.watch=false");
+        List<String> created = context.getBean(Servers.class).created;
+        created.clear();
+        etcd.kv().put("app/shop/limit", "2");
+
+        context.getBean(WaitingRefresh.class).refresh();
+
+        awaitLog(output, "no longer retried");
+        await().until(context.getBean(GenericScope.class).getErrors()::isEmpty);
+        await().during(Duration.ofSeconds(1))
+                .untilAsserted(
+                        () -> assertThat(created).filteredOn("report"::equals).hasSize(3));
+        assertThat(states(context)).containsExactly("refused");
+    }
+
+    static class Evictor {
+        private final Cache cache;
+
+        Evictor(Cache cache) {
+            this.cache = cache;
+        }
+
+        @Order(0)
+        @EventListener(EnvironmentChangeEvent.class)
+        void onChange() {
+            cache.clear();
+        }
+    }
+
+    /** Rebinding this singleton calls the cache. It is rebound before {@link Shop}. */
+    @ConfigurationProperties("shop")
+    static class Warmer extends Shop {
+        private final Cache cache;
+
+        @Autowired
+        Warmer(Cache cache) {
+            this.cache = cache;
+        }
+
+        @PostConstruct
+        void warmUp() {
+            cache.clear();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {Evictor.class, Warmer.class})
+    void failureInTheRollback_otherBeansAreRestoredAndHealthRecovers(Class<?> needsCache, CapturedOutput output) {
+        sources.add(0, needsCache);
+        ApplicationContext context = startInOutage(Cache.class);
+
+        etcd.kv().put("app/shop/limit", "2");
+
+        awaitLog(output, NOT_THE_CAUSE);
+        assertThat(context.getBeansOfType(Shop.class).values())
+                .extracting(Shop::getLimit)
+                .containsOnly(1);
+
+        long revision = etcd.kv().put("app/shop/limit", "1").position().revision();
+        awaitLog(output, " at revision " + revision);
+        context.getBean(Servers.class).down = "";
+
+        await().until(() -> states(context), List.of("current")::equals);
+        assertThat(context.getBean(GenericScope.class).getErrors()).isEmpty();
+        assertThat(context.getBean(ConfigurationPropertiesRebinder.class).getErrors())
+                .isEmpty();
     }
 
     @RefreshScope

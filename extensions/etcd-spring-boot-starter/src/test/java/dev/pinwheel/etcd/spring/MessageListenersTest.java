@@ -3,10 +3,12 @@ package dev.pinwheel.etcd.spring;
 import static java.lang.annotation.RetentionPolicy.RUNTIME;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import jakarta.annotation.PreDestroy;
 import java.lang.annotation.Repeatable;
 import java.lang.annotation.Retention;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -19,6 +21,7 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.cloud.context.config.annotation.RefreshScope;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
@@ -29,7 +32,7 @@ import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.config.ScheduledTaskHolder;
 
-/** Checks that a reload adds no message consumer for a refresh-scoped bean with a listener. */
+/** Checks that a refresh-scoped bean with a listener has one working consumer after a reload. */
 @Tag("slow")
 class MessageListenersTest extends ManualReloadFixture {
     private static final String RESTART = "require a restart, because they are used by a message listener";
@@ -172,7 +175,52 @@ class MessageListenersTest extends ManualReloadFixture {
 
         assertThat(context.getEnvironment().getProperty("other")).isEqualTo("3");
         assertThat(context.getBean(Broker.class).consumers).hasSize(1);
+        assertThat(output).containsOnlyOnce("has @RefreshScope and a message listener");
         assertThat(output).doesNotContain(RESTART, "Split the bean");
+    }
+
+    @RefreshScope
+    static class Closing extends OnMethod {
+        final AtomicInteger closes = new AtomicInteger();
+
+        @PreDestroy
+        void close() {
+            closes.incrementAndGet();
+        }
+    }
+
+    /** Calls the listener's bean while the reload is destroying the others, as another thread could. */
+    @RefreshScope
+    static class Caller {
+        private final Handler handler;
+
+        Caller(Handler handler) {
+            this.handler = handler;
+        }
+
+        @PreDestroy
+        void close() {
+            handler.handle();
+        }
+    }
+
+    @Test
+    void reloadAndRollback_keepTheInstanceUntilShutdown(CapturedOutput output) {
+        sources.addAll(List.of(RefusalTest.Beans.class, Caller.class));
+        ConfigurableApplicationContext context = startWith(Closing.class);
+        List<Object> consumers = context.getBean(Broker.class).consumers;
+        Closing listener = (Closing) consumers.get(0);
+
+        reload(context, List.of("other=1"));
+        reload(context, List.of("scoped=0"));
+
+        assertThat(output).contains("configuration changed", "configuration refused");
+        assertThat(listener.closes).hasValue(0);
+        assertThat(consumers).hasSize(1);
+
+        context.close();
+
+        assertThat(listener.closes).hasValue(1);
     }
 
     @Test
@@ -261,7 +309,7 @@ class MessageListenersTest extends ManualReloadFixture {
         assertThat(output).containsOnlyOnce("Split the bean");
     }
 
-    private ApplicationContext startWith(Class<?> source) {
+    private ConfigurableApplicationContext startWith(Class<?> source) {
         sources.addAll(List.of(Broker.class, source));
         return startWith(List.of("other=0"));
     }

@@ -8,6 +8,7 @@ import dev.pinwheel.etcd.auth.PermissionType;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.cloud.context.refresh.ContextRefresher;
+import org.springframework.cloud.context.scope.refresh.RefreshScope;
 import org.springframework.context.ApplicationContext;
 
 /** Tests an application whose etcd user may read only {@code app/}. */
@@ -94,6 +96,23 @@ class PermissionsTest extends ApplicationFixture {
         await().until(shop::getColor, "red"::equals);
         await().until(() -> states(context), List.of("stale")::equals);
         assertThat(context.getEnvironment().getProperty("shop.limit")).isEqualTo("8");
+    }
+
+    @Test
+    @Tag("slow")
+    void pollingForAPermission_doesNotRepeatARefusedChange(CapturedOutput output) {
+        ApplicationContext context = start("spring.config.import=optional:etcd:shared/,etcd:app/", USER, PASSWORD);
+        root.kv().put("app/shop/color", "red");
+        awaitLog(output, "configuration changed");
+        root.kv().put("app/shop/color", "green"); // The first change may have been read before the watch started.
+        await().until(context.getBean(Shop.class)::getColor, "green"::equals);
+        root.kv().put("app/shop/limit", "many");
+        awaitLog(output, "configuration refused");
+
+        context.getBean(RefreshScope.class).refreshAll(); // Wakes the starter, which then polls early.
+
+        await().during(Duration.ofSeconds(1))
+                .untilAsserted(() -> assertThat(output).containsOnlyOnce("configuration refused"));
     }
 
     @Test

@@ -63,6 +63,11 @@ public final class ConfigStatus {
         report = new Report(isIncomplete ? State.NEVER_READ : State.STALE, reason);
     }
 
+    /** Puts back the report that {@link #reloadBlocked} replaced. */
+    public void reloadUnblocked(Report previous) {
+        report = previous;
+    }
+
     /** Records a failed read. The state becomes {@code STALE}, unless it is {@code REFUSED} or {@code NEVER_READ}. */
     public void readFailed(String reason) {
         State state = report().map(Report::state).orElse(State.CURRENT);

@@ -5,7 +5,9 @@ import java.lang.reflect.AnnotatedElement;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
@@ -22,14 +24,21 @@ import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Finds the refresh-scoped beans that have message listeners. A reload must not recreate them, because each instance
- * gets its own consumer, which keeps running after the instance is destroyed. Thread-safe.
+ * Finds the refresh-scoped beans that have message listeners. A reload must neither recreate nor destroy them, because
+ * each instance gets its own consumer, which keeps calling it even after it is destroyed. Thread-safe.
  */
 final class MessageListeners implements BeanPostProcessor, BeanFactoryAware {
     private static final Log LOG = LogFactory.getLog(MessageListeners.class);
 
     /** The meta-annotation of {@code @KafkaListener}, {@code @RabbitListener}, {@code @JmsListener} and the like. */
     private static final String MESSAGE_MAPPING = "org.springframework.messaging.handler.annotation.MessageMapping";
+
+    private static final String WARNING = " has @RefreshScope and a message listener. Its values only change after a"
+            + " restart, and a refresh request destroys the instance that its consumer keeps calling. Remove"
+            + " @RefreshScope, and inject a @RefreshScope settings bean instead";
+    private static final String WARNING_WITH_JOBS = " has @RefreshScope, a message listener and @Scheduled jobs. Each"
+            + " reload recreates it to restart the jobs, which adds a message consumer, or fails if the listener has"
+            + " an id. Split the bean, so that the listener is in one without @RefreshScope";
 
     /** The first instance of each bean, which its consumer keeps calling. */
     private final Map<String, Object> subscribed = new ConcurrentHashMap<>();
@@ -52,15 +61,20 @@ final class MessageListeners implements BeanPostProcessor, BeanFactoryAware {
         if (jobs.isRefreshScoped(name)) {
             Class<?> type = AopProxyUtils.ultimateTargetClass(bean);
             boolean isFirst = !annotationsOf(type).isEmpty() && subscribed.putIfAbsent(name, bean) == null;
-            if (isFirst && !JobInstances.schedulesOf(type).isEmpty()) {
+            if (isFirst) {
                 LOG.warn("bean "
                         + (ScopedProxyUtils.isScopedTarget(name) ? ScopedProxyUtils.getOriginalBeanName(name) : name)
-                        + " has @RefreshScope, a message listener and @Scheduled jobs. Each reload recreates it to"
-                        + " restart the jobs, which adds a message consumer, or fails if the listener has an id."
-                        + " Split the bean, so that the listener is in one without @RefreshScope");
+                        + (JobInstances.schedulesOf(type).isEmpty() ? WARNING : WARNING_WITH_JOBS));
             }
         }
         return bean;
+    }
+
+    /** Returns the beans that a reload leaves alive. The others have to be recreated to restart their jobs. */
+    Set<String> withoutJobs() {
+        return subscribed.keySet().stream()
+                .filter(name -> !jobs.hasHadJobs(name))
+                .collect(Collectors.toSet());
     }
 
     /** Returns whether an instance of the refresh-scoped bean has had listeners, or its declared type has them. */

@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.spring.internal.reload;
 import dev.pinwheel.etcd.spring.internal.client.DaemonThreads;
 import dev.pinwheel.etcd.spring.internal.config.ConfigStatus;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -30,8 +31,9 @@ final class ReloadWatchdog {
         this.timeout = timeout;
     }
 
-    /** Runs the reload on the calling thread. The caller must then report the outcome to the status. */
+    /** Runs the reload on the calling thread. When this returns, the status is what it was before. */
     <T> T watch(Supplier<T> reload) {
+        Optional<ConfigStatus.Report> before = status.report();
         finished = new CountDownLatch(1);
         CompletableFuture<Boolean> hasWarned = CompletableFuture.supplyAsync(
                 this::warnAfterTimeout,
@@ -42,6 +44,7 @@ final class ReloadWatchdog {
             finished.countDown();
             // Waiting here keeps a late warning from overwriting the outcome.
             if (hasWarned.join()) {
+                before.ifPresent(status::reloadUnblocked);
                 LOG.info("the configuration reload is no longer blocked");
             }
         }

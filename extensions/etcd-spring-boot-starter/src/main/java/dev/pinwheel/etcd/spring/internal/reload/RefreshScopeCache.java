@@ -1,0 +1,71 @@
+package dev.pinwheel.etcd.spring.internal.reload;
+
+import dev.pinwheel.etcd.spring.internal.config.ImportResult;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.cloud.context.scope.GenericScope;
+import org.springframework.cloud.context.scope.ScopeCache;
+
+/**
+ * Holds the refresh scope's beans in place of Spring Cloud's own cache, so that a reload can leave some of them alive.
+ * Taking them out of the scope for that time would not do, because a concurrent call would create a second instance.
+ * Thread-safe.
+ */
+final class RefreshScopeCache implements ScopeCache, BeanFactoryPostProcessor {
+    private final Map<String, Object> entries = new ConcurrentHashMap<>();
+
+    @SuppressWarnings("ThreadLocalUsage") // There is one cache per context, and no value outlives a call.
+    private final ThreadLocal<Set<String>> kept = new ThreadLocal<>();
+
+    /** Runs after the scope has registered itself, and before it holds any beans. */
+    @Override
+    public void postProcessBeanFactory(ConfigurableListableBeanFactory factory) {
+        boolean hasImports = factory.getBeanNamesForType(ImportResult.class, false, false).length > 0;
+        if (hasImports && factory.getRegisteredScope("refresh") instanceof GenericScope scope) {
+            scope.setScopeCache(this);
+        }
+    }
+
+    /** Runs a refresh that does not destroy the named beans. Refreshes on other threads are not affected. */
+    void keepDuring(Set<String> names, Runnable refresh) {
+        kept.set(names);
+        try {
+            refresh.run();
+        } finally {
+            kept.remove();
+        }
+    }
+
+    /** Removes and returns the entries that the scope is to destroy. */
+    @Override
+    public Collection<Object> clear() {
+        Set<String> names = Objects.requireNonNullElse(kept.get(), Set.of());
+        return entries.keySet().stream()
+                .filter(name -> !names.contains(name))
+                .flatMap(name -> Stream.ofNullable(entries.remove(name)))
+                .toList();
+    }
+
+    @Override
+    public @Nullable Object remove(String name) {
+        return entries.remove(name);
+    }
+
+    @Override
+    public @Nullable Object get(String name) {
+        return entries.get(name);
+    }
+
+    /** Adds the entry unless the name already has one, and returns the one that is in the cache. */
+    @Override
+    public Object put(String name, Object entry) {
+        return entries.computeIfAbsent(name, absent -> entry);
+    }
+}
