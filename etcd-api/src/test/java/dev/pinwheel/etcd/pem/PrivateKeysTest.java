@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.PrivateKey;
 import java.security.interfaces.ECPrivateKey;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -29,6 +30,18 @@ class PrivateKeysTest {
         PrivateKey key = PrivateKeys.in(file(older));
         assertThat(key.getAlgorithm()).isEqualTo(algorithm);
         assertThat(secret(key)).isEqualTo(secret(PrivateKeys.in(file(newer))));
+    }
+
+    @Test
+    void ed25519Key_withCfsslLabel_isRead() throws IOException {
+        PemFile standard = file("ed25519-pkcs8.pem");
+        String text = "-----BEGIN Ed25519 PRIVATE KEY-----\n"
+                + Base64.getEncoder().encodeToString(standard.blocks().get(0).content())
+                + "\n-----END Ed25519 PRIVATE KEY-----\n";
+
+        PemFile cfssl = PemFile.parse("client-key.pem", text.getBytes(StandardCharsets.UTF_8));
+
+        assertThat(PrivateKeys.in(cfssl)).isEqualTo(PrivateKeys.in(standard));
     }
 
     @ParameterizedTest
