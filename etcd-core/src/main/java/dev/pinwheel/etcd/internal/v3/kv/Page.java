@@ -34,8 +34,16 @@ record Page(List<KeyValue> entries, WatchPosition position, Optional<Request> ne
      * @param keysLeft an upper bound on the number of keys in {@code rest}; 0 before the first page
      * @param hidden the keys to omit from the results
      * @param cluster the ID of the cluster that served the earlier pages
+     * @param isRevisionGiven whether the caller chose the scan's revision
      */
-    record Request(Get rest, long size, long keysLeft, PageWidth width, Optional<KeyRange> hidden, String cluster) {
+    record Request(
+            Get rest,
+            long size,
+            long keysLeft,
+            PageWidth width,
+            Optional<KeyRange> hidden,
+            String cluster,
+            boolean isRevisionGiven) {
         private static final int FIRST_SIZE = 250;
         private static final int MAX_SIZE = 10_000;
         private static final int TARGET_BYTES = 1024 * 1024;
@@ -53,7 +61,8 @@ record Page(List<KeyValue> entries, WatchPosition position, Optional<Request> ne
                 throw new IllegalArgumentException("scan returns entries in key order and does not support countOnly()"
                         + " or sortBy(). Remove them, or use get to read everything in one response");
             }
-            return new Request(get, FIRST_SIZE, 0, PageWidth.UNKNOWN, hidden, LongReads.UNKNOWN_CLUSTER);
+            return new Request(
+                    get, FIRST_SIZE, 0, PageWidth.UNKNOWN, hidden, LongReads.UNKNOWN_CLUSTER, get.revision() != 0);
         }
 
         /** Returns the steps that read the page. They retry with fewer entries if the response is too large. */
@@ -80,6 +89,9 @@ record Page(List<KeyValue> entries, WatchPosition position, Optional<Request> ne
                             // This member is behind the scan's revision. A linearizable read waits until it catches up.
                             return read(operations, ScanGets.withQuorum(get, get.range()), end);
                         }
+                        if (!isRevisionGiven && Refusals.is(failure, Reason.COMPACTED)) {
+                            throw Refusals.ofCompactedScan(failure);
+                        }
                         throw failure;
                     });
         }
@@ -89,7 +101,7 @@ record Page(List<KeyValue> entries, WatchPosition position, Optional<Request> ne
         }
 
         private Request smaller() {
-            return new Request(rest, Math.max(1, pageLimit() / 8), keysLeft, width, hidden, cluster);
+            return new Request(rest, Math.max(1, pageLimit() / 8), keysLeft, width, hidden, cluster, isRevisionGiven);
         }
 
         /**
@@ -130,7 +142,8 @@ record Page(List<KeyValue> entries, WatchPosition position, Optional<Request> ne
                     (end.isEmpty() ? result.count() : keysLeft) - (isFull ? all.size() : result.count()),
                     width.after(all, isFull, fitting),
                     hidden,
-                    source);
+                    source,
+                    isRevisionGiven);
             return new Page(entries, result.position(), Optional.of(request));
         }
 

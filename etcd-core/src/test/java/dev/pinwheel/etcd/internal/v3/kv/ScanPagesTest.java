@@ -20,6 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests paged scans with large values or lagging members (K5.2). */
@@ -87,6 +88,21 @@ class ScanPagesTest {
         etcd.then(request -> grpcError(8, "grpc: received message larger than max (5000000 vs. 4194304)"));
 
         assertThat(client.kv().scan(ALL).stream().count()).isEqualTo(300);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, Scan again", "true, Use a more recent revision"})
+    void compactionBetweenPages_adviceDependsOnWhoChoseTheRevision(boolean isRevisionGiven, String advice) {
+        write(300, 0);
+        long revision = isRevisionGiven ? client.kv().get(ALL.countOnly()).revision() : 0;
+        Scan scan = client.kv().scan(ALL.atRevision(revision));
+        etcd.then(request -> grpcError(11, "etcdserver: mvcc: required revision has been compacted"));
+
+        assertThatThrownBy(() -> scan.forEach(entry -> {}))
+                .hasMessageEndingWith("required revision has been compacted (code 11). " + advice)
+                .isInstanceOfSatisfying(
+                        RefusedException.class,
+                        refused -> assertThat(refused.reason()).isEqualTo(RefusedException.Reason.COMPACTED));
     }
 
     @Test
