@@ -3,7 +3,6 @@ package dev.pinwheel.etcd.transport.apache;
 import dev.pinwheel.etcd.spi.Http2;
 import dev.pinwheel.etcd.spi.support.StackVersions;
 import java.util.Optional;
-import org.apache.hc.client5.http.DnsResolver;
 import org.apache.hc.client5.http.impl.async.HttpAsyncClientBuilder;
 
 /** The versions of HttpClient that this transport supports, and how they differ. */
@@ -77,7 +76,13 @@ final class HttpClientVersion {
      * class added in 5.7, because a shaded jar may lack version metadata.
      */
     static boolean usesJvmSettingsByDefault() {
-        return DnsResolver.class.getResource("RequestRetryStrategy.class") != null;
+        try {
+            // Keep the name a constant, so that a native image's builder can resolve this call.
+            Class.forName("org.apache.hc.client5.http.RequestRetryStrategy");
+            return true;
+        } catch (ClassNotFoundException missing) {
+            return false;
+        }
     }
 
     /**
