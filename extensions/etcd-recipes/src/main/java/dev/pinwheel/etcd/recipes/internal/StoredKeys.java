@@ -13,16 +13,20 @@ import java.util.regex.Pattern;
 
 /** Key naming and parsing shared by all recipes. */
 final class StoredKeys {
-    /** The value stored in keys, which shows operators who owns them. No recipe reads it. */
-    private static final String PROCESS =
-            ProcessHandle.current().pid() + "@" + Objects.requireNonNullElse(System.getenv("HOSTNAME"), "unknown");
-
     private static final Pattern NUMBER = Pattern.compile("0|[1-9][0-9]{0,8}");
 
     private StoredKeys() {}
 
     static Put put(String key, long lease) {
-        return Put.of(key, PROCESS).withLease(lease);
+        return Put.of(key, process()).withLease(lease);
+    }
+
+    /**
+     * Returns the value stored in keys, which shows operators who owns them. No recipe reads it. It is not a constant,
+     * because Quarkus runs static initializers in the process that builds a native image.
+     */
+    private static String process() {
+        return ProcessHandle.current().pid() + "@" + Objects.requireNonNullElse(System.getenv("HOSTNAME"), "unknown");
     }
 
     /** Returns the key that is named after a lease. */
