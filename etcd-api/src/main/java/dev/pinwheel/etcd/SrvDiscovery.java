@@ -53,7 +53,8 @@ public record SrvDiscovery(
     /**
      * Returns settings that query the system's DNS servers, with a timeout of 5 s.
      *
-     * @param domain such as "example.com"
+     * @param domain a fully qualified name, such as "example.com" or "etcd.db.svc.cluster.local". Unlike
+     *     {@code etcdctl}, the client does not append the system's DNS search domains
      * @throws IllegalArgumentException if the domain is invalid
      */
     public static SrvDiscovery under(String domain) {

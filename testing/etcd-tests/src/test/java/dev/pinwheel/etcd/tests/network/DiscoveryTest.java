@@ -100,7 +100,8 @@ class DiscoveryTest {
             assertThatThrownBy(() -> endpoints(under(names)))
                     .isInstanceOf(DiscoveryException.class)
                     .hasMessage("no SRV record found for _etcd-client-ssl._tcp.example.test or"
-                            + " _etcd-client._tcp.example.test. Publish one, or call endpoints(...)");
+                            + " _etcd-client._tcp.example.test. The domain must be fully qualified, because DNS"
+                            + " search domains are not used. If it is, publish a record, or call endpoints(...)");
         }
     }
 
