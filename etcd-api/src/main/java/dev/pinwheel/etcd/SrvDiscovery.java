@@ -2,6 +2,7 @@ package dev.pinwheel.etcd;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.pinwheel.etcd.spi.ServerText;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
@@ -39,11 +40,12 @@ public record SrvDiscovery(
     public SrvDiscovery {
         requireNonNull(nameServer, "nameServer");
         if (!NAME.matcher(domain).matches()) {
-            throw new IllegalArgumentException("domain must be a DNS name such as \"example.com\": \"" + domain + "\"");
+            throw new IllegalArgumentException(
+                    "domain must be a DNS name such as \"example.com\": \"" + ServerText.printable(domain) + "\"");
         }
         if (!serviceName.isEmpty() && !NAME.matcher(serviceName).matches()) {
-            throw new IllegalArgumentException(
-                    "serviceName must be a DNS name (letters, digits and '-'): \"" + serviceName + "\"");
+            throw new IllegalArgumentException("serviceName must be a DNS name (letters, digits and '-'): \""
+                    + ServerText.printable(serviceName) + "\"");
         }
         if (timeout.isNegative() || timeout.isZero()) {
             throw new IllegalArgumentException("timeout must be positive: " + timeout + ". The default is 5 s");

@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.v2;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import dev.pinwheel.etcd.spi.ServerText;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Arrays;
@@ -99,8 +100,8 @@ public final class RawRequest {
         requireNonNull(method, "method");
         requireNonNull(target, "target");
         if (!METHODS.contains(method)) {
-            throw new IllegalArgumentException(
-                    "method must be GET, HEAD, PUT, POST, DELETE, PATCH or OPTIONS: \"" + method + "\"");
+            throw new IllegalArgumentException("method must be GET, HEAD, PUT, POST, DELETE, PATCH or OPTIONS: \""
+                    + ServerText.printable(method) + "\"");
         }
         return new RawRequest(method, checked(target), Optional.empty());
     }
@@ -148,14 +149,17 @@ public final class RawRequest {
                 return target;
             }
         } catch (URISyntaxException malformed) {
-            throw new IllegalArgumentException(remedy(target), malformed);
+            // Copy the cause, because its message repeats the raw target.
+            throw new IllegalArgumentException(
+                    remedy(target),
+                    new URISyntaxException(ServerText.printable(target), malformed.getReason(), malformed.getIndex()));
         }
         throw new IllegalArgumentException(remedy(target));
     }
 
     private static String remedy(String target) {
-        return "target must be a percent-encoded path that starts with a single slash: \"" + target
-                + "\". For example, use \"/v2/keys/a%20b?quorum=true\"";
+        return "target must be a percent-encoded path that starts with a single slash: \""
+                + ServerText.printable(target) + "\". For example, use \"/v2/keys/a%20b?quorum=true\"";
     }
 
     @Override

@@ -7,6 +7,7 @@ import dev.pinwheel.etcd.internal.curl.CurlTransport;
 import dev.pinwheel.etcd.internal.failover.CallKind;
 import dev.pinwheel.etcd.internal.protocol.Secret;
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
+import dev.pinwheel.etcd.spi.ServerText;
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v2.RedirectPolicy;
@@ -44,9 +45,9 @@ final class V2ClientBuilder extends SharedClientBuilder<EtcdV2Client.Builder, Et
         int colon = who.userName().indexOf(':');
         if (colon >= 0) {
             // Mask everything after the colon, because it may be the password.
-            throw new IllegalArgumentException(
-                    "userName must not contain a colon: \"" + who.userName().substring(0, colon)
-                            + ":***\". Basic authentication does not allow it. Pass the password separately");
+            throw new IllegalArgumentException("userName must not contain a colon: \""
+                    + ServerText.printable(who.userName().substring(0, colon))
+                    + ":***\". Basic authentication does not allow it. Pass the password separately");
         }
         return who;
     }

@@ -8,6 +8,7 @@ import dev.pinwheel.etcd.internal.protocol.UnreadableResponseException;
 import dev.pinwheel.etcd.internal.v2.json.JsonApi;
 import dev.pinwheel.etcd.internal.v2.json.JsonObject;
 import dev.pinwheel.etcd.internal.v2.json.Utf8;
+import dev.pinwheel.etcd.spi.ServerText;
 import dev.pinwheel.etcd.v2.members.Member;
 import dev.pinwheel.etcd.v2.members.MembersException;
 import java.util.List;
@@ -51,8 +52,8 @@ public record MembersOperations(JsonApi api) {
 
     private static String pathOf(String id) {
         if (!ID.matcher(id).matches()) {
-            throw new IllegalArgumentException("id must be a member ID of up to 16 hexadecimal digits: \"" + id
-                    + "\". Use list() to find the ID for a member's name");
+            throw new IllegalArgumentException("id must be a member ID of up to 16 hexadecimal digits: \""
+                    + ServerText.printable(id) + "\". Use list() to find the ID for a member's name");
         }
         return PATH + "/" + id;
     }

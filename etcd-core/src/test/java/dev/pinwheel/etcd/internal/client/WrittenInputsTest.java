@@ -46,6 +46,7 @@ class WrittenInputsTest {
     private static String row(String[] cells, Function<String, String> read) {
         String text = cells[1].substring(1, cells[1].length() - 1)
                 .replace("\\uFEFF", "\uFEFF")
+                .replace("\\u200B", "\u200B")
                 .translateEscapes();
         String result;
         try {

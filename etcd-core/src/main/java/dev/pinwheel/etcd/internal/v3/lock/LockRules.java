@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.v3.lock;
 
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.provider.QueueRules;
+import dev.pinwheel.etcd.spi.ServerText;
 import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.Get.SortKey;
 import dev.pinwheel.etcd.v3.kv.Get.SortOrder;
@@ -93,7 +94,8 @@ record LockRules(LockQueue queue) implements QueueRules {
             throw new RefusedException(
                     RefusedException.Reason.ALREADY_EXISTS,
                     this + " cannot be acquired because of unrelated key " + entry.keyBytes() + ": all keys under \""
-                            + queue.prefix() + "\" must belong to the lock. Use a different name, or delete the key");
+                            + ServerText.printable(queue.prefix())
+                            + "\" must belong to the lock. Use a different name, or delete the key");
         }
     }
 
