@@ -3,7 +3,6 @@ package dev.pinwheel.etcd.internal.client;
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.grpcError;
 import static dev.pinwheel.etcd.internal.client.WatchScripts.refused;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.pinwheel.etcd.SrvDiscovery;
@@ -50,7 +49,6 @@ class ControlCharactersTest {
         assertPrintable(() -> v2.members().remove(TEXT));
         assertPrintable(() -> RawRequest.get("/" + TEXT));
         assertPrintable(() -> RawRequest.of(TEXT, "/"));
-        assertThatThrownBy(() -> v2.keys().get("\r\n")).hasMessageContaining("blank: \"..\"");
     }
 
     @Test

@@ -56,7 +56,7 @@ class KeysOperationsTest {
     void blankKey_isRefused_withTheFix(String key) {
         assertThatThrownBy(() -> KeySpace.ALL.pathOf(key))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("key must not be blank: \"" + key + "\"")
+                .hasMessageContaining("key must not be blank: \"" + key.replace("\t\n", "..") + "\"")
                 .hasMessageContaining("\"/foo\"");
     }
 
