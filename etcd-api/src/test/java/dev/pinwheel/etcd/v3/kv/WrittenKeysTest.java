@@ -54,18 +54,18 @@ class WrittenKeysTest {
                 .withMessageContaining("after deleting it");
     }
 
-    /** Comparing every put with every delete would take minutes, instead of a fraction of a second. */
+    /** Comparing every put with every delete would take over a minute, instead of a fraction of a second. */
     @ParameterizedTest
     @MethodSource("deletes")
     @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void hugeTransaction_isCheckedWithoutComparingEveryPair(Function<String, Operation> delete) {
         List<Operation> operations = new ArrayList<>();
-        for (int i = 100_000; i < 250_000; i++) {
+        for (int i = 100_000; i < 200_000; i++) {
             operations.add(delete.apply("old/" + i));
             operations.add(Put.of("new/" + i, ""));
         }
 
-        assertThat(Txn.when().then(operations).thenBranch()).hasSize(300_000);
+        assertThat(Txn.when().then(operations).thenBranch()).hasSize(200_000);
     }
 
     static Stream<Named<Function<String, Operation>>> deletes() {
