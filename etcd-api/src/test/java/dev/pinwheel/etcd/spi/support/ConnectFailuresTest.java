@@ -11,18 +11,18 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ConnectFailuresTest {
-    private static final IOException RESET = new SocketException("Connection reset");
-    private static final List<IOException> BY_PROGRESS = List.of(
+    private final IOException reset = new SocketException("Connection reset");
+    private final List<IOException> byProgress = List.of(
             new BindException("Cannot assign requested address"),
             new ConnectException("Connection refused"),
             new SocketTimeoutException("Connect timed out"),
-            RESET);
+            reset);
 
     @Test
     void add_inEitherOrder_choosesTheAttemptThatGotFurthest() {
-        for (int i = 0; i < BY_PROGRESS.size(); i++) {
-            IOException further = BY_PROGRESS.get(i);
-            for (IOException other : BY_PROGRESS.subList(0, i)) {
+        for (int i = 0; i < byProgress.size(); i++) {
+            IOException further = byProgress.get(i);
+            for (IOException other : byProgress.subList(0, i)) {
                 assertThat(chosenOf(further, other)).isSameAs(further);
                 assertThat(chosenOf(other, further)).isSameAs(further);
             }
@@ -36,9 +36,9 @@ class ConnectFailuresTest {
         assertThat(chosenOf(first, new ConnectException("second"))).isSameAs(first);
     }
 
-    private static IOException chosenOf(IOException first, IOException second) {
+    private IOException chosenOf(IOException first, IOException second) {
         ConnectFailures<IOException> failures = new ConnectFailures<>();
-        failures.add(first, first.equals(RESET));
-        return failures.add(second, second.equals(RESET));
+        failures.add(first, first.equals(reset));
+        return failures.add(second, second.equals(reset));
     }
 }
