@@ -111,7 +111,7 @@ class ConnectTest {
     @Test
     void untrustedServer_afterARefusingAddress_failsWithTls() throws Exception {
         assumeLoopback("127.0.0.2");
-        List<InetAddress> addresses = List.of(InetAddress.getByName("127.0.0.2"), InetAddress.getByName("127.0.0.1"));
+        List<InetAddress> addresses = List.of(InetAddress.getByName("127.0.0.2"), InetAddress.getLoopbackAddress());
         try (Fixture fixture = OkHttpFixtures.fixture(builder -> builder.dns(host -> addresses))) {
             RawServer server = fixture.tls(Certificates.ofAnotherAuthority().server(), answering(ok("x")));
             URI uri = URI.create("https://two.test:" + server.uri("/").getPort() + "/");

@@ -52,7 +52,7 @@ class LocalhostTest {
 
     /** For a server on ::1, also reserves its port on 127.0.0.1, where another test's server could be listening. */
     private static void check(String transport, Supplier<RawServer> start, String explanation) throws IOException {
-        InetAddress ipv4 = InetAddress.getByName("127.0.0.1");
+        InetAddress ipv4 = InetAddress.getByAddress(new byte[] {127, 0, 0, 1});
         try (RawServer server = start.get();
                 ServerSocket peer = new ServerSocket(0, 1, ipv4);
                 Socket reservation = new Socket()) {
