@@ -57,7 +57,7 @@ record Failures(URI asked) {
         return TransportFailures.afterGoAway(asked, readable(failure, false));
     }
 
-    /** Describes a failure for which {@link #isRefusal} holds. */
+    /** Describes the failure of a refused stream. */
     TransportException refused(Throwable failure, boolean maybeSent) {
         return TransportFailures.refused(asked, maybeSent && !isTooLate(failure), readable(failure, false));
     }
