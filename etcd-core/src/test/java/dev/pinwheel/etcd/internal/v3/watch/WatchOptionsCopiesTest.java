@@ -1,0 +1,93 @@
+package dev.pinwheel.etcd.internal.v3.watch;
+
+import static dev.pinwheel.etcd.internal.client.ScriptedWatches.next;
+import static dev.pinwheel.etcd.internal.client.ScriptedWatches.nextMessage;
+import static dev.pinwheel.etcd.internal.client.ScriptedWatches.requested;
+import static dev.pinwheel.etcd.internal.v3.wire.FakeWatches.FIRST;
+import static dev.pinwheel.etcd.internal.v3.wire.FakeWatches.created;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pinwheel.etcd.internal.client.ScriptedEtcd;
+import dev.pinwheel.etcd.internal.client.ScriptedStream;
+import dev.pinwheel.etcd.internal.v3.wire.FakeWatches;
+import dev.pinwheel.etcd.internal.v3.wire.FakeWatches.Request;
+import dev.pinwheel.etcd.internal.v3.wire.Namespace;
+import dev.pinwheel.etcd.internal.v3.wire.WatchRequests;
+import dev.pinwheel.etcd.testing.Options;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.v3.kv.KeyRange;
+import dev.pinwheel.etcd.v3.watch.WatchOptions;
+import dev.pinwheel.etcd.v3.watch.Watcher;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Named;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Tests the classes that copy the {@link WatchOptions} that are sent to etcd, and would drop one that they don't know.
+ */
+class WatchOptionsCopiesTest {
+    private static final KeyRange KEY = KeyRange.key("a");
+    private static final WatchOptions PLAIN = WatchOptions.after(4);
+
+    private final ScriptedEtcd etcd = new ScriptedEtcd();
+    private final EtcdClient client = etcd.client();
+    private final List<Watcher> watchers = new ArrayList<>();
+
+    static Stream<Named<WatchOptions>> sentOptions() {
+        return Options.each(WatchOptions.class, () -> PLAIN, Set.of())
+                .filter(options -> !Arrays.equals(encode(options.getPayload()), encode(PLAIN)));
+    }
+
+    static Stream<Named<WatchOptions>> optionsExceptFilters() {
+        return Options.each(WatchOptions.class, WatchOptions::fromNow, Set.of("withoutPuts", "withoutDeletes"));
+    }
+
+    private static byte[] encode(WatchOptions options) {
+        return WatchRequests.create(1, Namespace.NONE, KEY, options, 1, false);
+    }
+
+    @AfterEach
+    void close() {
+        watchers.forEach(Watcher::close);
+        client.close();
+    }
+
+    @ParameterizedTest
+    @MethodSource("sentOptions")
+    void watchWithAnotherOption_isNotShared(WatchOptions options) throws InterruptedException {
+        watchers.add(client.kv().watch(KEY, PLAIN));
+        ScriptedStream server = requested(etcd).send(created(FIRST, 9));
+        watchers.add(client.kv().watch(KEY, options));
+        next(server);
+        server.send(created(FIRST + 1, 9));
+        watchers.add(client.kv().watch(KEY, PLAIN));
+        next(server);
+        server.send(created(FIRST + 2, 9));
+
+        // The client cancels a server-side watch when it can share another, so only the third may be cancelled.
+        assertThat(next(server))
+                .as("WatchGroups.Remainder must include the option")
+                .isEqualTo(new Request(Request.Kind.CANCEL, FIRST + 2));
+    }
+
+    @ParameterizedTest
+    @MethodSource("optionsExceptFilters")
+    void filteredWatchBehindProxy_isReopenedWithEveryOtherOption(WatchOptions options) throws InterruptedException {
+        watchers.add(client.kv().watch(KEY, options.withoutPuts()));
+        ScriptedStream proxy = requested(etcd).send(created(0, 1)); // A proxy ignores the requested watch ID.
+        assertThat(next(proxy).kind()).isEqualTo(Request.Kind.CANCEL);
+
+        byte[] reopened = nextMessage(proxy);
+
+        long start = FakeWatches.request(reopened).number();
+        byte[] framed = WatchRequests.create(
+                FakeWatches.idOf(reopened), Namespace.NONE, KEY, options, start, FakeWatches.isCut(reopened));
+        assertThat(framed).as("Watch.reopenUnfiltered must copy the option").endsWith(reopened);
+    }
+}
