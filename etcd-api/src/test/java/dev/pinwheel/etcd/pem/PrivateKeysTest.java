@@ -44,6 +44,18 @@ class PrivateKeysTest {
         assertThat(PrivateKeys.in(cfssl)).isEqualTo(PrivateKeys.in(standard));
     }
 
+    @Test
+    void titlesThatResembleMarkers_areIgnored() throws IOException {
+        PemFile standard = file("ec-pkcs8.pem");
+        String text = "--- BEGIN Client KEY ---\n-----BEGIN PRIVATE KEY-----\n"
+                + Base64.getEncoder().encodeToString(standard.blocks().get(0).content())
+                + "\n-----END PRIVATE KEY-----\n--- END Client KEY ---\n";
+
+        PemFile titled = PemFile.parse("client-key.pem", text.getBytes(StandardCharsets.UTF_8));
+
+        assertThat(PrivateKeys.in(titled)).isEqualTo(PrivateKeys.in(standard));
+    }
+
     @ParameterizedTest
     @CsvSource({"EC, true", "EC/secp256r1, true", "RSA, false", "EC_RSA, false"})
     void ecKey_isOfferedForItsTypeInEachProvider(String keyType, boolean isOffered) throws IOException {
