@@ -6,6 +6,7 @@ import dev.pinwheel.etcd.v3.kv.Operation;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.kv.Txn;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -14,13 +15,23 @@ import org.jspecify.annotations.Nullable;
  * other range, and mishandles the ones that it lets through (K3.11).
  */
 public final class Rewrites {
-    private Rewrites() {}
+    private final Comparator<Bytes> order;
+    private final List<Put> found = new ArrayList<>();
+
+    private Rewrites(Comparator<Bytes> order) {
+        this.order = order;
+    }
 
     /** Returns those puts of a branch, including the ones in nested transactions. */
     public static List<Put> in(List<Operation> branch) {
-        List<Put> found = new ArrayList<>();
-        collect(branch, null, found);
-        return found;
+        return in(branch, Comparator.naturalOrder());
+    }
+
+    /** Takes the natural order of keys as a parameter, so that tests can count comparisons. */
+    static List<Put> in(List<Operation> branch, Comparator<Bytes> order) {
+        Rewrites rewrites = new Rewrites(order);
+        rewrites.collect(branch, null);
+        return rewrites.found;
     }
 
     /**
@@ -30,25 +41,24 @@ public final class Rewrites {
      * @param deletedBefore the lowest start before the branch; null if there has been no such deletion
      * @return the lowest start after the branch
      */
-    private static @Nullable Bytes collect(List<Operation> branch, @Nullable Bytes deletedBefore, List<Put> found) {
+    private @Nullable Bytes collect(List<Operation> branch, @Nullable Bytes deletedBefore) {
         Bytes deletedFrom = deletedBefore;
         for (Operation operation : branch) {
             if (operation instanceof Delete delete && delete.range().end().isEmpty()) {
                 deletedFrom = lowest(deletedFrom, delete.range().start());
             } else if (operation instanceof Txn txn) {
-                deletedFrom = lowest(
-                        collect(txn.thenBranch(), deletedFrom, found),
-                        collect(txn.otherwiseBranch(), deletedFrom, found));
+                deletedFrom =
+                        lowest(collect(txn.thenBranch(), deletedFrom), collect(txn.otherwiseBranch(), deletedFrom));
             } else if (operation instanceof Put put
                     && deletedFrom != null
-                    && put.keyBytes().compareTo(deletedFrom) >= 0) {
+                    && order.compare(put.keyBytes(), deletedFrom) >= 0) {
                 found.add(put);
             }
         }
         return deletedFrom;
     }
 
-    private static @Nullable Bytes lowest(@Nullable Bytes one, @Nullable Bytes other) {
-        return one == null || (other != null && other.compareTo(one) < 0) ? other : one;
+    private @Nullable Bytes lowest(@Nullable Bytes one, @Nullable Bytes other) {
+        return one == null || (other != null && order.compare(other, one) < 0) ? other : one;
     }
 }

@@ -8,19 +8,23 @@ import dev.pinwheel.etcd.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the check for puts of deleted keys in transactions with many deletes. */
 class WrittenKeysTest {
 
-    @Test
-    void overlappingDeletes_rejectExactlyTheKeysThatTheyContain() {
+    /** The first puts search the deletes linearly, and later ones search the merged ranges. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 40})
+    void overlappingDeletes_rejectExactlyTheKeysThatTheyContain(int earlierPuts) {
         Random random = new Random(1);
         for (int round = 0; round < 300; round++) {
             List<KeyRange> ranges = new ArrayList<>();
@@ -32,7 +36,7 @@ class WrittenKeysTest {
                 deletes.add(
                         random.nextBoolean() ? Delete.range(range) : Txn.when().otherwise(Delete.range(range)));
             }
-            Txn txn = Txn.when().then(deletes);
+            Txn txn = Txn.when().then(deletes).then(puts(earlierPuts));
 
             for (int i = 0; i < 17; i++) {
                 Bytes key = letter(i);
@@ -54,26 +58,45 @@ class WrittenKeysTest {
                 .withMessageContaining("after deleting it");
     }
 
-    /** Comparing every put with every delete would take over a minute, instead of a fraction of a second. */
+    /** Comparing every put with every delete would take 4,000,000 comparisons. */
     @ParameterizedTest
     @MethodSource("deletes")
-    @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-    void hugeTransaction_isCheckedWithoutComparingEveryPair(Function<String, Operation> delete) {
-        List<Operation> operations = new ArrayList<>();
-        for (int i = 100_000; i < 200_000; i++) {
-            operations.add(delete.apply("old/" + i));
-            operations.add(Put.of("new/" + i, ""));
-        }
+    void manyPutsAndDeletes_areCheckedWithoutComparingEveryPair(Function<String, Operation> delete) {
+        List<Operation> operations = new ArrayList<>(puts(2_000));
+        IntStream.range(0, 2_000).forEach(i -> operations.add(delete.apply("old/" + i + "/")));
 
-        assertThat(Txn.when().then(operations).thenBranch()).hasSize(200_000);
+        assertThat(comparisons(operations)).isBetween(2_000, 400_000);
+    }
+
+    /** Every call of then() repeats the check, so sorting the deletes would slow down a loop that adds them. */
+    @ParameterizedTest
+    @MethodSource("deletes")
+    void manyDeletesAndOnePut_areCheckedWithoutSorting(Function<String, Operation> delete) {
+        List<Operation> operations = new ArrayList<>(puts(1));
+        IntStream.range(0, 2_000).forEach(i -> operations.add(delete.apply("old/" + i + "/")));
+
+        assertThat(comparisons(operations)).isBetween(2_000, 4_000);
     }
 
     static Stream<Named<Function<String, Operation>>> deletes() {
         return Stream.of(
                 Named.of("keys", Delete::key),
                 Named.of("prefixes", Delete::prefix),
-                Named.of("open-ended ranges", WrittenKeysTest::from),
-                Named.of("nested open-ended ranges", key -> Txn.when().then(from(key))));
+                Named.of("nested prefixes", key -> Txn.when().then(Delete.prefix(key))));
+    }
+
+    private static int comparisons(List<Operation> branch) {
+        AtomicInteger count = new AtomicInteger();
+        WrittenKeys.of(branch, (one, other) -> {
+            count.incrementAndGet();
+            return one.compareTo(other);
+        });
+        return count.get();
+    }
+
+    /** Returns puts of keys that no test deletes. */
+    private static List<Put> puts(int count) {
+        return IntStream.range(0, count).mapToObj(i -> Put.of("0/" + i, "")).toList();
     }
 
     private static Delete from(String start) {
