@@ -48,7 +48,11 @@ func run(arguments []string) error {
 	}
 
 	// A signal cancels the context, so that the running etcd is stopped and its data is deleted.
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	signals := []os.Signal{os.Interrupt, syscall.SIGTERM}
+	if !signal.Ignored(syscall.SIGHUP) { // Under nohup, keep running.
+		signals = append(signals, syscall.SIGHUP)
+	}
+	ctx, stop := signal.NotifyContext(context.Background(), signals...)
 	defer stop()
 	recorder := &recorder{etcd: etcd, methods: methods}
 	failed := 0
