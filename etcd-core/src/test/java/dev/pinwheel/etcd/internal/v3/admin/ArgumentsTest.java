@@ -34,7 +34,7 @@ class ArgumentsTest {
     void otherPeerUrl_isRefusedWithAnExample(String url) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Arguments.peerUrls("http://a:1", url))
-                .withMessageContaining('"' + url + '"')
+                .withMessageContaining('"' + url.replace("//u@", "//***@") + '"') // User info may be a secret.
                 .withMessageContaining("http://10.0.0.4:2380");
     }
 
