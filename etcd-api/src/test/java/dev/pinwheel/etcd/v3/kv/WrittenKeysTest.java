@@ -23,7 +23,7 @@ class WrittenKeysTest {
 
     /** The first puts search the deletes linearly, and later ones search the merged ranges. */
     @ParameterizedTest
-    @ValueSource(ints = {0, 40})
+    @ValueSource(ints = {0, 130})
     void overlappingDeletes_rejectExactlyTheKeysThatTheyContain(int earlierPuts) {
         Random random = new Random(1);
         for (int round = 0; round < 300; round++) {
@@ -58,14 +58,14 @@ class WrittenKeysTest {
                 .withMessageContaining("after deleting it");
     }
 
-    /** Comparing every put with every delete would take 4,000,000 comparisons. */
+    /** Comparing every put with every delete would take 100,000,000 comparisons. */
     @ParameterizedTest
     @MethodSource("deletes")
     void manyPutsAndDeletes_areCheckedWithoutComparingEveryPair(Function<String, Operation> delete) {
-        List<Operation> operations = new ArrayList<>(puts(2_000));
-        IntStream.range(0, 2_000).forEach(i -> operations.add(delete.apply("old/" + i + "/")));
+        List<Operation> operations = new ArrayList<>(puts(10_000));
+        IntStream.range(0, 10_000).forEach(i -> operations.add(delete.apply("old/" + i + "/")));
 
-        assertThat(comparisons(operations)).isBetween(2_000, 400_000);
+        assertThat(comparisons(operations)).isBetween(10_000, 4_000_000);
     }
 
     /** Every call of then() repeats the check, so sorting the deletes would slow down a loop that adds them. */
