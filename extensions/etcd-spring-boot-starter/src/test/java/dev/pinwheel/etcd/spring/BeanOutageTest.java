@@ -284,6 +284,7 @@ class BeanOutageTest extends ApplicationFixture {
 
     static class Evictor {
         private final Cache cache;
+        volatile Runnable afterCall = () -> {};
 
         Evictor(Cache cache) {
             this.cache = cache;
@@ -292,7 +293,11 @@ class BeanOutageTest extends ApplicationFixture {
         @Order(0)
         @EventListener(EnvironmentChangeEvent.class)
         void onChange() {
-            cache.clear();
+            try {
+                cache.clear();
+            } finally {
+                afterCall.run();
+            }
         }
     }
 
@@ -333,6 +338,80 @@ class BeanOutageTest extends ApplicationFixture {
         assertThat(context.getBean(GenericScope.class).getErrors()).isEmpty();
         assertThat(context.getBean(ConfigurationPropertiesRebinder.class).getErrors())
                 .isEmpty();
+    }
+
+    @Test
+    void outageEndsAfterAListenerFailedTheRollback_changeIsApplied() {
+        sources.add(0, Evictor.class);
+        ApplicationContext context = startInOutage(Cache.class);
+        Evictor evictor = context.getBean(Evictor.class);
+        // The first call is the reload's, which still reaches the old instance of the cache.
+        evictor.afterCall = () -> evictor.afterCall = () -> context.getBean(Servers.class).down = "";
+
+        etcd.kv().put("app/shop/limit", "2");
+
+        await().until(() -> context.getBean(Servers.class).down.isEmpty());
+        await().until(() -> states(context).equals(List.of("current"))
+                && context.getBean(Shop.class).getLimit() == 2);
+    }
+
+    @Test
+    void outageEndsWhileAListenerFailsTheRevert_stateBecomesCurrent(CapturedOutput output) {
+        sources.add(0, Evictor.class);
+        ApplicationContext context = startInOutage(Cache.class);
+        etcd.kv().put("app/shop/limit", "2");
+        awaitLog(output, NOT_THE_CAUSE);
+        context.getBean(Evictor.class).afterCall = () -> context.getBean(Servers.class).down = "";
+
+        etcd.kv().put("app/shop/limit", "1");
+
+        await().until(() -> states(context), List.of("current")::equals);
+        assertThat(context.getBean(Shop.class).getLimit()).isEqualTo(1);
+    }
+
+    @RefreshScope
+    static class SecondCache extends Cache {
+        SecondCache(Servers servers) {
+            super(servers, "first");
+        }
+    }
+
+    @RefreshScope
+    static class ThirdCache extends Cache {
+        ThirdCache(Servers servers) {
+            super(servers, "first");
+        }
+    }
+
+    @RefreshScope
+    static class CountingJob {
+        CountingJob(Servers servers) {
+            servers.created.add("job after " + servers.connects.get() + " attempts");
+        }
+
+        @Scheduled(initialDelayString = "PT1H", fixedDelayString = "PT1H")
+        void run() {}
+    }
+
+    /** Each attempt could take as long as a connect timeout. */
+    @Test
+    void manyBeansNeedTheServer_jobsDoNotWaitForAllOfThem(CapturedOutput output) {
+        sources.addAll(List.of(SecondCache.class, ThirdCache.class, CountingJob.class));
+        ApplicationContext context = startInOutage(Cache.class);
+        Servers servers = context.getBean(Servers.class);
+        servers.connects.set(0);
+        servers.created.clear();
+
+        etcd.kv().put("app/shop/limit", "2");
+
+        awaitLog(output, NOT_THE_CAUSE);
+        assertThat(servers.created).contains("job after 3 attempts"); // One in the reload, and two in the rollback.
+
+        etcd.kv().put("app/shop/limit", "1");
+        await().until(() -> states(context), List.of("current")::equals);
+        servers.down = "";
+
+        awaitLog(output, "recreated bean scopedTarget.beanOutageTest.Cache");
     }
 
     @RefreshScope

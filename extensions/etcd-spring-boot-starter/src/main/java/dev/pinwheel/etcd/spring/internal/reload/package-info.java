@@ -28,6 +28,7 @@
  *       {@link MessageListeners}, unless they also have jobs.
  *   <li><i>Health recovers without a request once the beans can be created.</i> A bean that fails keeps the refresh
  *       scope's health indicator DOWN, and an instance that is DOWN may get no traffic that would recreate the bean.
+ *       This covers the beans that the starter creates, but not one that only fails when the application calls it.
  * </ul>
  *
  * <p><b>Threads.</b> All reads, reloads and retries run on the {@code etcd-config-watch} thread. Watch events and
