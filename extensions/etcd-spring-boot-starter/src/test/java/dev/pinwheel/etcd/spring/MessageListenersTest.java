@@ -16,10 +16,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.annotation.Value;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.cloud.context.config.annotation.RefreshScope;
+import org.springframework.cloud.context.scope.StandardScopeCache;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -221,6 +223,56 @@ class MessageListenersTest extends ManualReloadFixture {
         context.close();
 
         assertThat(listener.closes).hasValue(1);
+    }
+
+    static class OwnScope {
+        @Bean
+        static StandardScopeCache cache() {
+            return new StandardScopeCache();
+        }
+
+        @Bean
+        static org.springframework.cloud.context.scope.refresh.RefreshScope refreshScope(StandardScopeCache cache) {
+            var scope = new org.springframework.cloud.context.scope.refresh.RefreshScope();
+            scope.setScopeCache(cache);
+            return scope;
+        }
+
+        @Bean
+        @RefreshScope
+        Handler settings() {
+            return new Handler() {};
+        }
+    }
+
+    @Test
+    void applicationDefinesTheScope_keepsItsOwnCache() {
+        ApplicationContext context = startWith(OwnScope.class);
+
+        reload(context, List.of("other=1"));
+
+        assertThat(context.getBean(StandardScopeCache.class).get("scopedTarget.settings"))
+                .isNotNull();
+    }
+
+    static class UsedEarly {
+        @Bean
+        @RefreshScope
+        static Handler settings() {
+            return new Handler() {};
+        }
+
+        @Bean
+        static BeanFactoryPostProcessor user() {
+            return factory -> factory.registerSingleton("early", List.of(factory.getBean("scopedTarget.settings")));
+        }
+    }
+
+    @Test
+    void factoryPostProcessorUsesABean_scopeKeepsThatInstance() {
+        ApplicationContext context = startWith(UsedEarly.class);
+
+        assertThat(context.getBean("early")).isEqualTo(List.of(context.getBean("scopedTarget.settings")));
     }
 
     @Test

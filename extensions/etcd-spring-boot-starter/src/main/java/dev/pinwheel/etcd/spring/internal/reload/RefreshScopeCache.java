@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.spring.internal.reload;
 
 import dev.pinwheel.etcd.spring.internal.config.ImportResult;
+import java.lang.reflect.Method;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;
@@ -8,29 +9,48 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
+import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
 import org.springframework.cloud.context.scope.GenericScope;
 import org.springframework.cloud.context.scope.ScopeCache;
+import org.springframework.cloud.context.scope.refresh.RefreshScope;
 
 /**
  * Holds the refresh scope's beans in place of Spring Cloud's own cache, so that a reload can leave some of them alive.
  * Taking them out of the scope for that time would not do, because a concurrent call would create a second instance.
  * Thread-safe.
  */
-final class RefreshScopeCache implements ScopeCache, BeanFactoryPostProcessor {
+final class RefreshScopeCache implements ScopeCache, BeanDefinitionRegistryPostProcessor {
     private final Map<String, Object> entries = new ConcurrentHashMap<>();
 
     @SuppressWarnings("ThreadLocalUsage") // There is one cache per context, and no value outlives a call.
     private final ThreadLocal<Set<String>> kept = new ThreadLocal<>();
 
-    /** Runs after the scope has registered itself, and before it holds any beans. */
+    @Override
+    public void postProcessBeanDefinitionRegistry(BeanDefinitionRegistry registry) {}
+
+    /** Runs after the scope has registered itself, and before ordinary post-processors can create a bean in it. */
     @Override
     public void postProcessBeanFactory(ConfigurableListableBeanFactory factory) {
         boolean hasImports = factory.getBeanNamesForType(ImportResult.class, false, false).length > 0;
-        if (hasImports && factory.getRegisteredScope("refresh") instanceof GenericScope scope) {
+        if (hasImports
+                && hasDefaultScope(factory)
+                && factory.getRegisteredScope("refresh") instanceof GenericScope scope) {
             scope.setScopeCache(this);
         }
+    }
+
+    /** A scope that the application defines may have its own cache, and Spring Cloud offers no way to check that. */
+    private static boolean hasDefaultScope(ConfigurableListableBeanFactory factory) {
+        return Stream.of(factory.getBeanNamesForType(RefreshScope.class, false, false))
+                .filter(factory::containsBeanDefinition)
+                .map(name -> (RootBeanDefinition) factory.getMergedBeanDefinition(name))
+                .flatMap(definition -> Stream.ofNullable(definition.getResolvedFactoryMethod()))
+                .map(Method::getDeclaringClass)
+                .anyMatch(RefreshAutoConfiguration.class::equals);
     }
 
     /** Runs a refresh that does not destroy the named beans. Refreshes on other threads are not affected. */
