@@ -75,6 +75,8 @@ class JobApplication {
     /** Stands in for a static field that one bean sets and the next one reads. */
     volatile int sharedDays;
 
+    final AtomicInteger sharedFieldRejections = new AtomicInteger();
+
     /** A one-shot hook that runs in the {@code @PostConstruct} method of the next job bean to be created. */
     final AtomicReference<Runnable> onNextCreation = new AtomicReference<>(() -> {});
 
@@ -373,7 +375,10 @@ class JobApplication {
     @Bean
     @RefreshScope
     FieldUser sharedFieldReader() {
-        Assert.state(sharedDays != BAD_FOR_SHARED_FIELD, "cannot use the shared field");
+        if (sharedDays == BAD_FOR_SHARED_FIELD) {
+            sharedFieldRejections.incrementAndGet();
+            throw new IllegalStateException("cannot use the shared field");
+        }
         return new FieldUser();
     }
 
