@@ -24,6 +24,7 @@ import dev.pinwheel.etcd.v3.lock.Lock;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -68,6 +69,28 @@ class StalledRenewalsTest {
             assertThat(sent(world, RENEWAL) - renewals).isEqualTo(2 * 12);
             assertThat(sentBy(world, "client", before)).isCloseTo(sentBy(world, "control", before), within(2L));
         });
+    }
+
+    /** The client makes no call after the outage, so no response to a call can clear what a failed backup has set. */
+    @ParameterizedTest // L2.2
+    @CsvSource({"1, 15, 8", "3, 15, 8", "3, 60, 30"})
+    void outage_thatHasEnded_leavesNoEndpointSuspect(int members, int ttlSeconds, int outageSeconds) {
+        for (int seed = 1; seed <= 2; seed++) {
+            Duration beforeOutage = ofSeconds(60 + 7 * seed);
+            World.run(WorldOptions.of(seed).withMembers(members), world -> {
+                EtcdClient client = world.client("c", builder -> builder.responseTimeout(ofSeconds(1)));
+                Lease lease = world.keep(client.leases().grant(ofSeconds(ttlSeconds)));
+                world.sleep(beforeOutage);
+                world.network().cutOff("c");
+                world.sleep(ofSeconds(outageSeconds));
+                world.network().reconnect("c");
+
+                world.sleep(ofMinutes(1));
+
+                assertThat(lease.isAlive()).isTrue();
+                assertThat(client.clientStats().suspects()).isZero();
+            });
+        }
     }
 
     /** Either connection may be unusable, and a short TTL leaves no time to try one after the other. */
