@@ -37,7 +37,9 @@ public abstract class CloseChapter {
     private static final Duration THREADS_END = Duration.ofSeconds(8); // T4.6 allows 5 s. The rest is a margin.
     private static final int MOMENTS = 20;
     private static final int BURST = 50;
-    private static final int ROUNDS = 3;
+
+    /** By chance, a shared pool grows in three consecutive rounds in up to 1 of 24 runs, and in six in 1 of 5,040. */
+    private static final int MAX_EXCESS_ROUNDS = 6;
 
     @Test
     @Certifies(Rule.T4_6)
@@ -105,16 +107,17 @@ public abstract class CloseChapter {
         RawServer server = fixture.plain(silent());
         Optional<BlackHole> hole = BlackHole.openFilled();
         hole.ifPresent(fixture::closing);
-        // Some stacks share a thread pool between transports, so warm it up first. It can still grow on a busy
-        // machine, so try several rounds. A real leak shows in every round.
+        // Some stacks share a thread pool between transports, so warm it up first. It still grows whenever a round
+        // needs more threads than any before it, which gets rarer with each round, whereas a leak keeps showing.
         closeDuringManyExchanges(fixture, server, hole, 3);
         List<String> left;
-        int round = 0;
+        int excess = 0; // The number of rounds that left threads, minus the number that left none.
         do {
             NewThreads started = new NewThreads();
             closeDuringManyExchanges(fixture, server, hole, 1);
             left = survivors(started::alive, fixture);
-        } while (!left.isEmpty() && ++round < ROUNDS);
+            excess += left.isEmpty() ? -1 : 1;
+        } while (excess >= 0 && excess < MAX_EXCESS_ROUNDS);
         expectNone(left, "transport threads still running 5 s after close()");
     }
 
