@@ -24,6 +24,7 @@ final class AddressAttempts {
     private final ConnectFailures<IOException> ranking = new ConnectFailures<>();
     private final boolean hasOwnSockets;
     private @Nullable IOException toReport;
+    private volatile boolean isRetrying;
 
     private AddressAttempts(boolean hasOwnSockets) {
         this.hasOwnSockets = hasOwnSockets;
@@ -46,15 +47,21 @@ final class AddressAttempts {
                 if (explanation == null) {
                     throw failure;
                 }
-                // After a timeout, the next address would be cut off at once, and the next call would avoid it.
+                // After a timeout, the next address would be cut off at once.
                 if (!attempts.hasUntried()
                         || failure instanceof SocketTimeoutException
                         || chain.call().isCanceled()
                         || Thread.currentThread().isInterrupted()) {
                     throw explanation;
                 }
+                attempts.isRetrying = true;
             }
         }
+    }
+
+    /** Whether OkHttp has given up once, and this class has made it try another address. */
+    boolean isRetrying() {
+        return isRetrying;
     }
 
     /** Records the result of a DNS lookup. Returns the addresses that this call has not tried, or else all of them. */

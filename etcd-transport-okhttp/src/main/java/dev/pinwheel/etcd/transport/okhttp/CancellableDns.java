@@ -51,7 +51,10 @@ final class CancellableDns extends EventListener implements Dns {
             Proxy proxy,
             @Nullable Protocol protocol,
             IOException failure) {
-        failed.put(call.request().url().host(), address);
+        // A retry gets only the rest of the connect timeout, so its address may just have been too slow for that.
+        if (!ExchangeProgress.of(call).isRetryingConnect()) {
+            failed.put(call.request().url().host(), address);
+        }
     }
 
     @Override

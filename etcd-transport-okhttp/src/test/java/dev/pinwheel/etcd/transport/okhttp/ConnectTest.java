@@ -5,6 +5,7 @@ import static dev.pinwheel.etcd.tck.server.Scripts.answering;
 import static dev.pinwheel.etcd.tck.server.Scripts.ok;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.pinwheel.etcd.spi.Http2;
 import dev.pinwheel.etcd.spi.Transport;
@@ -27,11 +28,13 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import javax.net.ssl.SSLHandshakeException;
 import okhttp3.Call;
+import okhttp3.EventListener;
 import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import org.junit.jupiter.api.RepeatedTest;
@@ -143,6 +146,34 @@ class ConnectTest {
             dns.connectFailed(call, address, Proxy.NO_PROXY, null, new IOException());
             dns.dnsStart(call, "two.test");
             assertThat(dns.lookup("two.test")).containsExactly(addresses.get(1 - failed), addresses.get(failed));
+        }
+    }
+
+    @Test
+    void timeoutAtTheSecondAddress_nextCallGivesItTheWholeTimeout() throws Exception {
+        assumeTrue(System.getProperty("stack.version", "").startsWith("4"), "OkHttp 5 tries all addresses by itself");
+        assumeLoopback("127.0.0.2");
+        InetAddress slow = InetAddress.getLoopbackAddress();
+        List<InetAddress> addresses = List.of(InetAddress.getByName("127.0.0.2"), slow);
+        List<InetAddress> tried = new CopyOnWriteArrayList<>();
+        EventListener recorder = new EventListener() {
+            @Override
+            public void connectStart(Call call, InetSocketAddress address, Proxy proxy) {
+                tried.add(address.getAddress());
+            }
+        };
+        try (Fixture fixture =
+                OkHttpFixtures.fixture(builder -> builder.dns(host -> addresses).eventListener(recorder))) {
+            RawServer server = fixture.plain(connection -> connection.stall());
+            URI uri = URI.create("https://two.test:" + server.uri("/").getPort() + "/");
+            Transport transport = fixture.transport(
+                    options -> options.tls(fixture.certificates().client()).connectTimeout(Duration.ofMillis(300)));
+            fixture.execute(transport, get(uri)).awaitFailure(Kind.CONNECT_TIMEOUT);
+            tried.clear();
+
+            fixture.execute(transport, get(uri)).awaitFailure(Kind.CONNECT_TIMEOUT);
+
+            assertThat(tried).containsExactly(slow);
         }
     }
 
