@@ -43,8 +43,10 @@ record Failures(URI asked) {
         }
         if (!begun
                 && failure instanceof HttpResponseException tunnel
+                && tunnel.getCause() == null
                 && tunnel.getResponse().getStatus() >= 300) {
-            // Only a proxy's response to CONNECT can arrive before the request is sent.
+            // Only a proxy's response to CONNECT can arrive before the request is sent. If there is a cause, Jetty
+            // could not parse that response, and has made up the status.
             String reason = "the proxy rejected CONNECT with status "
                     + tunnel.getResponse().getStatus();
             return TransportFailures.failed(asked, Kind.CONNECT_FAILED, false, new IOException(reason));

@@ -2,9 +2,11 @@ package dev.pinwheel.etcd.transport.jetty;
 
 import static dev.pinwheel.etcd.tck.fixture.Requests.get;
 import static dev.pinwheel.etcd.tck.server.Scripts.answeringAndStalling;
+import static dev.pinwheel.etcd.tck.server.Scripts.silent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.spi.Transport;
+import dev.pinwheel.etcd.spi.TransportConfig;
 import dev.pinwheel.etcd.spi.TransportException;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
 import dev.pinwheel.etcd.tck.server.RawServer;
@@ -18,6 +20,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
+import org.eclipse.jetty.client.HttpProxy;
 import org.eclipse.jetty.client.RetryableRequestException;
 import org.eclipse.jetty.http.HttpException;
 import org.junit.jupiter.api.Test;
@@ -46,6 +49,26 @@ class FailuresTest {
                             .awaitFailure()
                             .kind())
                     .isEqualTo(Kind.PROTOCOL);
+        }
+    }
+
+    @Test
+    void malformedResponseToConnect_isNotReportedAsAStatus() throws Exception {
+        try (RawServer server = RawServer.plain(silent());
+                RawServer proxy = RawServer.plain(answeringAndStalling("not HTTP\r\n\r\n"))) {
+            HttpProxy address =
+                    new HttpProxy(proxy.uri("").getHost(), proxy.uri("").getPort());
+            JettyTransportFactory factory = new JettyTransportFactory()
+                    .customize(client -> client.getProxyConfiguration().addProxy(address));
+            try (Transport transport = factory.create(TransportConfig.builder().build())) {
+                TransportException failure = JettyFixtures.execute(
+                                transport, get(URI.create("https://" + server.authority() + "/")))
+                        .awaitFailure();
+
+                assertThat(proxy.requests()).hasSize(1);
+                assertThat(failure.requestNotSent()).isTrue();
+                assertThat(failure).hasMessageNotContaining("rejected CONNECT");
+            }
         }
     }
 
