@@ -41,6 +41,9 @@ public abstract class CloseChapter {
     /** By chance, a shared pool grows in three consecutive rounds in up to 1 of 24 runs, and in six in 1 of 5,040. */
     private static final int MAX_EXCESS_ROUNDS = 6;
 
+    /** Has a smaller margin, so that all rounds fit in a test's minute. Later rounds make up for a slow one. */
+    private static final Duration THREADS_END_IN_ROUND = Duration.ofSeconds(6);
+
     @Test
     @Certifies(Rule.T4_6)
     @RealTime
@@ -96,7 +99,8 @@ public abstract class CloseChapter {
                 .awaitBody();
         transport.close();
         open.as("an exchange that was open when close() was called").awaitEnd();
-        expectNone(survivors(threads::alive, fixture), "transport threads still running 5 s after close()");
+        expectNone(
+                survivors(threads::alive, THREADS_END, fixture), "transport threads still running 5 s after close()");
     }
 
     /** Some stacks start threads of their own only when many connections are made at once. */
@@ -115,7 +119,7 @@ public abstract class CloseChapter {
         do {
             NewThreads started = new NewThreads();
             closeDuringManyExchanges(fixture, server, hole, 1);
-            left = survivors(started::alive, fixture);
+            left = survivors(started::alive, THREADS_END_IN_ROUND, fixture);
             excess += left.isEmpty() ? -1 : 1;
         } while (excess >= 0 && excess < MAX_EXCESS_ROUNDS);
         expectNone(left, "transport threads still running 5 s after close()");
@@ -139,9 +143,10 @@ public abstract class CloseChapter {
     }
 
     /** Waits for the end of the threads, and returns the names of those that are still alive. */
-    private static List<String> survivors(Supplier<List<Thread>> threads, Fixture fixture) throws InterruptedException {
+    private static List<String> survivors(Supplier<List<Thread>> threads, Duration timeout, Fixture fixture)
+            throws InterruptedException {
         long started = System.nanoTime();
-        long limit = fixture.timeouts().scaled(THREADS_END).toNanos();
+        long limit = fixture.timeouts().scaled(timeout).toNanos();
         while (!threads.get().isEmpty() && System.nanoTime() - started < limit) {
             fixture.timeouts().pause(Duration.ofMillis(20));
         }
