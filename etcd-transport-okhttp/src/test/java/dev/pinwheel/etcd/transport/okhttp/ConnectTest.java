@@ -177,6 +177,23 @@ class ConnectTest {
         }
     }
 
+    /** If OkHttp 5 timed out first, it would start on the next address, which would be cut off and then avoided. */
+    @Test
+    void okHttpsOwnConnectTimeout_expiresLaterThanTheTransports() throws Exception {
+        CompletableFuture<Integer> millis = new CompletableFuture<>();
+        try (Fixture fixture = OkHttpFixtures.fixture(builder -> builder.addInterceptor(chain -> {
+            millis.complete(chain.connectTimeoutMillis());
+            return chain.proceed(chain.request());
+        }))) {
+            RawServer server = fixture.plain(answering(ok("x")));
+            Transport transport = fixture.transport(options -> options.connectTimeout(Duration.ofSeconds(30)));
+
+            fixture.execute(transport, get(server.uri("/"))).awaitBody();
+
+            assertThat(millis.join()).isGreaterThan(30_000);
+        }
+    }
+
     @Test
     @Tag("real-time")
     void connectTimeout_coversTheHandshake() throws Exception {
