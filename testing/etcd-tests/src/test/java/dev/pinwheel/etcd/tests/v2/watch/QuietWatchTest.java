@@ -13,6 +13,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -22,11 +23,12 @@ import org.junit.jupiter.params.provider.FieldSource;
 /** Tests a watch on an idle directory while writes to other keys overflow etcd's 1,000-event history. */
 class QuietWatchTest {
     private static final int HISTORY = 1_000;
+    private static final int MAX_LEAD = 900;
 
     @ParameterizedTest
     @FieldSource("dev.pinwheel.etcd.tests.support.Transports#SELECTED")
     @Execution(ExecutionMode.CONCURRENT)
-    @Tag("real-time") // The client must measure the write rate before the event history overflows.
+    @Tag("real-time") // Unless the client shortens its polls, they take longer than the test waits.
     void quietWatch_followsHistory(String transport) throws InterruptedException { // W4
         ScheduledExecutorService writer = Executors.newSingleThreadScheduledExecutor();
         try (EmbeddedEtcd cluster = EmbeddedEtcd.start(1);
@@ -37,10 +39,15 @@ class QuietWatchTest {
                         .build();
                 Watcher watcher = etcd.keys().watcher("/quiet", WatchOptions.recursive())) {
             long start = watcher.position().revision();
-            // Write at most 500 times per second. The client takes a second to measure the write rate, and the event
-            // history must not overflow before then.
-            Future<?> writes =
-                    writer.scheduleWithFixedDelay(() -> etcd.keys().set("/busy", "value"), 0, 2, TimeUnit.MILLISECONDS);
+            // The writer speeds up as the JVM warms up, and such a burst may cause a gap, so limit its lead over the
+            // watch. BusyStoreTest checks in virtual time that the watch keeps up with a steady writer.
+            AtomicLong index = new AtomicLong(start);
+            Runnable write = () -> {
+                if (index.get() - watcher.position().revision() < MAX_LEAD) {
+                    index.set(etcd.keys().set("/busy", "value").index());
+                }
+            };
+            Future<?> writes = writer.scheduleWithFixedDelay(write, 0, 2, TimeUnit.MILLISECONDS);
 
             // The watch position lags by up to three polls, so this takes about 2,250 sequential writes.
             await().atMost(Duration.ofSeconds(60)).until(() -> {
