@@ -16,7 +16,12 @@ public final class CoreClientProvider implements ClientProvider {
 
     @Override
     public EtcdV2Client.Builder newV2Builder() {
-        return new V2ClientBuilder(new SystemRuntime());
+        return newV2Builder(new SystemRuntime());
+    }
+
+    /** Returns a builder whose clients use the given runtime's clock and threads, for tests. */
+    public static EtcdV2Client.Builder newV2Builder(ClientRuntime runtime) {
+        return new V2ClientBuilder(runtime);
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.tests.heap;
 
 import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.internal.client.CoreClientProvider;
 import dev.pinwheel.etcd.spi.TransportFactory;
 import dev.pinwheel.etcd.testing.FullHeap;
 import dev.pinwheel.etcd.tests.support.Timeouts;
@@ -41,6 +42,7 @@ final class FullHeapProgram {
     private final String key;
     private final int room;
     private final FullHeap heap = new FullHeap();
+    private final PausableRuntime v2Runtime = new PausableRuntime();
     private final CompletableFuture<Boolean> written = new CompletableFuture<>();
     private volatile boolean isHeapFreeAgain;
 
@@ -109,12 +111,17 @@ final class FullHeapProgram {
         }
     }
 
+    /**
+     * Only the delivery runs while the heap is full. Otherwise the timer or the reader could open another poll and use
+     * up the free bytes. A poll that is lost that way is sent again only after about a minute, which
+     * {@code SecondErrorTest} checks in virtual time.
+     */
     private void watchV2() {
-        try (EtcdV2Client writer = Timeouts.steady(EtcdV2Client.builder())
+        try (EtcdV2Client writer = Timeouts.steady(CoreClientProvider.newV2Builder(v2Runtime))
                         .endpoints(endpoint)
                         .transport("okhttp")
                         .build();
-                EtcdV2Client etcd = Timeouts.steady(EtcdV2Client.builder())
+                EtcdV2Client etcd = Timeouts.steady(CoreClientProvider.newV2Builder(v2Runtime))
                         .endpoints(endpoint)
                         .transport(squeezed("okhttp"))
                         .build()) {
@@ -132,7 +139,7 @@ final class FullHeapProgram {
             }
             written.join();
             try {
-                heap.during(room, 100, delivery);
+                v2Runtime.whilePaused(() -> heap.during(room, 100, delivery));
             } finally {
                 isHeapFreeAgain = true;
             }
