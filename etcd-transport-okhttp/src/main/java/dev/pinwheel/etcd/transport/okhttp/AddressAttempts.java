@@ -9,6 +9,7 @@ import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import okhttp3.Interceptor;
 import okhttp3.Response;
 import org.jspecify.annotations.Nullable;
@@ -39,9 +40,10 @@ final class AddressAttempts {
         AddressAttempts attempts = new AddressAttempts(hasOwnSockets);
         ExchangeProgress progress = ExchangeProgress.of(chain.call());
         progress.reportAddressesTo(attempts);
+        Interceptor.Chain patient = withLaterTimeout(chain, progress);
         while (true) {
             try {
-                return chain.proceed(chain.request());
+                return patient.proceed(chain.request());
             } catch (IOException failure) {
                 IOException explanation = attempts.explain(failure, progress.isTimedOut());
                 if (explanation == null) {
@@ -57,6 +59,17 @@ final class AddressAttempts {
                 attempts.isRetrying = true;
             }
         }
+    }
+
+    /**
+     * Keeps OkHttp's own connect timeout from racing with the one in {@link ExchangeProgress}. If it won, OkHttp 5
+     * would start on the next address, and {@link CancellableDns} would record that address as failed.
+     */
+    private static Interceptor.Chain withLaterTimeout(Interceptor.Chain chain, ExchangeProgress progress) {
+        long millis = chain.connectTimeoutMillis();
+        return progress.timesOutAfter(millis)
+                ? chain.withConnectTimeout((int) Math.min(2 * millis, Integer.MAX_VALUE), TimeUnit.MILLISECONDS)
+                : chain;
     }
 
     /** Whether OkHttp has given up once, and this class has made it try another address. */

@@ -52,8 +52,13 @@ final class CancellableDns extends EventListener implements Dns {
             @Nullable Protocol protocol,
             IOException failure) {
         // A retry gets only the rest of the connect timeout, so its address may just have been too slow for that.
-        if (!ExchangeProgress.of(call).isRetryingConnect()) {
+        if (ExchangeProgress.of(call).isRetryingConnect()) {
+            return;
+        }
+        if (proxy.type() != Proxy.Type.HTTP) {
             failed.put(call.request().url().host(), address);
+        } else if (TcpSocket.isConnectFailure(failure)) { // A failed tunnel may be the fault of the server behind it.
+            failed.put(((InetSocketAddress) proxy.address()).getHostString(), address);
         }
     }
 

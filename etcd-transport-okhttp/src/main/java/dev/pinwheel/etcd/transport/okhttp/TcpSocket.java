@@ -11,6 +11,9 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketAddress;
 import java.net.SocketException;
+import java.net.SocketTimeoutException;
+import java.nio.channels.AsynchronousCloseException;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.SocketChannel;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -127,8 +130,20 @@ final class TcpSocket extends Socket {
         try {
             socket.connect(chosen, millis);
         } catch (SocketException failure) {
-            throw failure.getClass() == SocketException.class ? new NotConnectedException(failure) : failure;
+            throw failure.getClass() == SocketException.class
+                    ? new NotConnectedException(failure.getMessage(), failure)
+                    : failure;
+        } catch (ClosedByInterruptException interrupted) {
+            throw interrupted;
+        } catch (AsynchronousCloseException cancelled) {
+            throw new NotConnectedException("Socket closed", cancelled);
         }
+    }
+
+    /** Returns whether a failure comes from {@link #connect}, rather than from using the connection. */
+    static boolean isConnectFailure(IOException failure) {
+        return failure instanceof SocketTimeoutException
+                || (failure instanceof SocketException && failure.getClass() != SocketException.class);
     }
 
     /** Distinguishes a failed connect, such as "Network is unreachable", from a failed write on a new connection. */
@@ -136,8 +151,8 @@ final class TcpSocket extends Socket {
         @Serial
         private static final long serialVersionUID = 1L;
 
-        NotConnectedException(SocketException cause) {
-            super(cause.getMessage());
+        NotConnectedException(@Nullable String message, IOException cause) {
+            super(message);
             initCause(cause);
         }
     }

@@ -15,6 +15,7 @@ import dev.pinwheel.etcd.tck.fixture.Certificates;
 import dev.pinwheel.etcd.tck.fixture.Fixture;
 import dev.pinwheel.etcd.tck.fixture.RecordingListener;
 import dev.pinwheel.etcd.tck.fixture.Timeouts;
+import dev.pinwheel.etcd.tck.server.BlackHole;
 import dev.pinwheel.etcd.tck.server.RawServer;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -156,14 +157,8 @@ class ConnectTest {
         InetAddress slow = InetAddress.getLoopbackAddress();
         List<InetAddress> addresses = List.of(InetAddress.getByName("127.0.0.2"), slow);
         List<InetAddress> tried = new CopyOnWriteArrayList<>();
-        EventListener recorder = new EventListener() {
-            @Override
-            public void connectStart(Call call, InetSocketAddress address, Proxy proxy) {
-                tried.add(address.getAddress());
-            }
-        };
         try (Fixture fixture =
-                OkHttpFixtures.fixture(builder -> builder.dns(host -> addresses).eventListener(recorder))) {
+                OkHttpFixtures.fixture(builder -> builder.dns(host -> addresses).eventListener(recording(tried)))) {
             RawServer server = fixture.plain(connection -> connection.stall());
             URI uri = URI.create("https://two.test:" + server.uri("/").getPort() + "/");
             Transport transport = fixture.transport(
@@ -177,21 +172,75 @@ class ConnectTest {
         }
     }
 
-    /** If OkHttp 5 timed out first, it would start on the next address, which would be cut off and then avoided. */
+    /**
+     * If OkHttp 5 timed out first, it would start on the next address, which would be cut off and then avoided. The
+     * transport's timeout ends with the first connection, so an interceptor's second request depends on OkHttp's.
+     */
     @Test
-    void okHttpsOwnConnectTimeout_expiresLaterThanTheTransports() throws Exception {
-        CompletableFuture<Integer> millis = new CompletableFuture<>();
+    void okHttpsOwnConnectTimeout_expiresLaterOnlyForTheFirstConnection() throws Exception {
+        List<Integer> millis = new CopyOnWriteArrayList<>();
         try (Fixture fixture = OkHttpFixtures.fixture(builder -> builder.addInterceptor(chain -> {
-            millis.complete(chain.connectTimeoutMillis());
-            return chain.proceed(chain.request());
-        }))) {
+                    chain.proceed(chain.request()).close();
+                    return chain.proceed(chain.request());
+                })
+                .addNetworkInterceptor(chain -> {
+                    millis.add(chain.connectTimeoutMillis());
+                    return chain.proceed(chain.request());
+                }))) {
             RawServer server = fixture.plain(answering(ok("x")));
             Transport transport = fixture.transport(options -> options.connectTimeout(Duration.ofSeconds(30)));
 
             fixture.execute(transport, get(server.uri("/"))).awaitBody();
 
-            assertThat(millis.join()).isGreaterThan(30_000);
+            assertThat(millis).containsExactly(60_000, 30_000);
         }
+    }
+
+    @Test
+    void proxyAddressIsUnresponsive_nextCallBeginsWithTheNextAddress() throws Exception {
+        try (BlackHole hole = BlackHole.open()) {
+            assumeTrue(hole.fill(), "this kernel answers every connect");
+
+            assertThat(proxyAddressAfterAFailedCall(hole.uri().getPort())).isEqualTo("127.0.0.2");
+        }
+    }
+
+    @Test
+    void proxyRefusesTheTunnel_nextCallBeginsWithTheSameAddress() throws Exception {
+        try (Fixture fixture = OkHttpFixtures.fixture(builder -> {})) {
+            RawServer proxy = fixture.plain(answering("HTTP/1.1 503 Unavailable\r\nContent-Length: 0\r\n\r\n"));
+
+            assertThat(proxyAddressAfterAFailedCall(proxy.uri("/").getPort())).isEqualTo("127.0.0.1");
+        }
+    }
+
+    /** Makes two calls through a proxy at 127.0.0.1 and 127.0.0.2, and returns where the second call connects first. */
+    private static String proxyAddressAfterAFailedCall(int port) throws Exception {
+        assumeLoopback("127.0.0.2");
+        List<InetAddress> addresses = List.of(InetAddress.getByName("127.0.0.1"), InetAddress.getByName("127.0.0.2"));
+        Proxy proxy = new Proxy(Proxy.Type.HTTP, InetSocketAddress.createUnresolved("proxy.test", port));
+        List<InetAddress> tried = new CopyOnWriteArrayList<>();
+        try (Fixture fixture = OkHttpFixtures.fixture(
+                builder -> builder.proxy(proxy).dns(host -> addresses).eventListener(recording(tried)))) {
+            Transport transport = fixture.transport(
+                    options -> options.tls(fixture.certificates().client()).connectTimeout(Duration.ofSeconds(1)));
+            for (String member : List.of("a", "b")) {
+                tried.clear();
+                // Each call has its own URL, because OkHttp itself avoids a failed address for the same URL.
+                fixture.execute(transport, get(URI.create("https://" + member + ".test/")))
+                        .awaitFailure();
+            }
+            return tried.get(0).getHostAddress();
+        }
+    }
+
+    private static EventListener recording(List<InetAddress> tried) {
+        return new EventListener() {
+            @Override
+            public void connectStart(Call call, InetSocketAddress address, Proxy proxy) {
+                tried.add(address.getAddress());
+            }
+        };
     }
 
     @Test
