@@ -112,9 +112,8 @@ final class FullHeapProgram {
     }
 
     /**
-     * Only the delivery runs while the heap is full. Otherwise the timer or the reader could open another poll and use
-     * up the free bytes. A poll that is lost that way is sent again only after about a minute, which
-     * {@code SecondErrorTest} checks in virtual time.
+     * Keeps the timer and the reader asleep while the heap is full, because they could open another poll and use up the
+     * free bytes. A poll that is lost that way is sent again only when it times out, which takes about a minute here.
      */
     private void watchV2() {
         try (EtcdV2Client writer = Timeouts.steady(CoreClientProvider.newV2Builder(v2Runtime))

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Fills the heap of a client in another JVM. To try other amounts of free memory, pass {@code -Drooms="0 80 160"}. */
+/** Fills the heap of a client in another JVM. To try other amounts of free memory, pass {@code -Drooms="300 500"}. */
 @Tag("programs")
 class FullHeapTest {
     @AutoClose
