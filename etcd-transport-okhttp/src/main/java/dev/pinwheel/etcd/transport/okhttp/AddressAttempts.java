@@ -9,7 +9,6 @@ import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import okhttp3.Interceptor;
 import okhttp3.Response;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +21,7 @@ final class AddressAttempts {
     private final List<InetAddress> resolved = new ArrayList<>();
     private final List<InetAddress> tried = new ArrayList<>();
     private final List<IOException> failures = new ArrayList<>();
+    private final List<IOException> unreachableProxies = new ArrayList<>();
     private final ConnectFailures<IOException> ranking = new ConnectFailures<>();
     private final boolean hasOwnSockets;
     private @Nullable IOException toReport;
@@ -40,10 +40,9 @@ final class AddressAttempts {
         AddressAttempts attempts = new AddressAttempts(hasOwnSockets);
         ExchangeProgress progress = ExchangeProgress.of(chain.call());
         progress.reportAddressesTo(attempts);
-        Interceptor.Chain patient = withLaterTimeout(chain, progress);
         while (true) {
             try {
-                return patient.proceed(chain.request());
+                return chain.proceed(chain.request());
             } catch (IOException failure) {
                 IOException explanation = attempts.explain(failure, progress.isTimedOut());
                 if (explanation == null) {
@@ -59,17 +58,6 @@ final class AddressAttempts {
                 attempts.isRetrying = true;
             }
         }
-    }
-
-    /**
-     * Keeps OkHttp's own connect timeout from racing with the one in {@link ExchangeProgress}. If it won, OkHttp 5
-     * would start on the next address, and {@link CancellableDns} would record that address as failed.
-     */
-    private static Interceptor.Chain withLaterTimeout(Interceptor.Chain chain, ExchangeProgress progress) {
-        long millis = chain.connectTimeoutMillis();
-        return progress.timesOutAfter(millis)
-                ? chain.withConnectTimeout((int) Math.min(2 * millis, Integer.MAX_VALUE), TimeUnit.MILLISECONDS)
-                : chain;
     }
 
     /** Whether OkHttp has given up once, and this class has made it try another address. */
@@ -94,6 +82,8 @@ final class AddressAttempts {
             // TcpSocket.connect throws only subclasses, so a plain SocketException comes from the HTTP/2 preface.
             boolean isPrefaceFailure = hasOwnSockets && failure.getClass() == SocketException.class;
             toReport = ranking.add(failure, isHandshaking || isPrefaceFailure);
+        } else if (TcpSocket.isConnectFailure(failure)) {
+            unreachableProxies.add(failure);
         }
     }
 
@@ -107,6 +97,9 @@ final class AddressAttempts {
      * @param isTimedOut whether the connect timeout has cancelled the call, which can happen between two addresses
      */
     private synchronized @Nullable IOException explain(IOException thrown, boolean isTimedOut) {
+        if (unreachableProxies.contains(thrown)) {
+            return thrown;
+        }
         return isTimedOut || failures.contains(thrown) ? toReport : null;
     }
 }

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
@@ -51,14 +52,19 @@ final class CancellableDns extends EventListener implements Dns {
             Proxy proxy,
             @Nullable Protocol protocol,
             IOException failure) {
-        // A retry gets only the rest of the connect timeout, so its address may just have been too slow for that.
-        if (ExchangeProgress.of(call).isRetryingConnect()) {
+        if (ExchangeProgress.of(call).wasShortOfTime()) {
             return;
         }
         if (proxy.type() != Proxy.Type.HTTP) {
             failed.put(call.request().url().host(), address);
-        } else if (TcpSocket.isConnectFailure(failure)) { // A failed tunnel may be the fault of the server behind it.
-            failed.put(((InetSocketAddress) proxy.address()).getHostString(), address);
+            return;
+        }
+        String proxyHost = ((InetSocketAddress) proxy.address()).getHostString();
+        if (!TcpSocket.isConnectFailure(failure)) {
+            // Either the proxy or the server behind it has failed the tunnel, so go back to the resolver's order.
+            failed.remove(proxyHost);
+        } else if (!(failure instanceof ConnectException)) { // After a refusal, the same call tries the next address.
+            failed.put(proxyHost, address);
         }
     }
 

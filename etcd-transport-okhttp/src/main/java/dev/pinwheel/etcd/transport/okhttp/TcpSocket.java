@@ -11,7 +11,6 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketAddress;
 import java.net.SocketException;
-import java.net.SocketTimeoutException;
 import java.nio.channels.AsynchronousCloseException;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.SocketChannel;
@@ -140,10 +139,9 @@ final class TcpSocket extends Socket {
         }
     }
 
-    /** Returns whether a failure comes from {@link #connect}, rather than from using the connection. */
+    /** Returns whether a failure must come from {@link #connect}, rather than from using the connection. */
     static boolean isConnectFailure(IOException failure) {
-        return failure instanceof SocketTimeoutException
-                || (failure instanceof SocketException && failure.getClass() != SocketException.class);
+        return failure instanceof SocketException && failure.getClass() != SocketException.class;
     }
 
     /** Distinguishes a failed connect, such as "Network is unreachable", from a failed write on a new connection. */

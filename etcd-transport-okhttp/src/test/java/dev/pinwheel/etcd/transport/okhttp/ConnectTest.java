@@ -19,11 +19,14 @@ import dev.pinwheel.etcd.tck.server.BlackHole;
 import dev.pinwheel.etcd.tck.server.RawServer;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NoRouteToHostException;
 import java.net.Proxy;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -32,6 +35,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.Semaphore;
 import javax.net.ssl.SSLHandshakeException;
 import okhttp3.Call;
@@ -133,12 +137,7 @@ class ConnectTest {
     void lookup_afterAFailedConnect_beginsWithTheNextAddress() throws Exception {
         List<InetAddress> addresses = List.of(
                 InetAddress.getByAddress(new byte[] {10, 0, 0, 1}), InetAddress.getByAddress(new byte[] {10, 0, 0, 2}));
-        ExchangeProgress progress = new ExchangeProgress(Duration.ZERO, Executors.newScheduledThreadPool(0), null);
-        Call call = new OkHttpClient()
-                .newCall(new Request.Builder()
-                        .url("http://two.test/")
-                        .tag(ExchangeProgress.class, progress)
-                        .build());
+        Call call = callWith(new ExchangeProgress(Duration.ZERO, Executors.newScheduledThreadPool(0), null));
         CancellableDns dns = new CancellableDns(host -> addresses, Runnable::run);
         dns.dnsStart(call, "two.test");
         assertThat(dns.lookup("two.test")).isEqualTo(addresses);
@@ -172,66 +171,93 @@ class ConnectTest {
         }
     }
 
-    /**
-     * If OkHttp 5 timed out first, it would start on the next address, which would be cut off and then avoided. The
-     * transport's timeout ends with the first connection, so an interceptor's second request depends on OkHttp's.
-     */
+    /** If OkHttp 5's own timeout expires before the timer's task runs, OkHttp starts on the next address. */
     @Test
-    void okHttpsOwnConnectTimeout_expiresLaterOnlyForTheFirstConnection() throws Exception {
-        List<Integer> millis = new CopyOnWriteArrayList<>();
-        try (Fixture fixture = OkHttpFixtures.fixture(builder -> builder.addInterceptor(chain -> {
-                    chain.proceed(chain.request()).close();
-                    return chain.proceed(chain.request());
-                })
-                .addNetworkInterceptor(chain -> {
-                    millis.add(chain.connectTimeoutMillis());
-                    return chain.proceed(chain.request());
-                }))) {
-            RawServer server = fixture.plain(answering(ok("x")));
-            Transport transport = fixture.transport(options -> options.connectTimeout(Duration.ofSeconds(30)));
+    void addressThatIsCutOffAtOnce_isNotAvoided() throws Exception {
+        List<InetAddress> addresses = List.of(InetAddress.getLoopbackAddress(), InetAddress.getByName("127.0.0.2"));
+        CancellableDns dns = new CancellableDns(host -> addresses, Runnable::run);
+        ScheduledThreadPoolExecutor stalled = new ScheduledThreadPoolExecutor(1, noThread -> null);
+        ExchangeProgress progress = new ExchangeProgress(Duration.ofMillis(1), stalled, null);
+        Call call = callWith(progress);
+        InetSocketAddress first = new InetSocketAddress(addresses.get(0), 1);
+        InetSocketAddress second = new InetSocketAddress(addresses.get(1), 1);
+        progress.connectStart(call, first, Proxy.NO_PROXY);
+        Runnable timeout = stalled.getQueue().take(); // Returns once the task is due.
+        dns.connectFailed(call, first, Proxy.NO_PROXY, null, new SocketTimeoutException());
 
-            fixture.execute(transport, get(server.uri("/"))).awaitBody();
+        progress.connectStart(call, second, Proxy.NO_PROXY);
+        timeout.run();
+        dns.connectFailed(call, second, Proxy.NO_PROXY, null, new IOException("cancelled"));
 
-            assertThat(millis).containsExactly(60_000, 30_000);
+        dns.dnsStart(callWith(new ExchangeProgress(Duration.ZERO, stalled, null)), "two.test");
+        assertThat(dns.lookup("two.test")).startsWith(second.getAddress());
+    }
+
+    @Test
+    void proxyAddressRefuses_nextOneIsTried() throws Exception {
+        assumeLoopback("127.0.0.2");
+        List<InetAddress> addresses = List.of(InetAddress.getByName("127.0.0.2"), InetAddress.getLoopbackAddress());
+        try (Fixture servers = OkHttpFixtures.fixture(builder -> {})) {
+            Proxy proxy = proxyAt(servers.plain(answering(ok("x"))).uri("/").getPort());
+            try (Fixture fixture =
+                    OkHttpFixtures.fixture(builder -> builder.proxy(proxy).dns(host -> addresses))) {
+                assertThat(fixture.execute(fixture.transport(), get(URI.create("http://a.test/")))
+                                .awaitBody())
+                        .isEqualTo("x");
+            }
         }
     }
 
     @Test
     void proxyAddressIsUnresponsive_nextCallBeginsWithTheNextAddress() throws Exception {
-        try (BlackHole hole = BlackHole.open()) {
+        assumeLoopback("127.0.0.2");
+        List<InetAddress> addresses = List.of(InetAddress.getLoopbackAddress(), InetAddress.getByName("127.0.0.2"));
+        List<InetAddress> tried = new CopyOnWriteArrayList<>();
+        try (BlackHole hole = BlackHole.open();
+                Fixture fixture = OkHttpFixtures.fixture(
+                        builder -> builder.proxy(proxyAt(hole.uri().getPort()))
+                                .dns(host -> addresses)
+                                .eventListener(recording(tried)))) {
             assumeTrue(hole.fill(), "this kernel answers every connect");
+            Transport transport = fixture.transport(options -> options.connectTimeout(Duration.ofSeconds(1)));
+            fixture.execute(transport, get(URI.create("http://a.test/"))).awaitFailure(Kind.CONNECT_TIMEOUT);
+            tried.clear();
 
-            assertThat(proxyAddressAfterAFailedCall(hole.uri().getPort())).isEqualTo("127.0.0.2");
+            fixture.execute(transport, get(URI.create("http://b.test/"))).awaitFailure();
+
+            assertThat(tried).startsWith(addresses.get(1));
         }
     }
 
     @Test
-    void proxyRefusesTheTunnel_nextCallBeginsWithTheSameAddress() throws Exception {
-        try (Fixture fixture = OkHttpFixtures.fixture(builder -> {})) {
-            RawServer proxy = fixture.plain(answering("HTTP/1.1 503 Unavailable\r\nContent-Length: 0\r\n\r\n"));
+    void lookupOfAProxy_avoidsOnlyAnUnreachableAddress() throws Exception {
+        List<InetAddress> addresses = List.of(InetAddress.getLoopbackAddress(), InetAddress.getByName("127.0.0.2"));
+        Call call = callWith(new ExchangeProgress(Duration.ZERO, Executors.newScheduledThreadPool(0), null));
+        CancellableDns dns = new CancellableDns(host -> addresses, Runnable::run);
+        InetSocketAddress first = new InetSocketAddress(addresses.get(0), 1);
+        dns.connectFailed(call, first, proxyAt(1), null, new ConnectException());
+        dns.dnsStart(call, "proxy.test");
+        assertThat(dns.lookup("proxy.test")).isEqualTo(addresses);
 
-            assertThat(proxyAddressAfterAFailedCall(proxy.uri("/").getPort())).isEqualTo("127.0.0.1");
-        }
+        dns.connectFailed(call, first, proxyAt(1), null, new NoRouteToHostException());
+        dns.dnsStart(call, "proxy.test");
+        assertThat(dns.lookup("proxy.test")).startsWith(addresses.get(1));
+
+        dns.connectFailed(call, first, proxyAt(1), null, new IOException("status 503"));
+        dns.dnsStart(call, "proxy.test");
+        assertThat(dns.lookup("proxy.test")).isEqualTo(addresses);
     }
 
-    /** Makes two calls through a proxy at 127.0.0.1 and 127.0.0.2, and returns where the second call connects first. */
-    private static String proxyAddressAfterAFailedCall(int port) throws Exception {
-        assumeLoopback("127.0.0.2");
-        List<InetAddress> addresses = List.of(InetAddress.getByName("127.0.0.1"), InetAddress.getByName("127.0.0.2"));
-        Proxy proxy = new Proxy(Proxy.Type.HTTP, InetSocketAddress.createUnresolved("proxy.test", port));
-        List<InetAddress> tried = new CopyOnWriteArrayList<>();
-        try (Fixture fixture = OkHttpFixtures.fixture(
-                builder -> builder.proxy(proxy).dns(host -> addresses).eventListener(recording(tried)))) {
-            Transport transport = fixture.transport(
-                    options -> options.tls(fixture.certificates().client()).connectTimeout(Duration.ofSeconds(1)));
-            for (String member : List.of("a", "b")) {
-                tried.clear();
-                // Each call has its own URL, because OkHttp itself avoids a failed address for the same URL.
-                fixture.execute(transport, get(URI.create("https://" + member + ".test/")))
-                        .awaitFailure();
-            }
-            return tried.get(0).getHostAddress();
-        }
+    private static Proxy proxyAt(int port) {
+        return new Proxy(Proxy.Type.HTTP, InetSocketAddress.createUnresolved("proxy.test", port));
+    }
+
+    private static Call callWith(ExchangeProgress progress) {
+        return new OkHttpClient()
+                .newCall(new Request.Builder()
+                        .url("http://two.test/")
+                        .tag(ExchangeProgress.class, progress)
+                        .build());
     }
 
     private static EventListener recording(List<InetAddress> tried) {
