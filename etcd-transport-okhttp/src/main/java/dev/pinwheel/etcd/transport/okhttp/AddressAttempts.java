@@ -21,7 +21,6 @@ final class AddressAttempts {
     private final List<InetAddress> resolved = new ArrayList<>();
     private final List<InetAddress> tried = new ArrayList<>();
     private final List<IOException> failures = new ArrayList<>();
-    private final List<IOException> unreachableProxies = new ArrayList<>();
     private final ConnectFailures<IOException> ranking = new ConnectFailures<>();
     private final boolean hasOwnSockets;
     private @Nullable IOException toReport;
@@ -82,8 +81,6 @@ final class AddressAttempts {
             // TcpSocket.connect throws only subclasses, so a plain SocketException comes from the HTTP/2 preface.
             boolean isPrefaceFailure = hasOwnSockets && failure.getClass() == SocketException.class;
             toReport = ranking.add(failure, isHandshaking || isPrefaceFailure);
-        } else if (TcpSocket.isConnectFailure(failure)) {
-            unreachableProxies.add(failure);
         }
     }
 
@@ -97,9 +94,6 @@ final class AddressAttempts {
      * @param isTimedOut whether the connect timeout has cancelled the call, which can happen between two addresses
      */
     private synchronized @Nullable IOException explain(IOException thrown, boolean isTimedOut) {
-        if (unreachableProxies.contains(thrown)) {
-            return thrown;
-        }
         return isTimedOut || failures.contains(thrown) ? toReport : null;
     }
 }

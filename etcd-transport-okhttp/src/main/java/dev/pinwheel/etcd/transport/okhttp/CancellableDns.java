@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import java.io.IOException;
-import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
@@ -52,19 +51,8 @@ final class CancellableDns extends EventListener implements Dns {
             Proxy proxy,
             @Nullable Protocol protocol,
             IOException failure) {
-        if (ExchangeProgress.of(call).wasShortOfTime()) {
-            return;
-        }
-        if (proxy.type() != Proxy.Type.HTTP) {
+        if (!ExchangeProgress.of(call).wasShortOfTime()) {
             failed.put(call.request().url().host(), address);
-            return;
-        }
-        String proxyHost = ((InetSocketAddress) proxy.address()).getHostString();
-        if (!TcpSocket.isConnectFailure(failure)) {
-            // Either the proxy or the server behind it has failed the tunnel, so go back to the resolver's order.
-            failed.remove(proxyHost);
-        } else if (!(failure instanceof ConnectException)) { // After a refusal, the same call tries the next address.
-            failed.put(proxyHost, address);
         }
     }
 

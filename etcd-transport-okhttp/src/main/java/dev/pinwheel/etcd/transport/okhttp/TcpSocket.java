@@ -11,8 +11,6 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketAddress;
 import java.net.SocketException;
-import java.nio.channels.AsynchronousCloseException;
-import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.SocketChannel;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -129,19 +127,8 @@ final class TcpSocket extends Socket {
         try {
             socket.connect(chosen, millis);
         } catch (SocketException failure) {
-            throw failure.getClass() == SocketException.class
-                    ? new NotConnectedException(failure.getMessage(), failure)
-                    : failure;
-        } catch (ClosedByInterruptException interrupted) {
-            throw interrupted;
-        } catch (AsynchronousCloseException cancelled) {
-            throw new NotConnectedException("Socket closed", cancelled);
+            throw failure.getClass() == SocketException.class ? new NotConnectedException(failure) : failure;
         }
-    }
-
-    /** Returns whether a failure must come from {@link #connect}, rather than from using the connection. */
-    static boolean isConnectFailure(IOException failure) {
-        return failure instanceof SocketException && failure.getClass() != SocketException.class;
     }
 
     /** Distinguishes a failed connect, such as "Network is unreachable", from a failed write on a new connection. */
@@ -149,8 +136,8 @@ final class TcpSocket extends Socket {
         @Serial
         private static final long serialVersionUID = 1L;
 
-        NotConnectedException(@Nullable String message, IOException cause) {
-            super(message);
+        NotConnectedException(SocketException cause) {
+            super(cause.getMessage());
             initCause(cause);
         }
     }

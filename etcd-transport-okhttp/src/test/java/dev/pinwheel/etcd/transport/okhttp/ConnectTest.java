@@ -15,14 +15,11 @@ import dev.pinwheel.etcd.tck.fixture.Certificates;
 import dev.pinwheel.etcd.tck.fixture.Fixture;
 import dev.pinwheel.etcd.tck.fixture.RecordingListener;
 import dev.pinwheel.etcd.tck.fixture.Timeouts;
-import dev.pinwheel.etcd.tck.server.BlackHole;
 import dev.pinwheel.etcd.tck.server.RawServer;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.NoRouteToHostException;
 import java.net.Proxy;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -156,8 +153,14 @@ class ConnectTest {
         InetAddress slow = InetAddress.getLoopbackAddress();
         List<InetAddress> addresses = List.of(InetAddress.getByName("127.0.0.2"), slow);
         List<InetAddress> tried = new CopyOnWriteArrayList<>();
+        EventListener recorder = new EventListener() {
+            @Override
+            public void connectStart(Call call, InetSocketAddress address, Proxy proxy) {
+                tried.add(address.getAddress());
+            }
+        };
         try (Fixture fixture =
-                OkHttpFixtures.fixture(builder -> builder.dns(host -> addresses).eventListener(recording(tried)))) {
+                OkHttpFixtures.fixture(builder -> builder.dns(host -> addresses).eventListener(recorder))) {
             RawServer server = fixture.plain(connection -> connection.stall());
             URI uri = URI.create("https://two.test:" + server.uri("/").getPort() + "/");
             Transport transport = fixture.transport(
@@ -193,80 +196,12 @@ class ConnectTest {
         assertThat(dns.lookup("two.test")).startsWith(second.getAddress());
     }
 
-    @Test
-    void proxyAddressRefuses_nextOneIsTried() throws Exception {
-        assumeLoopback("127.0.0.2");
-        List<InetAddress> addresses = List.of(InetAddress.getByName("127.0.0.2"), InetAddress.getLoopbackAddress());
-        try (Fixture servers = OkHttpFixtures.fixture(builder -> {})) {
-            Proxy proxy = proxyAt(servers.plain(answering(ok("x"))).uri("/").getPort());
-            try (Fixture fixture =
-                    OkHttpFixtures.fixture(builder -> builder.proxy(proxy).dns(host -> addresses))) {
-                assertThat(fixture.execute(fixture.transport(), get(URI.create("http://a.test/")))
-                                .awaitBody())
-                        .isEqualTo("x");
-            }
-        }
-    }
-
-    @Test
-    void proxyAddressIsUnresponsive_nextCallBeginsWithTheNextAddress() throws Exception {
-        assumeLoopback("127.0.0.2");
-        List<InetAddress> addresses = List.of(InetAddress.getLoopbackAddress(), InetAddress.getByName("127.0.0.2"));
-        List<InetAddress> tried = new CopyOnWriteArrayList<>();
-        try (BlackHole hole = BlackHole.open();
-                Fixture fixture = OkHttpFixtures.fixture(
-                        builder -> builder.proxy(proxyAt(hole.uri().getPort()))
-                                .dns(host -> addresses)
-                                .eventListener(recording(tried)))) {
-            assumeTrue(hole.fill(), "this kernel answers every connect");
-            Transport transport = fixture.transport(options -> options.connectTimeout(Duration.ofSeconds(1)));
-            fixture.execute(transport, get(URI.create("http://a.test/"))).awaitFailure(Kind.CONNECT_TIMEOUT);
-            tried.clear();
-
-            fixture.execute(transport, get(URI.create("http://b.test/"))).awaitFailure();
-
-            assertThat(tried).startsWith(addresses.get(1));
-        }
-    }
-
-    @Test
-    void lookupOfAProxy_avoidsOnlyAnUnreachableAddress() throws Exception {
-        List<InetAddress> addresses = List.of(InetAddress.getLoopbackAddress(), InetAddress.getByName("127.0.0.2"));
-        Call call = callWith(new ExchangeProgress(Duration.ZERO, Executors.newScheduledThreadPool(0), null));
-        CancellableDns dns = new CancellableDns(host -> addresses, Runnable::run);
-        InetSocketAddress first = new InetSocketAddress(addresses.get(0), 1);
-        dns.connectFailed(call, first, proxyAt(1), null, new ConnectException());
-        dns.dnsStart(call, "proxy.test");
-        assertThat(dns.lookup("proxy.test")).isEqualTo(addresses);
-
-        dns.connectFailed(call, first, proxyAt(1), null, new NoRouteToHostException());
-        dns.dnsStart(call, "proxy.test");
-        assertThat(dns.lookup("proxy.test")).startsWith(addresses.get(1));
-
-        dns.connectFailed(call, first, proxyAt(1), null, new IOException("status 503"));
-        dns.dnsStart(call, "proxy.test");
-        assertThat(dns.lookup("proxy.test")).isEqualTo(addresses);
-    }
-
-    private static Proxy proxyAt(int port) {
-        return new Proxy(Proxy.Type.HTTP, InetSocketAddress.createUnresolved("proxy.test", port));
-    }
-
     private static Call callWith(ExchangeProgress progress) {
         return new OkHttpClient()
                 .newCall(new Request.Builder()
                         .url("http://two.test/")
                         .tag(ExchangeProgress.class, progress)
                         .build());
-    }
-
-    private static EventListener recording(List<InetAddress> tried) {
-        return new EventListener() {
-            @Override
-            public void connectStart(Call call, InetSocketAddress address, Proxy proxy) {
-                tried.add(address.getAddress());
-            }
-        };
     }
 
     @Test
