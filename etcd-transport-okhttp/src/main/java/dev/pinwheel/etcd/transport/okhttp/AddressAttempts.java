@@ -8,7 +8,9 @@ import java.net.Proxy;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import okhttp3.Interceptor;
 import okhttp3.Response;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class AddressAttempts {
     private final List<InetAddress> resolved = new ArrayList<>();
-    private final List<InetAddress> tried = new ArrayList<>();
+    private final Set<InetAddress> tried = new HashSet<>();
     private final List<IOException> failures = new ArrayList<>();
     private final ConnectFailures<IOException> ranking = new ConnectFailures<>();
     private final boolean hasOwnSockets;
@@ -40,6 +42,7 @@ final class AddressAttempts {
         ExchangeProgress progress = ExchangeProgress.of(chain.call());
         progress.reportAddressesTo(attempts);
         while (true) {
+            int triedBefore = attempts.triedCount();
             try {
                 return chain.proceed(chain.request());
             } catch (IOException failure) {
@@ -48,7 +51,7 @@ final class AddressAttempts {
                     throw failure;
                 }
                 // After a timeout, the next address would be cut off at once.
-                if (!attempts.hasUntried()
+                if (!attempts.canTryAnother(triedBefore)
                         || failure instanceof SocketTimeoutException
                         || chain.call().isCanceled()
                         || Thread.currentThread().isInterrupted()) {
@@ -84,8 +87,13 @@ final class AddressAttempts {
         }
     }
 
-    private synchronized boolean hasUntried() {
-        return !tried.containsAll(resolved);
+    private synchronized int triedCount() {
+        return tried.size();
+    }
+
+    /** Also requires progress, because OkHttp can resolve a proxy's addresses and then take another route. */
+    private synchronized boolean canTryAnother(int triedBefore) {
+        return tried.size() > triedBefore && !tried.containsAll(resolved);
     }
 
     /**
