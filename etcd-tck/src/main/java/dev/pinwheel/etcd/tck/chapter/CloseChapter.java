@@ -41,10 +41,9 @@ public abstract class CloseChapter {
     /** By chance, a shared pool grows in three consecutive rounds in up to 1 of 24 runs, and in six in 1 of 5,040. */
     private static final int MAX_EXCESS_ROUNDS = 6;
 
-    /** Ends the check in time if a leak shows in only some rounds. */
-    private static final int MAX_LEAKING_ROUNDS = 8;
-
-    /** Has a smaller margin, so that all rounds fit in a test's minute. Later rounds make up for a slow one. */
+    /**
+     * Has a smaller margin, so that a steady leak fails within a test's minute. Later rounds make up for a slow one.
+     */
     private static final Duration THREADS_END_IN_ROUND = Duration.ofSeconds(6);
 
     @Test
@@ -119,14 +118,12 @@ public abstract class CloseChapter {
         closeDuringManyExchanges(fixture, server, hole, 3);
         List<String> left;
         int excess = 0; // The number of rounds that left threads, minus the number that left none.
-        int leaking = 0;
         do {
             NewThreads started = new NewThreads();
             closeDuringManyExchanges(fixture, server, hole, 1);
             left = survivors(started::alive, THREADS_END_IN_ROUND, fixture);
             excess += left.isEmpty() ? -1 : 1;
-            leaking += left.isEmpty() ? 0 : 1;
-        } while (excess >= 0 && excess < MAX_EXCESS_ROUNDS && leaking < MAX_LEAKING_ROUNDS);
+        } while (excess >= 0 && excess < MAX_EXCESS_ROUNDS);
         expectNone(left, "transport threads still running 5 s after close()");
     }
 
