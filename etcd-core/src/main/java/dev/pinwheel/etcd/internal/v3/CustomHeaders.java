@@ -20,7 +20,10 @@ public record CustomHeaders(Headers headers) {
     private static final Pattern NAME = Pattern.compile("[a-z0-9_.-]+");
     private static final Pattern VALUE = Pattern.compile("[ -~]+");
 
-    /** The names that HTTP, gRPC or the client sets. */
+    /**
+     * The names that HTTP, gRPC or the client sets. Start the client's future headers with "pinwheel-", because
+     * reserving another name would break the applications that use it.
+     */
     private static final Pattern RESERVED = Pattern.compile("(grpc|pinwheel|content)-.*|token|hasleader|user-agent|host"
             + "|te|trailer|expect|accept(-encoding)?|(proxy-)?connection|keep-alive|transfer-encoding|upgrade");
 
