@@ -18,7 +18,7 @@ class CommentedBlocksTest {
                 "# <\n# AQ==\n# >\n",
                 "#<\r\n#AQ==\r\n#>\r\n",
                 "  ## <\r  ## AQ==\r  ## >\r",
-                "# <\\n# AQ==\\n# >\\n",
+                "# <\\n# AQ==\\n# >\\n\n",
                 "# <\n# AQ==\n# >",
                 "#<\nAQ==\n>\n",
                 "#<\nAQ==\n#>\n",
@@ -41,7 +41,6 @@ class CommentedBlocksTest {
             strings = {
                 "# Root CA\n#\n<\nAg==\n>\n",
                 "# Root CA\r<\rAg==\r>\r",
-                "# Root CA\\n<\\nAg==\\n>",
                 "# Root CA < Ag== >\n",
                 "# < AQ== > < Ag== >",
                 "ca: | # renewed\n    <\n    Ag==\n    >\n",

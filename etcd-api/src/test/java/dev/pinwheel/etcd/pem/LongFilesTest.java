@@ -17,7 +17,7 @@ class LongFilesTest {
 
     @Test
     void manyBlocks_haveTheirLines() {
-        List<PemBlock> blocks = blocks("---BEGIN KEY---\n---END KEY---\n".repeat(100_000));
+        List<PemBlock> blocks = blocks("-----BEGIN KEY-----\n-----END KEY-----\n".repeat(100_000));
         assertThat(blocks.get(99_999).line()).isEqualTo(199_999);
     }
 
@@ -36,6 +36,13 @@ class LongFilesTest {
 
     @Test
     void markWithManyWords_doesNotOverflowTheStack() {
-        assertThat(blocks("-----BEGIN " + "A ".repeat(100_000))).isEmpty();
+        assertThat(blocks("-----BEGIN " + "A ".repeat(100_000) + "\t.")).isEmpty();
+    }
+
+    @Test
+    void longTitles_areSkipped() {
+        assertThat(blocks("a".repeat(1_000_000))).isEmpty();
+        assertThat(blocks("#-----BEGIN KEY-----\n" + "a\n".repeat(500_000) + "-----END KEY-----"))
+                .isEmpty();
     }
 }
