@@ -1,10 +1,14 @@
 package dev.pinwheel.etcd.internal.client;
 
+import dev.pinwheel.etcd.internal.pem.PemContexts;
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import dev.pinwheel.etcd.internal.runtime.SystemRuntime;
 import dev.pinwheel.etcd.provider.ClientProvider;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v3.EtcdClient;
+import java.nio.file.Path;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.X509TrustManager;
 
 /** Lets the API find this implementation. */
 public final class CoreClientProvider implements ClientProvider {
@@ -32,5 +36,20 @@ public final class CoreClientProvider implements ClientProvider {
     /** Returns a builder whose clients use the given runtime's clock and threads, for tests. */
     public static EtcdClient.Builder newV3Builder(ClientRuntime runtime) {
         return new V3ClientBuilder(runtime);
+    }
+
+    @Override
+    public X509TrustManager newTrustManager(Path caCertificate) {
+        return PemContexts.trusting(caCertificate);
+    }
+
+    @Override
+    public SSLContext newSslContext(X509TrustManager trust) {
+        return PemContexts.context(trust);
+    }
+
+    @Override
+    public SSLContext newSslContext(X509TrustManager trust, Path certificate, Path privateKey) {
+        return PemContexts.context(trust, certificate, privateKey);
     }
 }
