@@ -7,7 +7,7 @@ root=$here/../../..
 build_once etcd-benchmarks
 mkdir -p "$1"
 build=$(cd "$1" && pwd)
-for variant in jdk apache okhttp jetty raw-apache raw-okhttp raw-jetty; do
+for variant in jdk apache okhttp jetty; do
     ln -sf "$here/pinwheel.sh" "$build/$variant"
 done
 

@@ -1,3 +1,3 @@
 #!/bin/sh
-# The driver for Pinwheel on the transport by whose name it is called, or with "raw-" for the bare HTTP stack.
+# The driver for Pinwheel on the transport by whose name it is called.
 exec "$(dirname "$(readlink -f "$0")")/../../../bin/bench" --api v3 --variant "$(basename "$0")" "$@"

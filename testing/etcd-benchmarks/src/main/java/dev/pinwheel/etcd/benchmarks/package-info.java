@@ -1,4 +1,4 @@
-/** The load driver behind {@code bin/bench}, and the microbenchmarks. */
+/** The load driver behind {@code bin/bench}. */
 @NullMarked
 package dev.pinwheel.etcd.benchmarks;
 

@@ -5,9 +5,8 @@ package dev.pinwheel.etcd.benchmarks.client;
  *
  * @param key the key to access, or the parent directory for {@link Kind#POST}
  * @param value the value to write, or an empty string for reads
- * @param after the index of the last known event for {@link Kind#WAIT}, or 0 for other calls
  */
-public record Call(Kind kind, String key, String value, long after) {
+public record Call(Kind kind, String key, String value) {
 
     /** The type of request. */
     public enum Kind {
@@ -20,21 +19,11 @@ public record Call(Kind kind, String key, String value, long after) {
         /** Writes a value. */
         SET,
         /** Creates an in-order key. */
-        POST,
-        /**
-         * Long-polls for a node's next event. Only {@link RawClient} supports this, because Pinwheel uses its watch API
-         * instead.
-         */
-        WAIT
+        POST
     }
 
     /** Creates a read call. */
     public Call(Kind kind, String key) {
-        this(kind, key, "", 0);
-    }
-
-    /** Creates a write call. */
-    public Call(Kind kind, String key, String value) {
-        this(kind, key, value, 0);
+        this(kind, key, "");
     }
 }

@@ -1,4 +1,4 @@
-/** The clients to benchmark: Pinwheel, and baseline clients that use the HTTP libraries directly. */
+/** Pinwheel's v2 client, as the load driver calls it. */
 @NullMarked
 package dev.pinwheel.etcd.benchmarks.client;
 

@@ -14,7 +14,7 @@ import java.nio.charset.StandardCharsets;
  * {@code --turns}, it prints {@code ready} and waits for a line of input before each round of measurements.
  *
  * <p>For the output of {@code --api v3}, see {@link CallLoop} and {@link FaultWorkload}. For the output of
- * {@code --compare}, see {@link Comparison}.
+ * {@code --compare}, see {@link KvComparison}.
  */
 public final class Bench {
     private Bench() {}
@@ -60,16 +60,15 @@ public final class Bench {
             }
             return options.has("--bench") ? KvLoads.of(options)::run : FaultWorkload.of(options)::run;
         }
-        if (options.has("--compare")) {
-            return KeysComparison.of(options)::run;
-        }
+        Options.check(!options.has("--compare"), "option --compare needs --api v3");
         CommandLine line = CommandLine.of(options);
         return out -> run(line, out);
     }
 
     private static void run(CommandLine line, PrintStream out) throws IOException, InterruptedException {
         TestCluster cluster = new TestCluster(line.endpoints());
-        try (BenchmarkClient client = line.variant().connect(line.endpoints(), line.timeout(), line.mode())) {
+        try (BenchmarkClient client =
+                new BenchmarkClient(Options.nameOf(line.variant()), line.endpoints(), line.timeout())) {
             if (line.faultLog()) {
                 new FaultLog(line, cluster, client, out).run();
             } else if (line.ops().contains(Op.WATCH)) {

@@ -4,7 +4,6 @@ import dev.pinwheel.etcd.benchmarks.client.BenchmarkClient;
 import dev.pinwheel.etcd.benchmarks.client.Call;
 import dev.pinwheel.etcd.v2.keys.KeysResponse;
 import dev.pinwheel.etcd.v2.keys.Node;
-import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -60,7 +59,7 @@ final class ClosedLoop {
             long begin = System.nanoTime();
             try {
                 count(worker, begin, client.call(call(worker, i)), null);
-            } catch (IOException | RuntimeException failure) {
+            } catch (RuntimeException failure) {
                 count(worker, begin, null, failure);
             }
         }

@@ -3,7 +3,6 @@ package dev.pinwheel.etcd.benchmarks.driver;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
-import org.eclipse.jetty.util.VirtualThreads;
 
 /**
  * The driver's options for v2 benchmarks.
@@ -32,23 +31,16 @@ record CommandLine(
 
     /** Parses the options. Throws {@link IllegalArgumentException} with a user-facing message if any is invalid. */
     static CommandLine of(Options options) {
-        return of(
-                options,
-                options.list("--op", "", name -> Options.named(Op.class, name)),
-                options.parse("--variant", "apache", name -> Options.named(Variant.class, name)));
-    }
-
-    static CommandLine of(Options options, List<Op> ops, Variant variant) {
         CommandLine line = new CommandLine(
                 options.list("--endpoints", "", CommandLine::endpoint),
-                ops,
+                options.list("--op", "", name -> Options.named(Op.class, name)),
                 options.list("--concurrency", "8", text -> Options.atLeast(1, text)),
                 options.seconds("--seconds", "3"),
                 options.seconds("--warmup", "2"),
                 options.number("--keys", "1000", 1),
                 options.number("--value-size", "100", 0),
                 Mode.of(options),
-                variant,
+                Variant.of(options),
                 Duration.ofMillis(options.number("--timeout-ms", "0", 0)),
                 options.has("--fault-log"),
                 Duration.ofMillis(options.number("--period-ms", "5", 1)),
@@ -60,7 +52,7 @@ record CommandLine(
     private void check() {
         Options.check(!time.isZero(), "option --seconds is 0; give the time of a measurement");
         Options.check(
-                mode != Mode.VIRTUAL || VirtualThreads.areSupported(),
+                mode != Mode.VIRTUAL || Runtime.version().feature() >= 21,
                 "mode virtual needs Java 21 or later; this is "
                         + Runtime.version().feature());
         boolean oneConcurrency = concurrencies.size() == 1;

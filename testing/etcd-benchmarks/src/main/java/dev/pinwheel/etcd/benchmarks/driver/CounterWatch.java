@@ -3,7 +3,6 @@ package dev.pinwheel.etcd.benchmarks.driver;
 import dev.pinwheel.etcd.benchmarks.client.BenchmarkClient;
 import dev.pinwheel.etcd.benchmarks.client.Call;
 import dev.pinwheel.etcd.v2.keys.KeysResponse;
-import java.io.IOException;
 import java.util.Optional;
 
 /**
@@ -39,7 +38,7 @@ final class CounterWatch {
                     entry.end("ok", watch.next().value());
                 }
             }
-        } catch (IOException | RuntimeException failure) {
+        } catch (RuntimeException failure) {
             if (!stopped) {
                 String errorClass = client.errorClass(failure);
                 results.failed(errorClass);

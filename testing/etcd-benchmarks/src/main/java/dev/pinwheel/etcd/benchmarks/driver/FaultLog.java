@@ -4,7 +4,6 @@ import static java.util.stream.Collectors.joining;
 
 import dev.pinwheel.etcd.benchmarks.client.BenchmarkClient;
 import dev.pinwheel.etcd.benchmarks.client.Call;
-import java.io.IOException;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
@@ -91,7 +90,7 @@ record FaultLog(CommandLine line, TestCluster cluster, BenchmarkClient client, P
         try {
             String result = client.call(call, line.mode() == Mode.ASYNC).node().value();
             results.succeeded(worker, entry.end("ok", result));
-        } catch (IOException | RuntimeException failure) {
+        } catch (RuntimeException failure) {
             String errorClass = client.errorClass(failure);
             results.failed(errorClass);
             entry.end(errorClass, call.value());

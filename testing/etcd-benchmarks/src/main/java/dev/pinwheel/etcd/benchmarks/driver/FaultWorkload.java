@@ -37,14 +37,10 @@ record FaultWorkload(List<String> endpoints, Settings settings, Variant variant)
     }
 
     static FaultWorkload of(Options options) {
-        FaultWorkload workload = new FaultWorkload(
+        return new FaultWorkload(
                 options.list("--endpoints", "", CommandLine::endpoint),
                 options.parse("--settings", "default", name -> Options.named(Settings.class, name)),
-                options.parse("--variant", "apache", name -> Options.named(Variant.class, name)));
-        Options.check(
-                workload.variant.isPinwheel(),
-                "the bare HTTP stacks have no failover; give --variant jdk, apache, okhttp or jetty, or --bench");
-        return workload;
+                Variant.of(options));
     }
 
     void run(PrintStream out) throws InterruptedException {

@@ -37,7 +37,7 @@ record Growth(Duration time, Duration warmUp) {
         }
     }
 
-    private static Size create(KvCalls kv, int keys, int bytes) throws IOException {
+    private static Size create(KvCalls kv, int keys, int bytes) {
         String prefix = "/growth/" + keys + "/" + bytes + "/";
         for (int i = 0; i < keys; i++) {
             kv.put(prefix + i, "v".repeat(bytes));

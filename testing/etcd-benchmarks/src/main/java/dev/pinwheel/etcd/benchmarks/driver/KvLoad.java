@@ -53,7 +53,7 @@ record KvLoad(Operation operation, Mode mode, int concurrency, Duration time, Du
     }
 
     /** Creates the keys for the read benchmarks, unless they already exist. */
-    static void createKeys(KvCalls kv, String value) throws IOException {
+    static void createKeys(KvCalls kv, String value) {
         if (kv.get(Get.key(NAMES.get(KEYS - 1))) == 0) {
             for (String name : NAMES) {
                 kv.put(name, value);

@@ -28,7 +28,7 @@ record KvLoads(ClientSetup setup, Variant variant, List<KvLoad> all, String valu
                 "--mode async measures only get, put and first");
         return new KvLoads(
                 ClientSetup.of(options),
-                options.parse("--variant", "apache", name -> Options.named(Variant.class, name)),
+                Variant.of(options),
                 operations.stream()
                         .flatMap(operation -> concurrencies.stream()
                                 .map(concurrency -> new KvLoad(operation, mode, concurrency, time, warmUp, value)))
@@ -39,7 +39,7 @@ record KvLoads(ClientSetup setup, Variant variant, List<KvLoad> all, String valu
 
     void run(PrintStream out) throws IOException, InterruptedException {
         long begin = System.nanoTime();
-        try (KvCalls kv = variant.connectV3(setup)) {
+        try (KvCalls kv = KvCalls.connect(setup, variant)) {
             kv.get(Get.key("/first"));
             long firstMicros = (System.nanoTime() - begin) / 1_000;
             KvLoad.createKeys(kv, value);

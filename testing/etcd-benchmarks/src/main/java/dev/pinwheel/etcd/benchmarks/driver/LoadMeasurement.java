@@ -12,7 +12,6 @@ import java.util.stream.IntStream;
 /** Measures every combination of v2 operation and concurrency level, after warming them all up. */
 record LoadMeasurement(CommandLine line, TestCluster cluster, BenchmarkClient client, PrintStream out) {
     private static final int MILLIS_BEFORE_COUNTING = 300;
-    private static final Duration BEFORE_TURN = Duration.ofMillis(50);
 
     void run() throws IOException, InterruptedException {
         createKeys();
@@ -53,25 +52,13 @@ record LoadMeasurement(CommandLine line, TestCluster cluster, BenchmarkClient cl
         }
     }
 
-    void createKeys() {
+    private void createKeys() {
         if (line.ops().contains(Op.GET)) {
             cluster.createKeys(line.keys(), line.valueSize(), true);
         }
         if (line.ops().contains(Op.DIR)) {
             cluster.createDirectory();
         }
-    }
-
-    /** Measures one round of a {@link Comparison}. */
-    Results turn(Op op, int concurrency, Duration time) throws InterruptedException {
-        ClosedLoop loop = ClosedLoop.start(client, line.mode(), calls(op), concurrency);
-        sleep(BEFORE_TURN);
-        Results results = new Results();
-        loop.countIn(results);
-        sleep(time);
-        loop.countIn(new Results());
-        loop.stop();
-        return results;
     }
 
     private Report measure(ClosedLoop loop, Op op, int concurrency, FirstCall first) throws InterruptedException {

@@ -1,7 +1,6 @@
 package dev.pinwheel.etcd.benchmarks.driver;
 
 import dev.pinwheel.etcd.benchmarks.client.BenchmarkClient;
-import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
@@ -54,7 +53,7 @@ final class OpenWatches implements AutoCloseable {
                 // Read the delivery field after next() returns, because it may be replaced while next() blocks.
                 delivery.received(number, value);
             }
-        } catch (IOException | RuntimeException failure) {
+        } catch (RuntimeException failure) {
             ended(failure);
         }
     }

@@ -120,7 +120,7 @@ final class Options {
         }
     }
 
-    /** Returns an enum constant's name as used on the command line and in reports, such as "raw-apache". */
+    /** Returns an enum constant's name as used on the command line and in reports, such as "put-once". */
     static String nameOf(Enum<?> constant) {
         return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }

@@ -21,7 +21,7 @@ final class WatchLoad {
         /** Watches a key, and runs the action for each event from now on. */
         void watch(String key, Runnable whenEvent);
 
-        void put(String key, String value) throws IOException;
+        void put(String key, String value);
 
         /** Writes a key with a new lease, which the client keeps alive. */
         void putLeased(String key, String value, Duration ttl);

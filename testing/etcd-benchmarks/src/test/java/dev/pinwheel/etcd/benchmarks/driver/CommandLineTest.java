@@ -16,7 +16,7 @@ class CommandLineTest {
     void parse_readsAllOptions_andKeepsOrderOfLists() {
         CommandLine line =
                 parse("--endpoints http://a:1/,http://b:2 --op dir,get,set --concurrency 64,8,1 --seconds 2.5"
-                        + " --warmup 1 --keys 7 --value-size 16 --mode async --variant raw-jetty --timeout-ms 1500"
+                        + " --warmup 1 --keys 7 --value-size 16 --mode async --variant jetty --timeout-ms 1500"
                         + " --turns");
         assertThat(line)
                 .isEqualTo(new CommandLine(
@@ -28,7 +28,7 @@ class CommandLineTest {
                         7,
                         16,
                         Mode.ASYNC,
-                        Variant.RAW_JETTY,
+                        Variant.JETTY,
                         Duration.ofMillis(1500),
                         false,
                         Duration.ofMillis(5),
@@ -67,6 +67,7 @@ class CommandLineTest {
                     --endpoints http://a:1 --op dir --fault-log            | --fault-log supports get, set, post and watch
                     --endpoints http://a:1 --op get --fault-log --concurrency 1,2 | --fault-log takes one concurrency
                     --endpoints http://a:1 --op get --api v4               | "v4" is not one of v2, v3
+                    --endpoints http://a:1 --compare get,set               | option --compare needs --api v3
                     --endpoints http://a:1 --bench set --api v3            | "set" is not one of get, put, put-once
                     """)
     void wrongOption_explainsItOnStandardError_andReturns2(String arguments, String sentence) {

@@ -1,4 +1,0 @@
-@NullMarked
-package dev.pinwheel.etcd.benchmarks.stub;
-
-import org.jspecify.annotations.NullMarked;
