@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.tests.v3.writes;
 import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.testing.RealEtcd;
+import dev.pinwheel.etcd.testing.Relay;
 import dev.pinwheel.etcd.tests.support.LossyTransport;
 import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
@@ -32,12 +33,13 @@ enum ClusterFault {
     /**
      * The cluster, network and transport to inject faults into.
      *
+     * @param relays the relay between the clients and each member, in the order of the members
      * @param observer a client that connects directly to the members
      * @param compact compacts through the given member, up to the revision seen by its previous invocation
      */
     record Setup(
             RealEtcd etcd,
-            ClientNetwork network,
+            List<Relay> relays,
             LossyTransport transport,
             EtcdClient observer,
             Consumer<RealEtcd.Member> compact) {
@@ -53,7 +55,6 @@ enum ClusterFault {
     /** Injects this fault, and repairs it after {@code time}. */
     void happen(Setup setup, RealEtcd.Member victim, Duration time) {
         RealEtcd etcd = setup.etcd();
-        ClientNetwork network = setup.network();
         switch (this) {
             case KILLED -> {
                 victim.kill();
@@ -90,13 +91,14 @@ enum ClusterFault {
                                 .toList(),
                         time);
             case CUT_OFF_FROM_CLIENTS -> {
-                network.cut(victim.endpoint());
+                Relay relay = setup.relays().get(etcd.members().indexOf(victim));
+                relay.holdAfter(0);
                 pass(time);
-                network.heal();
+                relay.release();
             }
             case CONNECTIONS_RESET -> {
                 for (int i = 0; i < RESETS; i++) {
-                    network.reset();
+                    setup.relays().forEach(Relay::closeConnections);
                     pass(time.dividedBy(RESETS));
                 }
             }

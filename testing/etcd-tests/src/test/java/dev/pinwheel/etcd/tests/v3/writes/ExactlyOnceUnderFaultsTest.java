@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.testing.RealEtcd;
+import dev.pinwheel.etcd.testing.Relay;
 import dev.pinwheel.etcd.tests.support.LossyTransport;
 import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
@@ -44,6 +45,10 @@ class ExactlyOnceUnderFaultsTest {
         run(transport, version, 32, WRITES, 96, List.of(ClusterFault.values()), Duration.ofSeconds(3));
     }
 
+    private static Relay relayTo(RealEtcd etcd, int member) {
+        return Relay.to(etcd.members().get(member).endpoint()).closingWithReset();
+    }
+
     /**
      * Cycles through the faults until each has been injected and the writers have completed enough writes.
      *
@@ -60,16 +65,20 @@ class ExactlyOnceUnderFaultsTest {
         long begin = System.nanoTime();
         LossyTransport lossy = new LossyTransport(transport);
         try (RealEtcd etcd = RealEtcd.startWithNetwork(version, 3, Quota.option(quota));
-                ClientNetwork network = new ClientNetwork(etcd);
+                Relay first = relayTo(etcd, 0);
+                Relay second = relayTo(etcd, 1);
+                Relay third = relayTo(etcd, 2);
                 EtcdClient observer =
                         V3Clients.withDefaultTimes().endpoints(etcd.endpoints()).build();
                 EtcdClient client = EtcdClient.builder()
                         .transport(lossy)
-                        .endpoints(network.endpoints())
+                        .endpoints(first.endpoint(), second.endpoint(), third.endpoint())
                         .build()) {
+            List<Relay> relays = List.of(first, second, third);
+            List<Integer> ports = relays.stream().map(Relay::port).toList();
             OnceWriters writers = new OnceWriters(client, observer);
-            ClusterFault.Setup setup = new ClusterFault.Setup(
-                    etcd, network, lossy, observer, member -> writers.compact(member.endpoint()));
+            ClusterFault.Setup setup =
+                    new ClusterFault.Setup(etcd, relays, lossy, observer, member -> writers.compact(member.endpoint()));
             writers.start(threads);
             await().atMost(Duration.ofSeconds(30)).until(() -> writers.count() > 10 * threads);
             int faults = 0;
@@ -77,8 +86,8 @@ class ExactlyOnceUnderFaultsTest {
                 assertThat(Duration.ofNanos(System.nanoTime() - begin))
                         .as("the time for %d of %d writes", writers.count(), writes)
                         .isLessThan(MAX_TIME);
-                RealEtcd.Member victim =
-                        etcd.member(network.member(client.endpoints().get(0)));
+                RealEtcd.Member victim = etcd.members()
+                        .get(ports.indexOf(client.endpoints().get(0).getPort()));
                 all.get(faults++ % all.size()).happen(setup, victim, eachFault);
                 ClusterFault.pass(eachFault);
             }
