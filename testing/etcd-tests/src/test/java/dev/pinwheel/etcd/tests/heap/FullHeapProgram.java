@@ -6,7 +6,6 @@ import dev.pinwheel.etcd.internal.client.CoreClientProvider;
 import dev.pinwheel.etcd.spi.TransportFactory;
 import dev.pinwheel.etcd.testing.FullHeap;
 import dev.pinwheel.etcd.tests.support.Timeouts;
-import dev.pinwheel.etcd.tests.support.Transports;
 import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v2.keys.WatchEvent.Change;
@@ -131,7 +130,7 @@ final class FullHeapProgram {
 
     /** Returns a transport that delivers the second change while the heap is full. */
     private TransportFactory squeezed(String transport) {
-        return new InterceptedTransport(Transports.named(transport), "second", delivery -> {
+        return new InterceptedTransport(transport, "second", delivery -> {
             if (isHeapFreeAgain) {
                 delivery.run(); // An observer rereads the value on the client's other transport.
                 return;

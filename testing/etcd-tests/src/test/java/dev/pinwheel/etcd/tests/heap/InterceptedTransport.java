@@ -9,24 +9,26 @@ import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.ResponseHead;
 import dev.pinwheel.etcd.spi.ResponseListener;
 import dev.pinwheel.etcd.spi.Transport;
-import dev.pinwheel.etcd.spi.TransportConfig;
 import dev.pinwheel.etcd.spi.TransportException;
-import dev.pinwheel.etcd.spi.TransportFactory;
+import dev.pinwheel.etcd.tests.support.InterceptingTransport;
 import java.nio.ByteBuffer;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-/**
- * Lets a test decide how to deliver the first response that contains a marker.
- *
- * @param interceptor gets the signal that makes the client handle the marker: the chunk in v3, and the end in v2
- */
-record InterceptedTransport(TransportFactory real, String marker, Consumer<Runnable> interceptor)
-        implements TransportFactory {
-    @Override
-    public String name() {
-        return "intercepted";
+/** Lets a test decide how to deliver the first response that contains a marker, on each of a client's transports. */
+final class InterceptedTransport extends InterceptingTransport {
+    private final String marker;
+    private final Consumer<Runnable> interceptor;
+    private final Map<Transport, AtomicBoolean> armed = new ConcurrentHashMap<>();
+
+    /** The interceptor gets the signal that makes the client handle the marker: the chunk in v3, and the end in v2. */
+    InterceptedTransport(String name, String marker, Consumer<Runnable> interceptor) {
+        super(name);
+        this.marker = marker;
+        this.interceptor = interceptor;
     }
 
     @Override
@@ -35,24 +37,13 @@ record InterceptedTransport(TransportFactory real, String marker, Consumer<Runna
     }
 
     @Override
-    public Transport create(TransportConfig config) {
-        Transport transport = real.create(config);
-        AtomicBoolean isArmed = new AtomicBoolean(true);
-        return new Transport() {
-            @Override
-            public void execute(HttpRequest request, ResponseListener listener) {
-                transport.execute(
-                        request, intercept(listener, request.uri().getPath().startsWith("/v2"), isArmed));
-            }
-
-            @Override
-            public void close() {
-                transport.close();
-            }
-        };
+    protected void intercept(
+            Transport real, HttpRequest request, ResponseListener listener, Consumer<ResponseListener> proceed) {
+        AtomicBoolean isArmed = armed.computeIfAbsent(real, first -> new AtomicBoolean(true));
+        proceed.accept(wrap(listener, request.uri().getPath().startsWith("/v2"), isArmed));
     }
 
-    private ResponseListener intercept(ResponseListener to, boolean isV2, AtomicBoolean isArmed) {
+    private ResponseListener wrap(ResponseListener to, boolean isV2, AtomicBoolean isArmed) {
         return new ResponseListener() {
             private boolean hasMarker;
 

@@ -1,32 +1,27 @@
 package dev.pinwheel.etcd.tests.support;
 
-import dev.pinwheel.etcd.spi.Capability;
 import dev.pinwheel.etcd.spi.Headers;
 import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.ResponseHead;
 import dev.pinwheel.etcd.spi.ResponseListener;
 import dev.pinwheel.etcd.spi.Transport;
-import dev.pinwheel.etcd.spi.TransportConfig;
 import dev.pinwheel.etcd.spi.TransportException;
-import dev.pinwheel.etcd.spi.TransportFactory;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /** A transport that drops transaction responses on demand, as if the connection had broken. */
-public final class LossyTransport implements TransportFactory {
+public final class LossyTransport extends InterceptingTransport {
     private static final int ONE_IN = 3;
 
-    private final TransportFactory real;
     private final AtomicReference<Runnable> next = new AtomicReference<>();
     private final AtomicInteger transactions = new AtomicInteger();
     private volatile boolean hasBrokenProxy;
     private volatile Consumer<HttpRequest> beforeTransaction = request -> {};
 
     public LossyTransport(String name) {
-        this.real = Transports.named(name);
+        super(name);
     }
 
     /** Runs an action before each transaction is sent. It can call {@link #loseResponse} for that transaction. */
@@ -48,34 +43,9 @@ public final class LossyTransport implements TransportFactory {
     }
 
     @Override
-    public String name() {
-        return "lossy";
-    }
-
-    @Override
-    public Set<Capability> capabilities() {
-        return real.capabilities();
-    }
-
-    @Override
-    public Transport create(TransportConfig config) {
-        Transport transport = real.create(config);
-        return new Transport() {
-            @Override
-            public void execute(HttpRequest request, ResponseListener listener) {
-                transport.execute(request, listenerFor(request, listener));
-            }
-
-            @Override
-            public void executeOnCaller(HttpRequest request, ResponseListener listener) {
-                transport.executeOnCaller(request, listenerFor(request, listener));
-            }
-
-            @Override
-            public void close() {
-                transport.close();
-            }
-        };
+    protected void intercept(
+            Transport real, HttpRequest request, ResponseListener listener, Consumer<ResponseListener> proceed) {
+        proceed.accept(listenerFor(request, listener));
     }
 
     private ResponseListener listenerFor(HttpRequest request, ResponseListener listener) {

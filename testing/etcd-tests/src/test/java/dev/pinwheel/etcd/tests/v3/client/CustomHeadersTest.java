@@ -9,22 +9,19 @@ import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.embedded.fault.Fault;
 import dev.pinwheel.etcd.embedded.request.Requests;
-import dev.pinwheel.etcd.spi.Capability;
 import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.ResponseListener;
 import dev.pinwheel.etcd.spi.Transport;
-import dev.pinwheel.etcd.spi.TransportConfig;
-import dev.pinwheel.etcd.spi.TransportFactory;
-import dev.pinwheel.etcd.transport.jdk.JdkTransportFactory;
+import dev.pinwheel.etcd.tests.support.InterceptingTransport;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.v3.kv.Put;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -213,40 +210,16 @@ class CustomHeadersTest {
         return request.headers().first("x-api-key").isPresent();
     }
 
-    private final class Recorder implements TransportFactory {
-        private final TransportFactory jdk = new JdkTransportFactory();
-
-        @Override
-        public String name() {
-            return "recorder";
+    private final class Recorder extends InterceptingTransport {
+        Recorder() {
+            super("jdk");
         }
 
         @Override
-        public Set<Capability> capabilities() {
-            return jdk.capabilities();
-        }
-
-        @Override
-        public Transport create(TransportConfig config) {
-            Transport real = jdk.create(config);
-            return new Transport() {
-                @Override
-                public void execute(HttpRequest request, ResponseListener listener) {
-                    sent.add(request);
-                    real.execute(request, listener);
-                }
-
-                @Override
-                public void executeOnCaller(HttpRequest request, ResponseListener listener) {
-                    sent.add(request);
-                    real.executeOnCaller(request, listener);
-                }
-
-                @Override
-                public void close() {
-                    real.close();
-                }
-            };
+        protected void intercept(
+                Transport real, HttpRequest request, ResponseListener listener, Consumer<ResponseListener> proceed) {
+            sent.add(request);
+            proceed.accept(listener);
         }
     }
 }

@@ -2,17 +2,14 @@ package dev.pinwheel.etcd.tests.v3.writes;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.pinwheel.etcd.spi.Capability;
 import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.ResponseListener;
 import dev.pinwheel.etcd.spi.Transport;
-import dev.pinwheel.etcd.spi.TransportConfig;
 import dev.pinwheel.etcd.spi.TransportException;
-import dev.pinwheel.etcd.spi.TransportFactory;
 import dev.pinwheel.etcd.testing.RealEtcdCommand;
 import dev.pinwheel.etcd.tests.support.DiscardingListener;
 import dev.pinwheel.etcd.tests.support.IdleExchange;
-import dev.pinwheel.etcd.tests.support.Transports;
+import dev.pinwheel.etcd.tests.support.InterceptingTransport;
 import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.time.Duration;
@@ -20,10 +17,11 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** A transport that fails the nth request of a call, and optionally all requests after it. */
-final class StepFaults implements TransportFactory {
+final class StepFaults extends InterceptingTransport {
 
     /** How the selected request fails. In every case, the client sees a lost connection. */
     enum Fault {
@@ -74,9 +72,12 @@ final class StepFaults implements TransportFactory {
 
     private static final Set<String> STEPS = Set.of("Range", "Put", "DeleteRange", "Txn", "LeaseGrant");
 
-    private final TransportFactory real = Transports.named(V3Clients.TRANSPORT);
     private final AtomicReference<Plan> plan = new AtomicReference<>();
     private final AtomicReference<Runnable> beforeNext = new AtomicReference<>();
+
+    StepFaults() {
+        super(V3Clients.TRANSPORT);
+    }
 
     /** Returns a client that lists the server under two hostnames, so that it has a second endpoint to retry on. */
     EtcdClient client(RealEtcdCommand etcd) {
@@ -105,42 +106,15 @@ final class StepFaults implements TransportFactory {
     }
 
     @Override
-    public String name() {
-        return "step-faults";
-    }
-
-    @Override
-    public Set<Capability> capabilities() {
-        return real.capabilities();
-    }
-
-    @Override
-    public Transport create(TransportConfig config) {
-        Transport transport = real.create(config);
-        return new Transport() {
-            @Override
-            public void execute(HttpRequest request, ResponseListener listener) {
-                if (!intercept(transport, request, listener)) {
-                    transport.execute(request, listener);
-                }
-            }
-
-            @Override
-            public void executeOnCaller(HttpRequest request, ResponseListener listener) {
-                if (!intercept(transport, request, listener)) {
-                    transport.executeOnCaller(request, listener);
-                }
-            }
-
-            @Override
-            public void close() {
-                transport.close();
-            }
-        };
+    protected void intercept(
+            Transport real, HttpRequest request, ResponseListener listener, Consumer<ResponseListener> proceed) {
+        if (!applyFault(real, request, listener)) {
+            proceed.accept(listener);
+        }
     }
 
     /** Applies the scheduled fault if it is due. Returns false if the caller should send the request normally. */
-    private boolean intercept(Transport transport, HttpRequest request, ResponseListener listener) {
+    private boolean applyFault(Transport transport, HttpRequest request, ResponseListener listener) {
         String method = request.uri().getPath().replaceAll(".*/", "");
         Plan now = STEPS.contains(method) ? plan.get() : null;
         Runnable action = STEPS.contains(method) ? beforeNext.getAndSet(null) : null;
