@@ -16,16 +16,18 @@ final class PemText {
      * Matches a block's BEGIN or END marker. Every repetition is bounded, to limit matching time and stack depth. A
      * label must be uppercase, except for cfssl's "Ed25519 PRIVATE KEY".
      */
-    private static final Pattern MARK = Pattern.compile("-----(BEGIN|END) ((?:[A-Z0-9]{1,32} ){0,8}"
+    private static final Pattern MARK = Pattern.compile("-----(BEGIN|END) ((?:[A-Z0-9.]{1,32} ){0,8}"
             + "(?:CERTIFICATE|REQUEST|KEY|PKCS7|CRL|PARAMETERS)|Ed25519 PRIVATE KEY)-----");
 
     /**
-     * Matches a comment, a BEGIN line that was cut off, or a full line of Base64, which encoders wrap at 60 to 76
-     * characters. Requiring mixed case rules out hex digests.
+     * Matches a comment, a BEGIN line that was cut off, or Base64: a full line (encoders wrap at 60 to 76 characters),
+     * the start of encoded DER or PEM, or a run that is too long for a path in a title. Requiring mixed case rules out
+     * hex digests.
      */
     private static final Pattern BETWEEN_BLOCKS = Pattern.compile("(?m)#.*"
             + "|(?<cutOff>-----(?:B|BE|BEG|BEGI|BEGIN[A-Z0-9 ]*+-{0,4})$)"
-            + "|(?=[A-Za-z0-9+/]{60})(?=.{0,59}[a-z])(?=.{0,59}[A-Z])");
+            + "|(?:^\\h*+(?=[A-Za-z0-9+/]{60,}+=*+\\h*+$)|\\b(?=(?:MI|LS0t)[A-Za-z0-9+/]{30}|[A-Za-z0-9+/]{200}))"
+            + "(?=.{0,59}[a-z])(?=.{0,59}[A-Z])");
 
     /** The header of a key that older versions of OpenSSL have encrypted. */
     private static final String ENCRYPTED = "Proc-Type: 4,ENCRYPTED";
