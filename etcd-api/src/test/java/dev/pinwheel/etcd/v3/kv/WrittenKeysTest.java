@@ -52,10 +52,10 @@ class WrittenKeysTest {
     void severalOpenEndedDeletes_lowestStartApplies() {
         Txn txn = Txn.when().then(from("d"), Txn.when().then(from("b")).otherwise(from("c")), from("e"));
 
-        assertThat(txn.then(Put.keepValue("a")).thenBranch()).hasSize(4);
+        assertThat(txn.then(Put.of("a", "")).thenBranch()).hasSize(4);
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> WrittenKeys.check(List.of(txn, Put.keepValue("b"))))
-                .withMessageContaining("after deleting it");
+                .isThrownBy(() -> WrittenKeys.check(List.of(txn, Put.of("b", ""))))
+                .withMessageContaining("both write and delete");
     }
 
     /** Comparing every put with every delete would take 100,000,000 comparisons. */
@@ -82,6 +82,7 @@ class WrittenKeysTest {
         return Stream.of(
                 Named.of("keys", Delete::key),
                 Named.of("prefixes", Delete::prefix),
+                Named.of("open-ended ranges", WrittenKeysTest::from),
                 Named.of("nested prefixes", key -> Txn.when().then(Delete.prefix(key))));
     }
 

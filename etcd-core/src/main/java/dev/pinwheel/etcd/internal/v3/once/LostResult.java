@@ -128,7 +128,7 @@ record LostResult(List<Operation> branch, Header header, boolean succeeded) {
 
     /**
      * Applies the branch's earlier writes to the entries of a range. Deletions can overlap each other, and etcd also
-     * lets an open-ended deletion overlap a put.
+     * lets a nested deletion follow a nested put of the same key.
      */
     private List<KeyValue> replay(List<Operation> earlier, KeyRange range, List<KeyValue> before) {
         Map<Bytes, KeyValue> entries = new TreeMap<>();

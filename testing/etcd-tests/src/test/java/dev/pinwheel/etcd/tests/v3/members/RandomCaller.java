@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.LockLostException;
 import dev.pinwheel.etcd.auth.PermissionType;
-import dev.pinwheel.etcd.provider.Rewrites;
 import dev.pinwheel.etcd.tests.v3.members.Dice.Feature;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.admin.Auth;
@@ -123,9 +122,6 @@ final class RandomCaller {
     }
 
     private static void commit(Kv kv, Txn txn) {
-        if (Rewrites.in(List.of(txn)).stream().anyMatch(put -> !put.keepsValue() && !put.keepsLease())) {
-            return; // This can crash etcd at a later compaction, and the client only warns about it (K3.11).
-        }
         Txn.Result result = kv.commit(txn);
         List<Operation> branch = result.succeeded() ? txn.thenBranch() : txn.otherwiseBranch();
         assertThat(result.results())

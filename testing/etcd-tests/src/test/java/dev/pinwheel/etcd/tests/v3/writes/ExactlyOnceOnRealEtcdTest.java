@@ -93,22 +93,19 @@ class ExactlyOnceOnRealEtcdTest {
             transport.loseResponse(() -> {});
         }
 
+        // A deletion may contain a put's key only if both are nested, and the put comes first.
         Txn.Result result = once.commit(Txn.when()
                 .then(
-                        Put.of("x", "new"),
-                        Put.keepValue("y"),
-                        fromX.returnPrevious(),
-                        Put.of("z", "new").returnPrevious(),
-                        fromX));
+                        Txn.when().then(Put.of("x", "new"), Put.keepValue("y")),
+                        Txn.when().then(fromX.returnPrevious(), fromX)));
 
         long now = result.header().revision();
         KeyValue x = new KeyValue(Bytes.utf8("x"), Bytes.utf8("new"), now, now, 1, 0);
         KeyValue y = new KeyValue(Bytes.utf8("y"), Bytes.utf8("old"), created, now, 2, 0);
-        assertThat(result.results())
-                .endsWith(
+        assertThat(((Txn.Result) result.results().get(1)).results())
+                .containsExactly(
                         new Delete.Result(result.header(), 3, List.of(x, y, z)),
-                        new Put.Result(result.header(), Optional.empty()),
-                        new Delete.Result(result.header(), 1, List.of()));
+                        new Delete.Result(result.header(), 0, List.of()));
     }
 
     @Test
