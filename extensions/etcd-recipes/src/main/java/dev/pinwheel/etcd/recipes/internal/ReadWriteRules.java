@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The read or write side of a read-write lock, with the keys {@code NAME/read/LEASE} and {@code NAME/write/LEASE}. A
@@ -51,14 +52,17 @@ record ReadWriteRules(String name, String prefix, List<KeyRange> blockers) imple
     @Override
     public Send enter(long lease, RandomGenerator random) {
         String key = StoredKeys.of(prefix, lease);
-        Txn enter = Txn.when(Condition.missing(key)) // A restored backup may contain this lease's old key.
-                .then(newestBlockers(Long.MAX_VALUE))
-                .then(StoredKeys.put(key, lease));
+        // A restored backup may contain this lease's old key. Otherwise etcd stops at the first condition, so the others
+        // cost nothing.
+        Txn enter = Txn.when(Stream.concat(Stream.of(Condition.exists(key)), blockers.stream().map(StoredKeys::readable))
+                        .toList())
+                .otherwise(newestBlockers(Long.MAX_VALUE))
+                .otherwise(StoredKeys.put(key, lease));
         return new Send(
                 enter,
                 result -> result.succeeded()
-                        ? decide(new OwnKey(key, lease, result.header().revision()), result)
-                        : new Gone());
+                        ? new Gone()
+                        : decide(new OwnKey(key, lease, result.header().revision()), result));
     }
 
     private Step decide(OwnKey own, Txn.Result result) {

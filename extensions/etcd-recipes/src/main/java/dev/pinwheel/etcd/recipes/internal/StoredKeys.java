@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.recipes.internal;
 
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.RefusedException;
+import dev.pinwheel.etcd.v3.kv.Condition;
 import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
@@ -56,6 +57,14 @@ final class StoredKeys {
     /** Decodes leniently, because another application may have written bytes that are not valid UTF-8. */
     static String text(Bytes bytes) {
         return new String(bytes.toByteArray(), StandardCharsets.UTF_8);
+    }
+
+    /**
+     * Returns a condition that is always true, and makes every member check that the user may read the range. It takes
+     * less of {@code --max-txn-ops} than the checks that the client would add for a get of that range (K3.10).
+     */
+    static Condition readable(KeyRange range) {
+        return Condition.modRevision(range).isNot(Long.MAX_VALUE);
     }
 
     /** Reads the newest keys of a range that were created before a revision. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.RefusedException.Reason;
+import dev.pinwheel.etcd.recipes.Recipes;
 import dev.pinwheel.etcd.testing.RealEtcd;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Get;
@@ -12,9 +13,12 @@ import dev.pinwheel.etcd.v3.kv.Kv;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.kv.Txn;
 import java.util.List;
+import java.util.concurrent.locks.Lock;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that the server's {@code --max-txn-ops} setting, not the client, limits the size of a transaction. */
 @Tag("real-etcd")
@@ -42,6 +46,29 @@ class TransactionLimitsTest {
             etcd.kv().exactlyOnce().putAll(List.of(puts(300)));
             assertThat(etcd.kv().get(Get.prefix("key").countOnly()).count()).isEqualTo(300);
         }
+    }
+
+    /** Each recipe fits in as many operations as its longest branch has, so it leaves no room for further checks. */
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3, 4})
+    void serverThatAcceptsVeryFew_stillRunsTheRecipes(int limit) {
+        try (RealEtcd cluster = RealEtcd.startVersion(AdministrationTest.VERSION, 1, "--max-txn-ops=" + limit);
+                EtcdClient etcd = AdministrationTest.client(cluster.endpoints()).build()) {
+            Recipes recipes = Recipes.of(etcd);
+            assertLocks(recipes.readWriteLock("rw").writeLock());
+            if (limit >= 3) {
+                assertLocks(recipes.readWriteLock("rw").readLock());
+                assertLocks(recipes.reentrantLock("plain"));
+            }
+            if (limit >= 4) {
+                recipes.semaphore("slots", 2).acquire().close();
+            }
+        }
+    }
+
+    private static void assertLocks(Lock lock) {
+        assertThat(lock.tryLock()).isTrue();
+        lock.unlock();
     }
 
     private static void assertRefused(Kv kv, int operations) {
