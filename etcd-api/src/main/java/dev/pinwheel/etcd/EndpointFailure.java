@@ -100,10 +100,7 @@ public sealed interface EndpointFailure extends Serializable {
         }
     }
 
-    /**
-     * The member responded with an older state than this client has already read, and the client was built with
-     * monotonic reads.
-     */
+    /** The member responded with an older state than this client had already read or written. */
     record Lagging(URI endpoint, String description) implements EndpointFailure {
         public Lagging {
             requireNonNull(endpoint, "endpoint");

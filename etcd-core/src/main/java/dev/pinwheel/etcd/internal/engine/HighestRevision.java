@@ -18,90 +18,86 @@ import java.util.function.Function;
 
 /**
  * Holds the highest index (a v3 revision or a v2 index) that a client has seen in its cluster, so that a read never
- * returns an older state than an earlier read (F16). Thread-safe.
+ * returns an older state than an earlier call (F16). Thread-safe and lock-free.
  *
- * <p>A quorum read sees all earlier changes. So if a quorum read has a lower index, the cluster was restored from a
- * backup, and the lower index replaces the highest one.
+ * <p>A read with a lower index is rejected, and puts the highest index in doubt. If a quorum read that is sent after
+ * that has a lower index too, the cluster was restored or wiped, and the lower index replaces the highest one. A single
+ * quorum read is no proof, because it can be stale before etcd 3.4.42, 3.5.28 and 3.6.9.
  */
 final class HighestRevision {
-
-    /**
-     * An index that jumps ahead by more than this is accepted only after a second response confirms it. Otherwise a
-     * single bogus index would make all later reads fail.
-     */
-    private static final long MAX_UNCONFIRMED_JUMP = 1_000_000;
-
     /** The timeout for the quorum read that {@link #probe} sends. */
     static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
 
     private final Protocol protocol;
-    private final Settings settings;
-    private final AtomicReference<Seen> seen = new AtomicReference<>(new Seen("", 0, 0, 0));
+    private final boolean checksLocalReads;
+    private final AtomicReference<Seen> seen = new AtomicReference<>(new Seen("", 0, false));
     private final AtomicBoolean isProbing = new AtomicBoolean();
 
     HighestRevision(Protocol protocol, Settings settings) {
         this.protocol = protocol;
-        this.settings = settings;
+        // In v3, the caller of a local read has asked for possibly stale data. In v2, every plain get is a local read.
+        this.checksLocalReads = !protocol.isV3() || settings.isMonotonic();
+    }
+
+    /** What a response's index is used for. */
+    private enum Role {
+        /** It can only raise the highest index. */
+        UNCHECKED,
+        /** It is rejected if it is too low. */
+        LOCAL_READ,
+        /** It is rejected if it is too low, unless it confirms a restore. */
+        QUORUM_READ
     }
 
     /**
-     * The indexes that responses have reported so far.
+     * What responses have reported so far.
      *
-     * @param cluster the ID of the cluster that the indexes belong to
-     * @param highest the highest accepted index
-     * @param since when the client first saw that index
-     * @param unconfirmed an index that is so high that another response has to confirm it first; 0 for none
+     * @param cluster the ID of the cluster that the index belongs to
+     * @param isInDoubt whether a read has reported a lower index, and no response has reached {@code highest} since
      */
-    private record Seen(String cluster, long highest, long since, long unconfirmed) {
+    record Seen(String cluster, long highest, boolean isInDoubt) {
 
-        Seen with(String from, long index, long now) {
-            if (!from.equals(cluster)) {
-                return new Seen(from, 0, now, 0).with(from, index, now);
+        /** Returns the state after a response, or this object if nothing changes. */
+        private Seen after(String from, long index, Role role, Seen whenSent) {
+            if (!from.equals(cluster) || index > highest || (index == highest && isInDoubt)) {
+                return new Seen(from, index, false);
             }
-            if (index - highest <= MAX_UNCONFIRMED_JUMP) {
-                return index <= highest ? this : new Seen(cluster, index, now, unconfirmed);
+            boolean isOvertaken = whenSent.highest != highest || !whenSent.cluster.equals(cluster);
+            if (index == highest || role == Role.UNCHECKED || isOvertaken) {
+                return this;
             }
-            boolean isConfirmed = unconfirmed > 0 && Math.abs(index - unconfirmed) <= MAX_UNCONFIRMED_JUMP;
-            return isConfirmed
-                    ? new Seen(cluster, Math.max(index, unconfirmed), now, 0)
-                    : new Seen(cluster, highest, since, index);
+            if (!isInDoubt) {
+                return new Seen(cluster, highest, true);
+            }
+            return role == Role.QUORUM_READ && whenSent.isInDoubt ? new Seen(cluster, index, false) : this;
         }
 
-        /**
-         * Returns the state after a quorum read. If the read was sent after the client saw the highest index, and still
-         * has a lower index, the cluster was restored, and the lower index becomes the highest.
-         */
-        Seen unlessRestored(String from, long index, long sentAt, long now) {
-            boolean isRestored = from.equals(cluster) && index > 0 && index < highest && sentAt - since > 0;
-            return isRestored ? new Seen(cluster, index, now, 0) : this;
+        private boolean isAheadOf(String from, long index) {
+            return index < highest && from.equals(cluster);
         }
     }
 
-    long index() {
-        return requireNonNull(seen.get()).highest();
+    Seen seen() {
+        return requireNonNull(seen.get());
     }
 
     /**
-     * Records the index of a response, and checks that a read is not out of date. A read is out of date if its index is
-     * below {@code seenBefore}. Returns a failure for such a read, and otherwise the response.
+     * Records the index of a response. Returns a failure for a read that is out of date, and otherwise the response.
      *
      * <p>The check ignores the indexes that the client has seen since it sent the read. Concurrent responses arrive in
      * any order, so a large, slow read would otherwise fail every time.
      *
-     * @param seenBefore the value of {@link #index} when the request was sent
+     * @param whenSent the value of {@link #seen} when the request was sent
      */
-    AttemptResult check(Request request, Response answer, long seenBefore) {
+    AttemptResult check(Request request, Response answer, Seen whenSent) {
         long index = protocol.revision(answer);
         if (index <= 0) {
             return answer; // etcd reports 0 if it rejects a request before consulting its store.
         }
-        if (protocol.isQuorumRead(request)) {
-            lowerTo(answer);
-        }
         String cluster = protocol.clusterId(answer);
-        long time = settings.runtime().nanoTime();
-        Seen now = requireNonNull(seen.updateAndGet(before -> before.with(cluster, index, time)));
-        if (index >= Math.min(seenBefore, now.highest()) || request.kind().isWrite()) {
+        Role role = roleOf(request);
+        Seen now = update(cluster, index, role, whenSent);
+        if (role == Role.UNCHECKED || !whenSent.isAheadOf(cluster, index) || !now.isAheadOf(cluster, index)) {
             return answer;
         }
         String lag = "stale response: the member is at index " + index + ", but the client has already seen "
@@ -109,25 +105,40 @@ final class HighestRevision {
         return new FailedAttempt(new EndpointFailure.Lagging(answer.endpoint(), lag), false);
     }
 
-    private void lowerTo(Response ofQuorum) {
-        String cluster = protocol.clusterId(ofQuorum);
-        long index = protocol.revision(ofQuorum);
-        long now = settings.runtime().nanoTime();
-        seen.updateAndGet(before -> before.unlessRestored(cluster, index, ofQuorum.sentAt(), now));
+    private Role roleOf(Request request) {
+        if (protocol.isQuorumRead(request)) {
+            return Role.QUORUM_READ;
+        }
+        return checksLocalReads && protocol.isLocalRead(request) ? Role.LOCAL_READ : Role.UNCHECKED;
+    }
+
+    /** Writes only if something has changed, so that concurrent reads of the same revision do not contend. */
+    @SuppressWarnings("ReferenceEquality") // after() returns the same object if nothing changes.
+    private Seen update(String cluster, long index, Role role, Seen whenSent) {
+        while (true) {
+            Seen before = seen();
+            Seen after = before.after(cluster, index, role, whenSent);
+            if (after == before || seen.compareAndSet(before, after)) {
+                return after;
+            }
+        }
     }
 
     /**
-     * Sends a quorum read to find out why a member has reported too low an index: either the member lags, or the
-     * cluster was restored from a backup. Only a quorum read can lower the highest index. So without this probe, a
-     * client that sends no quorum reads of its own would reject every read after a restore.
+     * Follows up a rejected local read with a quorum read, because a client that sends no quorum reads of its own would
+     * otherwise reject every read after a restore. The first rejection causes no probe: the member usually catches up
+     * before the retry.
      */
-    void probe(Request lagging, Function<Request, CompletableFuture<CallResult>> send) {
-        if (!settings.probes().isOff() && isProbing.compareAndSet(false, true)) {
-            Futures.onSuccess(send.apply(protocol.quorumRead(lagging)), result -> {
-                isProbing.set(false);
-                if (result instanceof Response response) {
-                    lowerTo(response);
+    void probe(Request rejected, Seen whenSent, Function<Request, CompletableFuture<CallResult>> send) {
+        if (whenSent.isInDoubt() && protocol.isLocalRead(rejected) && isProbing.compareAndSet(false, true)) {
+            Seen whenProbed = seen();
+            Request probe = protocol.quorumRead(rejected);
+            Futures.onSuccess(send.apply(probe), result -> {
+                if (result instanceof Response response
+                        && protocol.clusterId(response).equals(whenProbed.cluster())) {
+                    check(probe, response, whenProbed);
                 }
+                isProbing.set(false);
             });
         }
     }

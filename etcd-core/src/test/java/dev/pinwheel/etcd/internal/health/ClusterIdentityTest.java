@@ -299,9 +299,7 @@ class ClusterIdentityTest {
 
             a.revision = 5;
             Get local = Get.key("k").serializable();
-            assertThatThrownBy(() -> client.kv().get(local)).hasMessageContaining("stale response");
-            await().ignoreException(ClusterException.class)
-                    .until(() -> client.kv().get(local).header().revision() == 5);
+            assertThat(client.kv().get(local).header().revision()).isEqualTo(5);
         }
     }
 

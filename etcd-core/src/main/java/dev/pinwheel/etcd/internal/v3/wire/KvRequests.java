@@ -39,13 +39,21 @@ public record KvRequests(Namespace namespace) {
     }
 
     /**
-     * Builds a linearizable, count-only read of the first key in an already encoded {@code RangeRequest}, which starts
-     * at offset {@code start} of {@code range}. The read fetches the cluster's current revision, and reuses that key
-     * because the user has permission to read it.
+     * Builds a linearizable, count-only read of the first key in an already encoded request, which starts at offset
+     * {@code start}. The read fetches the cluster's current revision, and reuses that key because the user has
+     * permission to read it.
+     *
+     * @param isTxn whether the request is a transaction of gets without conditions, rather than a single get
      */
-    public static byte[] quorumRead(byte[] range, int start) {
+    public static byte[] quorumRead(byte[] request, int start, boolean isTxn) {
         try {
-            ProtoReader reader = new ProtoReader(range, start, range.length);
+            ProtoReader reader = new ProtoReader(request, start, request.length);
+            if (isTxn) {
+                reader.next(); // The first operation.
+                reader = reader.message();
+                reader.next(); // Its range request.
+                reader = reader.message();
+            }
             reader.next(); // The client writes the key first.
             return new ProtoWriter().bytes(1, reader.bytes()).flag(9, true).toGrpcMessage();
         } catch (MalformedMessageException impossible) {

@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.internal.v3.wire;
 
 import dev.pinwheel.etcd.internal.protocol.Origin;
 
-/** Extracts the cluster ID, member ID and Raft term from any response, without decoding the rest. */
+/** Extracts fields from the header of any response, without decoding the rest. */
 public final class OriginReader {
     private static final int HEADER_TAG = 1 << 3 | ProtoReader.LENGTH_DELIMITED;
 
@@ -36,6 +36,21 @@ public final class OriginReader {
             return new Origin(cluster, member, term);
         } catch (MalformedMessageException invalid) {
             return Origin.UNKNOWN;
+        }
+    }
+
+    /** Like {@link #read}, but returns the header's revision, or 0 if there is no valid header. */
+    public static long revision(byte[] data, int start) {
+        if (data.length <= start || data[start] != HEADER_TAG) {
+            return 0;
+        }
+        try {
+            ProtoReader message = new ProtoReader(data, start, data.length);
+            message.next();
+            ProtoReader header = message.message();
+            return header.next(3) ? header.number() : 0;
+        } catch (MalformedMessageException invalid) {
+            return 0;
         }
     }
 }
