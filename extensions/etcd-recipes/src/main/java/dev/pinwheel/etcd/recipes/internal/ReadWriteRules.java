@@ -52,9 +52,12 @@ record ReadWriteRules(String name, String prefix, List<KeyRange> blockers) imple
     @Override
     public Send enter(long lease, RandomGenerator random) {
         String key = StoredKeys.of(prefix, lease);
-        // A restored backup may contain this lease's old key. Otherwise etcd stops at the first condition, so the others
+        // A restored backup may contain this lease's old key. Otherwise etcd stops at the first condition, so the
+        // others
         // cost nothing.
-        Txn enter = Txn.when(Stream.concat(Stream.of(Condition.exists(key)), blockers.stream().map(StoredKeys::readable))
+        Txn enter = Txn.when(Stream.concat(
+                                Stream.of(Condition.exists(key)),
+                                blockers.stream().map(StoredKeys::readable))
                         .toList())
                 .otherwise(newestBlockers(Long.MAX_VALUE))
                 .otherwise(StoredKeys.put(key, lease));

@@ -43,16 +43,32 @@ class ReadsAfterRestoreTest {
         reads.put("get", etcd -> etcd.kv().get(GET).count() == 0);
         reads.put("joined get", etcd -> etcd.kv().joined().get(GET).count() == 0);
         reads.put("serializable get", etcd -> etcd.kv().get(GET.serializable()).count() == 0);
-        reads.put("transaction", etcd -> etcd.kv().commit(Txn.when(Condition.missing("app/k"))).succeeded());
-        reads.put("serializable transaction", etcd -> etcd.kv().commit(Txn.when().then(GET.serializable())).get(0).count() == 0);
+        reads.put(
+                "transaction",
+                etcd -> etcd.kv().commit(Txn.when(Condition.missing("app/k"))).succeeded());
+        reads.put(
+                "serializable transaction",
+                etcd -> etcd.kv()
+                                .commit(Txn.when().then(GET.serializable()))
+                                .get(0)
+                                .count()
+                        == 0);
         reads.put("transact", etcd -> etcd.kv().transact(txn -> txn.get("app/k").isEmpty()));
-        reads.put("lock", etcd -> etcd.locks().tryAcquire("app/lock").map(ReadsAfterRestoreTest::release).isPresent());
+        reads.put(
+                "lock",
+                etcd -> etcd.locks()
+                        .tryAcquire("app/lock", Duration.ZERO)
+                        .map(ReadsAfterRestoreTest::release)
+                        .isPresent());
         List<EtcdClient> clients = new ArrayList<>();
         try (RealEtcd first = RealEtcd.startVersion(AdministrationTest.VERSION, 1);
                 RealEtcd second = isMove ? RealEtcd.startVersion(AdministrationTest.VERSION, 1) : null) {
             enableV3Auth(first);
             for (int i = 0; i < reads.size(); i++) {
-                clients.add(AdministrationTest.client(first.endpoints()).credentials("app", "app").monotonicReads().build());
+                clients.add(AdministrationTest.client(first.endpoints())
+                        .credentials("app", "app")
+                        .monotonicReads()
+                        .build());
             }
             for (int i = 0; i < 20; i++) {
                 clients.forEach(etcd -> etcd.kv().put("app/k", "old"));
@@ -87,11 +103,15 @@ class ReadsAfterRestoreTest {
             }
 
             wipe(cluster);
-            try (EtcdClient other = AdministrationTest.client(cluster.endpoints()).build()) {
+            try (EtcdClient other =
+                    AdministrationTest.client(cluster.endpoints()).build()) {
                 other.kv().put("app/new", "1");
             }
 
-            Timeouts.await().untilAsserted(() -> assertThat(mirror.entries()).extracting(KeyValue::key).containsExactly("app/new"));
+            Timeouts.await()
+                    .untilAsserted(() -> assertThat(mirror.entries())
+                            .extracting(KeyValue::key)
+                            .containsExactly("app/new"));
         }
     }
 

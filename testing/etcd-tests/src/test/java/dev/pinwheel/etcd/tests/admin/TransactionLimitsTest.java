@@ -13,7 +13,7 @@ import dev.pinwheel.etcd.v3.kv.Kv;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.kv.Txn;
 import java.util.List;
-import java.util.concurrent.locks.Lock;
+import dev.pinwheel.etcd.v3.lock.Lock;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -55,20 +55,21 @@ class TransactionLimitsTest {
         try (RealEtcd cluster = RealEtcd.startVersion(AdministrationTest.VERSION, 1, "--max-txn-ops=" + limit);
                 EtcdClient etcd = AdministrationTest.client(cluster.endpoints()).build()) {
             Recipes recipes = Recipes.of(etcd);
-            assertLocks(recipes.readWriteLock("rw").writeLock());
+            assertHeld(recipes.readWriteLock("rw").acquireWrite());
             if (limit >= 3) {
-                assertLocks(recipes.readWriteLock("rw").readLock());
-                assertLocks(recipes.reentrantLock("plain"));
+                assertHeld(recipes.readWriteLock("rw").acquireRead());
+                assertHeld(etcd.locks().acquire("plain"));
             }
             if (limit >= 4) {
-                recipes.semaphore("slots", 2).acquire().close();
+                assertHeld(recipes.semaphore("slots", 2).acquire());
             }
         }
     }
 
-    private static void assertLocks(Lock lock) {
-        assertThat(lock.tryLock()).isTrue();
-        lock.unlock();
+    private static void assertHeld(Lock lock) {
+        try (lock) {
+            assertThat(lock.isHeld()).isTrue();
+        }
     }
 
     private static void assertRefused(Kv kv, int operations) {

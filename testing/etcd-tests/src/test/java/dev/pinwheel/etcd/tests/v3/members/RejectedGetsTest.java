@@ -39,21 +39,28 @@ class RejectedGetsTest {
             members.connect();
             Kv plain = members.app(0).kv();
             long old = plain.put("a/old", "1").header().revision();
-            members.root(0).maintenance().compact(plain.put("a/old", "2").header().revision());
+            members.root(0)
+                    .maintenance()
+                    .compact(plain.put("a/old", "2").header().revision());
             Get compacted = Get.key("a/old").atRevision(old);
             Lock lock = members.app(0).locks().acquire(ThreeMembers.OWN_KEYS + "lock");
 
-            assertRejected(members, Reason.TOO_LARGE, () -> plain.commit(puts(127).then(compacted)));
+            assertRejected(
+                    members, Reason.TOO_LARGE, () -> plain.commit(puts(127).then(compacted)));
             for (Kv kv : List.of(plain.exactlyOnce(), plain.guardedBy(lock))) {
-                assertRejected(members, Reason.TOO_LARGE, () -> kv.commit(puts(126).then(compacted, compacted)));
-                assertRejected(members, Reason.COMPACTED, () -> kv.commit(puts(100).then(compacted)));
+                assertRejected(
+                        members, Reason.TOO_LARGE, () -> kv.commit(puts(126).then(compacted, compacted)));
+                assertRejected(
+                        members, Reason.COMPACTED, () -> kv.commit(puts(100).then(compacted)));
             }
             assertThatThrownBy(() -> plain.exactlyOnce().commit(puts(126).then(compacted)))
                     .hasMessageContaining("send the gets separately");
 
             // The lock takes two of the 128 conditions, and each range takes one.
-            List<Get> ranges = IntStream.range(0, 126).mapToObj(i -> Get.prefix("b/" + i)).toList();
-            assertThat(plain.guardedBy(lock).commit(puts(2).then(ranges)).results()).hasSize(128);
+            List<Get> ranges =
+                    IntStream.range(0, 126).mapToObj(i -> Get.prefix("b/" + i)).toList();
+            assertThat(plain.guardedBy(lock).commit(puts(2).then(ranges)).results())
+                    .hasSize(128);
             assertThat(plain.commit(puts(127).then(Get.prefix("b/"))).results()).hasSize(128);
             assertThat(members.agreedState().applicationEntries()).hasSize(128);
         }
@@ -72,13 +79,16 @@ class RejectedGetsTest {
                     Get.range(new KeyRange(Bytes.utf8("n/x"), Bytes.utf8(""))));
 
             for (Get get : gets) {
-                Txn orElse = Txn.when(Condition.missing("a/0")).then(puts(1).thenBranch()).otherwise(get);
+                Txn orElse = Txn.when(Condition.missing("a/0"))
+                        .then(puts(1).thenBranch())
+                        .otherwise(get);
                 for (Txn txn : List.of(puts(127).then(get), puts(1).then(get), puts(1).then(get.limit(1)), orElse)) {
                     assertRejected(members, Reason.PERMISSION_DENIED, () -> kv.commit(txn));
                 }
             }
             Get readableAtBothEnds = Get.range(KeyRange.between("a/", "b0"));
-            assertRejected(members, Reason.PERMISSION_DENIED, () -> kv.commit(puts(127).then(readableAtBothEnds)));
+            assertRejected(
+                    members, Reason.PERMISSION_DENIED, () -> kv.commit(puts(127).then(readableAtBothEnds)));
         }
     }
 
@@ -89,16 +99,35 @@ class RejectedGetsTest {
             members.connect();
             EtcdClient root = members.root(0);
             for (String prefix : List.of("rw/", "slots/")) {
-                root.auth().roles().grant(ThreeMembers.APP, PermissionType.READ_WRITE, KeyRange.between(prefix, prefix + "held/a"));
-                root.auth().roles().grant(ThreeMembers.APP, PermissionType.READ_WRITE, KeyRange.between(prefix + "held/z", prefix + "\u007f"));
+                root.auth()
+                        .roles()
+                        .grant(
+                                ThreeMembers.APP,
+                                PermissionType.READ_WRITE,
+                                KeyRange.between(prefix, prefix + "held/a"));
+                root.auth()
+                        .roles()
+                        .grant(
+                                ThreeMembers.APP,
+                                PermissionType.READ_WRITE,
+                                KeyRange.between(prefix + "held/z", prefix + "\u007f"));
             }
             root.auth().roles().grant(ThreeMembers.APP, PermissionType.READ_WRITE, KeyRange.between("rw/z", "rw0"));
             Recipes recipes = Recipes.of(members.app(0));
             long before = members.agreedState().revision();
 
-            assertRejected(members, Reason.PERMISSION_DENIED, () -> recipes.readWriteLock("rw").readLock().lock());
-            assertRejected(members, Reason.PERMISSION_DENIED, () -> recipes.readWriteLock("rw").writeLock().lock());
-            assertRejected(members, Reason.PERMISSION_DENIED, () -> recipes.semaphore("slots", 2).acquire().close());
+            assertRejected(
+                    members,
+                    Reason.PERMISSION_DENIED,
+                    () -> recipes.readWriteLock("rw").acquireRead().close());
+            assertRejected(
+                    members,
+                    Reason.PERMISSION_DENIED,
+                    () -> recipes.readWriteLock("rw").acquireWrite().close());
+            assertRejected(
+                    members,
+                    Reason.PERMISSION_DENIED,
+                    () -> recipes.semaphore("slots", 2).acquire().close());
 
             assertThat(members.agreedState().revision()).isEqualTo(before);
         }
@@ -114,6 +143,9 @@ class RejectedGetsTest {
     }
 
     private static Txn puts(int count) {
-        return Txn.when().then(IntStream.range(0, count).mapToObj(i -> Put.of("a/" + i, "v")).toList());
+        return Txn.when()
+                .then(IntStream.range(0, count)
+                        .mapToObj(i -> Put.of("a/" + i, "v"))
+                        .toList());
     }
 }
