@@ -1,6 +1,5 @@
 package dev.pinwheel.etcd.internal.v3.once;
 
-import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.v3.kv.KvOperations;
 import dev.pinwheel.etcd.internal.v3.once.WriteTask.Applied;
@@ -16,10 +15,8 @@ import dev.pinwheel.etcd.v3.kv.Txn;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.TreeMap;
 
 /**
  * Rebuilds the result of a write whose response was lost, by reading etcd's history before and after the write.
@@ -110,14 +107,12 @@ record LostResult(List<Operation> branch, Header header, boolean succeeded) {
     }
 
     private OperationResult result(Operation operation, List<Operation> earlier, Optional<Get.Result> read) {
-        if (operation instanceof Put put) {
-            return new Put.Result(
-                    header,
-                    read.flatMap(Get.Result::first).filter(entry -> !isWritten(KeyRange.key(put.keyBytes()), earlier)));
+        if (operation instanceof Put) {
+            return new Put.Result(header, read.flatMap(Get.Result::first));
         }
         Get.Result found = read.orElseThrow();
         if (operation instanceof Delete delete) {
-            List<KeyValue> own = replay(earlier, delete.range(), found.entries());
+            List<KeyValue> own = remaining(earlier, found.entries());
             long count = found.count() - (found.entries().size() - own.size());
             return new Delete.Result(header, count, delete.returnsPrevious() ? own : List.of());
         }
@@ -126,27 +121,10 @@ record LostResult(List<Operation> branch, Header header, boolean succeeded) {
                 header, found.entries(), found.count(), found.hasMore(), isPast ? found.revision() : header.revision());
     }
 
-    /**
-     * Applies the branch's earlier writes to the entries of a range. Deletions can overlap each other, and etcd also
-     * lets a nested deletion follow a nested put of the same key.
-     */
-    private List<KeyValue> replay(List<Operation> earlier, KeyRange range, List<KeyValue> before) {
-        Map<Bytes, KeyValue> entries = new TreeMap<>();
-        before.forEach(entry -> entries.put(entry.keyBytes(), entry));
-        for (Operation operation : earlier) {
-            if (operation instanceof Delete delete) {
-                entries.keySet().removeIf(delete.range()::contains);
-            } else if (operation instanceof Put put && range.contains(put.keyBytes())) {
-                Bytes key = put.keyBytes();
-                KeyValue old =
-                        entries.getOrDefault(key, new KeyValue(key, put.valueBytes(), header.revision(), 0, 0, 0));
-                Bytes value = put.keepsValue() ? old.valueBytes() : put.valueBytes();
-                long lease = put.keepsLease() ? old.leaseId() : put.leaseId();
-                entries.put(
-                        key,
-                        new KeyValue(key, value, old.createRevision(), header.revision(), old.version() + 1, lease));
-            }
-        }
-        return List.copyOf(entries.values());
+    /** Omits the entries that an earlier deletion of the branch has removed, because deletions can overlap. */
+    private static List<KeyValue> remaining(List<Operation> earlier, List<KeyValue> before) {
+        return before.stream()
+                .filter(entry -> !isWritten(KeyRange.key(entry.keyBytes()), earlier))
+                .toList();
     }
 }

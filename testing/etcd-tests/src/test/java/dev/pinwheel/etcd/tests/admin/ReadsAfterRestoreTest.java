@@ -6,6 +6,7 @@ import dev.pinwheel.etcd.auth.PermissionType;
 import dev.pinwheel.etcd.testing.RealEtcd;
 import dev.pinwheel.etcd.tests.support.Timeouts;
 import dev.pinwheel.etcd.tests.support.Transports;
+import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.admin.Auth;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -65,7 +67,7 @@ class ReadsAfterRestoreTest {
                 RealEtcd second = isMove ? RealEtcd.startVersion(AdministrationTest.VERSION, 1) : null) {
             enableV3Auth(first);
             for (int i = 0; i < reads.size(); i++) {
-                clients.add(AdministrationTest.client(first.endpoints())
+                clients.add(V3Clients.withDefaultTimes().endpoints(first.endpoints())
                         .credentials("app", "app")
                         .monotonicReads()
                         .build());
@@ -82,10 +84,11 @@ class ReadsAfterRestoreTest {
                 enableV3Auth(first);
             }
 
+            // The old tokens make requests hang until the clients log in again (K4.9).
+            clients.stream().map(ReadsAfterRestoreTest::available).toList().forEach(CompletableFuture::join);
             int next = 0;
             for (Map.Entry<String, Predicate<EtcdClient>> read : reads.entrySet()) {
                 EtcdClient etcd = clients.get(next++);
-                etcd.awaitAvailable(PATIENCE);
                 assertThat(read.getValue().test(etcd)).as(read.getKey()).isTrue();
             }
         } finally {
@@ -134,6 +137,13 @@ class ReadsAfterRestoreTest {
 
             assertThat(etcd.keys().get("/app/k").node().value()).isEqualTo("1");
         }
+    }
+
+    private static CompletableFuture<Boolean> available(EtcdClient client) {
+        return client.async().call(etcd -> {
+            etcd.awaitAvailable(PATIENCE);
+            return true;
+        });
     }
 
     private static Lock release(Lock lock) {

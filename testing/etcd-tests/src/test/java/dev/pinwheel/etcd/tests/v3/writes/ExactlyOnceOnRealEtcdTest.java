@@ -83,27 +83,21 @@ class ExactlyOnceOnRealEtcdTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void putsInAnOpenEndedDeletion_haveTheSameResultIfTheResponseIsLost(boolean isLost) {
-        long created = once.put("y", "old").header().revision();
+    void overlappingOpenEndedDeletions_haveTheSameResultIfTheResponseIsLost(boolean isLost) {
+        once.put("y", "old");
         once.put("z", "old");
-        KeyValue z = once.get("z").orElseThrow();
+        KeyValue y = once.get("y").orElseThrow();
         Delete fromX = Delete.range(new KeyRange(Bytes.utf8("x"), Bytes.utf8("")));
         if (isLost) {
             transport.loseResponse(() -> {});
         }
 
-        // A deletion may contain a put's key only if both are nested, and the put comes first.
-        Txn.Result result = once.commit(Txn.when()
-                .then(
-                        Txn.when().then(Put.of("x", "new"), Put.keepValue("y")),
-                        Txn.when().then(fromX.returnPrevious(), fromX)));
+        Txn.Result result = once.commit(Txn.when().then(Delete.key("z"), fromX.returnPrevious(), fromX));
 
-        long now = result.header().revision();
-        KeyValue x = new KeyValue(Bytes.utf8("x"), Bytes.utf8("new"), now, now, 1, 0);
-        KeyValue y = new KeyValue(Bytes.utf8("y"), Bytes.utf8("old"), created, now, 2, 0);
-        assertThat(((Txn.Result) result.results().get(1)).results())
+        assertThat(result.results())
                 .containsExactly(
-                        new Delete.Result(result.header(), 3, List.of(x, y, z)),
+                        new Delete.Result(result.header(), 1, List.of()),
+                        new Delete.Result(result.header(), 1, List.of(y)),
                         new Delete.Result(result.header(), 0, List.of()));
     }
 
