@@ -67,7 +67,8 @@ class ReadsAfterRestoreTest {
                 RealEtcd second = isMove ? RealEtcd.startVersion(AdministrationTest.VERSION, 1) : null) {
             enableV3Auth(first);
             for (int i = 0; i < reads.size(); i++) {
-                clients.add(V3Clients.withDefaultTimes().endpoints(first.endpoints())
+                clients.add(V3Clients.withDefaultTimes()
+                        .endpoints(first.endpoints())
                         .credentials("app", "app")
                         .monotonicReads()
                         .build());
