@@ -30,7 +30,6 @@ import dev.pinwheel.etcd.v3.watch.Watcher;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -84,31 +83,22 @@ class ExactlyOnceOnRealEtcdTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void putsInAnOpenEndedDeletion_haveTheSameResultIfTheResponseIsLost(boolean isLost) {
-        long created = once.put("y", "old").header().revision();
+    void overlappingOpenEndedDeletions_haveTheSameResultIfTheResponseIsLost(boolean isLost) {
+        once.put("y", "old");
         once.put("z", "old");
-        KeyValue z = once.get("z").orElseThrow();
+        KeyValue y = once.get("y").orElseThrow();
         Delete fromX = Delete.range(new KeyRange(Bytes.utf8("x"), Bytes.utf8("")));
         if (isLost) {
             transport.loseResponse(() -> {});
         }
 
-        Txn.Result result = once.commit(Txn.when()
-                .then(
-                        Put.of("x", "new"),
-                        Put.keepValue("y"),
-                        fromX.returnPrevious(),
-                        Put.of("z", "new").returnPrevious(),
-                        fromX));
+        Txn.Result result = once.commit(Txn.when().then(Delete.key("z"), fromX.returnPrevious(), fromX));
 
-        long now = result.header().revision();
-        KeyValue x = new KeyValue(Bytes.utf8("x"), Bytes.utf8("new"), now, now, 1, 0);
-        KeyValue y = new KeyValue(Bytes.utf8("y"), Bytes.utf8("old"), created, now, 2, 0);
         assertThat(result.results())
-                .endsWith(
-                        new Delete.Result(result.header(), 3, List.of(x, y, z)),
-                        new Put.Result(result.header(), Optional.empty()),
-                        new Delete.Result(result.header(), 1, List.of()));
+                .containsExactly(
+                        new Delete.Result(result.header(), 1, List.of()),
+                        new Delete.Result(result.header(), 1, List.of(y)),
+                        new Delete.Result(result.header(), 0, List.of()));
     }
 
     @Test
