@@ -22,6 +22,7 @@ final class RandomRequests {
         get = random.nextBoolean() ? get.limit(1 + revision(random) / 2) : get;
         get = random.nextBoolean() ? get.atRevision(revision(random)) : get;
         get = random.nextBoolean() ? get.serializable() : get;
+        Get unfiltered = get;
         get = random.nextBoolean() ? get.modifiedBetween(revision(random) / 2, Long.MAX_VALUE) : get;
         get = random.nextBoolean() ? get.createdBetween(0, 1 + revision(random) / 2) : get;
         get = random.nextBoolean()
@@ -29,7 +30,7 @@ final class RandomRequests {
                 : get;
         return switch (random.nextInt(3)) {
             case 0 -> get.keysOnly();
-            case 1 -> get.countOnly();
+            case 1 -> unfiltered.sortBy(get.sortKey(), get.sortOrder()).countOnly();
             default -> get;
         };
     }

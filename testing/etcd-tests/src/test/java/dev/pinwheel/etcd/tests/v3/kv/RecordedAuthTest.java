@@ -104,7 +104,10 @@ class RecordedAuthTest {
         private String expected(Map<String, Object> step) {
             String call = step.get("call").toString();
             Map<String, Object> response = RecordedMessages.map(step.get("response"));
-            return (call.startsWith("Auth/") ? RecordedAuthCalls.expected(call, response) : messages.expected(response))
+            Map<String, Object> request = RecordedMessages.map(step.getOrDefault("request", Map.of()));
+            return (call.startsWith("Auth/")
+                            ? RecordedAuthCalls.expected(call, response)
+                            : messages.expected(request, response))
                     .toString();
         }
 

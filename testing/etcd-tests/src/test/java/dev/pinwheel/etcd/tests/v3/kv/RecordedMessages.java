@@ -91,6 +91,9 @@ record RecordedMessages(long base) {
             get = get.keysOnly();
         }
         if (Boolean.TRUE.equals(left.remove("count_only"))) {
+            if (left.keySet().stream().anyMatch(field -> field.endsWith("_revision"))) {
+                throw new NotOfferedException("a count with a revision filter");
+            }
             get = get.countOnly();
         }
         Object order = Optional.ofNullable(left.remove("sort_order")).orElse("NONE");
@@ -182,10 +185,10 @@ record RecordedMessages(long base) {
      * Flattens a recorded response for comparison. Omits the nested headers in transactions, which differ between etcd
      * versions.
      */
-    List<Object> expected(Map<String, Object> response) {
+    List<Object> expected(Map<String, Object> request, Map<String, Object> response) {
         List<Object> said = new ArrayList<>();
         said.add("revision " + number(response, "header"));
-        addExpected(said, response);
+        addExpected(said, request, response);
         return said;
     }
 
@@ -194,17 +197,31 @@ record RecordedMessages(long base) {
         return number(new TreeMap<>(response), "header");
     }
 
-    private void addExpected(List<Object> said, Map<String, Object> response) {
+    private void addExpected(List<Object> said, Map<String, Object> request, Map<String, Object> response) {
         said.add("succeeded " + response.getOrDefault("succeeded", false));
         said.add("count " + response.getOrDefault("count", response.getOrDefault("deleted", 0L)));
-        items(response, "kvs").forEach(entry -> said.add(entry(entry)));
+        boolean isKeysOnly = Boolean.TRUE.equals(request.get("keys_only"));
+        items(response, "kvs").forEach(entry -> said.add(isKeysOnly ? keysOnlyEntry(entry) : entry(entry)));
         items(response, "prev_kvs").forEach(entry -> said.add(entry(entry)));
         if (response.containsKey("prev_kv")) {
             said.add(entry(map(response.get("prev_kv"))));
         }
-        for (Map<String, Object> item : items(response, "responses")) {
-            addExpected(said, map(item.values().iterator().next()));
+        List<Map<String, Object>> branch = items(request, response.containsKey("succeeded") ? "success" : "failure");
+        List<Map<String, Object>> responses = items(response, "responses");
+        for (int i = 0; i < responses.size(); i++) {
+            addExpected(said, onlyField(branch.get(i)), onlyField(responses.get(i)));
         }
+    }
+
+    private static Map<String, Object> onlyField(Map<String, Object> message) {
+        return map(message.values().iterator().next());
+    }
+
+    private KeyValue keysOnlyEntry(Map<String, Object> fields) {
+        KeyValue entry = entry(fields);
+        return fields.containsKey("lease")
+                ? entry
+                : KeyValue.keyOnly(entry.keyBytes(), entry.createRevision(), entry.modRevision(), entry.version());
     }
 
     /** Converts an API result to the format that {@link #expected} returns. */

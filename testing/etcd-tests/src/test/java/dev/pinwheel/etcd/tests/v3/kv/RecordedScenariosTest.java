@@ -111,7 +111,8 @@ class RecordedScenariosTest {
             return step.containsKey("status") ? Optional.empty() : Optional.of(request + ": " + refused);
         }
         String expected = step.containsKey("response")
-                ? messages.expected(RecordedMessages.map(step.get("response"))).toString()
+                ? messages.expected(request, RecordedMessages.map(step.get("response")))
+                        .toString()
                 : step.get("status").toString();
         return actual.equals(expected)
                 ? Optional.empty()

@@ -55,14 +55,17 @@ record RandomOperations(Dice dice, long revision, List<Long> leases) {
             get = get.atRevision(nearbyRevision());
         }
         for (int options = dice.below(3); options > 0; options--) {
+            // The API rejects a count with a revision filter.
+            boolean isFiltered = get.maxModRevision() != 0 || get.maxCreateRevision() != 0;
+            Get filterable = get.isCountOnly() ? get.keysOnly() : get;
             get = dice.oneOf(
                     get.limit(dice.oneOf(1, 2)),
                     get.after(key()),
                     get.serializable(),
                     get.keysOnly(),
-                    get.countOnly(),
-                    get.modifiedBetween(1, nearbyRevision()),
-                    get.createdBetween(nearbyRevision(), Long.MAX_VALUE),
+                    isFiltered ? get : get.countOnly(),
+                    filterable.modifiedBetween(1, nearbyRevision()),
+                    filterable.createdBetween(nearbyRevision(), Long.MAX_VALUE),
                     get.sortBy(dice.oneOf(Get.SortKey.values()), dice.oneOf(Get.SortOrder.values())));
         }
         return get;
