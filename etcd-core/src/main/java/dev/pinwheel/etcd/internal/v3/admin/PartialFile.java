@@ -52,12 +52,12 @@ record PartialFile(Path target, Path temporary, FileChannel channel) implements 
         }
     }
 
-    /** Flushes the temporary file and renames it to {@code target}, replacing any existing file. */
-    void complete() {
+    /** Flushes the temporary file and renames it to {@code destination}, replacing any existing file. */
+    void complete(Path destination) {
         run(() -> {
             channel.force(true);
             channel.close();
-            Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            Files.move(temporary, destination, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         });
     }
 

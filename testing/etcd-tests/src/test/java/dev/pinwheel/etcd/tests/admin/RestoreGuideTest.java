@@ -2,7 +2,9 @@ package dev.pinwheel.etcd.tests.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pinwheel.etcd.ClusterException;
 import dev.pinwheel.etcd.testing.Programs;
 import dev.pinwheel.etcd.testing.Project;
 import dev.pinwheel.etcd.testing.RealEtcd;
@@ -14,6 +16,7 @@ import dev.pinwheel.etcd.v3.kv.KeyValue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -81,6 +84,33 @@ class RestoreGuideTest {
             application.assertNoticesLostHistory();
             assertThat(application.mirror().get(key).map(KeyValue::value)).contains("good");
             assertThat(RunningApplication.start(etcd).lock().fencingToken()).isGreaterThan(1_000_000_000);
+        }
+    }
+
+    @Test // C10.10
+    void lostQuorum_isRestoredFromTheSurvivorsStaleFile() throws Exception {
+        Path backup = dir.resolve("etcd.db");
+        try (RealEtcd cluster = RealEtcd.startVersion(VERSION, 3, Timeouts.STABLE_LEADER)) {
+            try (EtcdClient etcd = connect(cluster.endpoints())) {
+                etcd.maintenance().snapshot(backup);
+                etcd.kv().put("keys/after the backup", "1");
+            }
+            byte[] before = Files.readAllBytes(backup);
+            readKeys(cluster.members().get(0));
+            cluster.members().subList(1, 3).forEach(RealEtcd.Member::kill);
+
+            try (EtcdClient survivor = connect(cluster.endpoints()[0])) {
+                assertThatThrownBy(() -> survivor.maintenance().snapshot(backup))
+                        .isInstanceOf(ClusterException.class)
+                        .hasMessageContaining("etcd.db.stale");
+            }
+            assertThat(backup).hasBinaryContent(before);
+
+            Files.move(dir.resolve("etcd.db.stale"), backup, StandardCopyOption.REPLACE_EXISTING);
+            stopAndRestore(cluster);
+            cluster.members().forEach(RealEtcd.Member::restart);
+            cluster.awaitReady();
+            assertThat(readKeys(cluster.members().get(1))).containsExactly("keys/after the backup");
         }
     }
 
