@@ -129,6 +129,22 @@ class ClientTest extends ApplicationFixture {
                 .run(context -> assertThat(context).getFailure().hasMessageContaining("etcd:etcd-embedded"));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"pinwheel.etcd.config.watch=false", IMPORT})
+    void sslBundle_withHttpEndpoint_failsAndNamesTheProperties(String property) {
+        String[] properties = {
+            property,
+            "pinwheel.etcd.endpoints=http://127.0.0.1:1",
+            "pinwheel.etcd.ssl.bundle=etcd",
+            "spring.ssl.bundle.pem.etcd.truststore.certificate="
+                    + CertificateAuthority.create().certificatePem()
+        };
+
+        assertThatThrownBy(() -> start(properties))
+                .hasMessageContaining("Use https:// in pinwheel.etcd.endpoints, or remove pinwheel.etcd.ssl.bundle")
+                .hasMessageNotContaining("allowHttpEndpoints");
+    }
+
     @Tag("slow")
     @ParameterizedTest
     @ValueSource(strings = {"jdk", "apache"})

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks that the command never prints secrets, and warns before sending them unencrypted. */
+/** Checks that the command never prints secrets, and does not send them unencrypted if it has TLS options. */
 class SecretsTest {
     private static final CertificateAuthority CA = CertificateAuthority.create();
 
@@ -40,32 +40,32 @@ class SecretsTest {
 
     /** Omits --from, so that the command builds both clients but exits before sending a request. */
     @ParameterizedTest
-    @CsvSource({
-        "--endpoints=http://HOST --cacert=CA, 1",
-        "--endpoints=http://HOST --to-cacert=CA, 1",
-        "--endpoints=https://HOST --to-endpoints=http://HOST --to-cacert=CA, 1",
-        "--endpoints=http://HOST --to-endpoints=https://HOST --to-cacert=CA, 0",
-        "--endpoints=HOST --cacert=CA --to-endpoints=http://HOST, 0"
-    })
-    void tlsOptionForHttp_warnsOnce(String options, int warnings) {
+    @ValueSource(
+            strings = {
+                "--endpoints=http://HOST --to-endpoints=https://HOST --to-cacert=CA",
+                "--endpoints=HOST --cacert=CA --to-endpoints=http://HOST"
+            })
+    void tlsOption_withHttpOnlyOnTheOtherSide_isAccepted(String options) {
         run(options.split(" ", -1));
 
-        assertThat(errors()).contains("--from is required");
-        assertThat(errors().lines())
-                .filteredOn(line -> line.contains("clear text"))
-                .hasSize(warnings);
+        assertThat(errors()).contains("--from is required").doesNotContain("clear text");
     }
 
-    @Test
-    void warning_changesNeitherStatusNorJson() {
-        int status = run("--endpoints=http://HOST", "--cacert=CA", "--verify", "--from=/", "--json");
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            --endpoints=http://HOST --cacert=CA                                | --endpoints    | --cacert
+            --endpoints=https://HOST,HTTP://HOST --cacert=CA                   | --endpoints    | --cacert
+            --endpoints=http://HOST --to-cacert=CA                             | --endpoints    | --to-cacert
+            --endpoints=https://HOST --to-endpoints=http://HOST --to-cacert=CA | --to-endpoints | --to-cacert
+            """)
+    void tlsOptionForHttp_isRejected(String options, String endpoints, String tls) {
+        int status = run((options + " --verify --from=/").split(" ", -1));
 
-        assertThat(status).as("the status without an earlier copy").isEqualTo(3);
-        assertThat(errors()).startsWith("warning: --cacert does not apply to " + ETCD.endpoints());
-        assertThat(out.toString(StandardCharsets.UTF_8))
-                .hasLineCount(1)
-                .contains("no such migration")
-                .doesNotContain("clear text");
+        assertThat(status).isEqualTo(2);
+        assertThat(errors())
+                .startsWith(endpoints + " has an http:// URL")
+                .contains("Use https://, or omit " + tls)
+                .doesNotContain("allowHttpEndpoints");
     }
 
     /**

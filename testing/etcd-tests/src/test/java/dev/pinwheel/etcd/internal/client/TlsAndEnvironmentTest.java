@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pinwheel.etcd.ClusterException;
 import dev.pinwheel.etcd.Tls;
@@ -189,6 +190,30 @@ class TlsAndEnvironmentTest {
                     .filteredOn(line -> line.startsWith("WARNING transportOptions"))
                     .hasSize(1);
         }
+    }
+
+    @ParameterizedTest // F1.4
+    @CsvSource(delimiter = '|', textBlock = """
+            nothing | CACERT   | , unset ETCDCTL_CACERT
+            nothing | CERT KEY | , unset ETCDCTL_CERT and ETCDCTL_KEY
+            CA      | CACERT   | ''
+            """)
+    void httpEndpoint_isRejected_andNamesTheVariablesThatTurnOnTls(String form, String variables, String advice) {
+        EtcdV2Client.Builder builder = builder(form, variables);
+        String fix = "Use https://" + advice + ", or call";
+
+        try (EtcdV2Client client = builder.endpoints("a").build()) {
+            assertThatThrownBy(() -> client.setEndpoints("http://a")).hasMessageContaining(fix);
+        }
+        assertThatThrownBy(builder.endpoints("http://a")::build).hasMessageContaining(fix);
+    }
+
+    @Test // F1.4
+    void httpEndpointFromTheEnvironment_withTlsInTheCode_namesTheVariable() {
+        EtcdV2Client.Builder builder = builder("CA", "");
+        ((SharedClientBuilder<?, ?>) builder).fromEnvironment(Map.of("ETCDCTL_ENDPOINTS", "http://a"));
+
+        assertThatThrownBy(builder::build).hasMessageContaining("Use https:// in ETCDCTL_ENDPOINTS, or call");
     }
 
     private String result(String form, String variables) {

@@ -12,7 +12,6 @@ import dev.pinwheel.etcd.Tls;
 import dev.pinwheel.etcd.WatchGapException;
 import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.auth.PermissionType;
-import dev.pinwheel.etcd.testing.ClientLog;
 import dev.pinwheel.etcd.testing.RealEtcd;
 import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
@@ -85,24 +84,17 @@ class FromJetcdOnRealEtcdTest {
     }
 
     @Test
-    void httpEndpoint_withTls_isReportedOnce_unlessAllowed() throws Exception {
-        String http = server.endpoints()[0];
-        EtcdClient.Builder builder = V3Clients.builder().tls(Tls.of(SSLContext.getDefault()));
-        try (ClientLog log = new ClientLog();
-                EtcdClient plain = builder.endpoints(http).build();
-                EtcdClient secure =
-                        builder.endpoints(http.replace("http:", "https:")).build();
-                EtcdClient allowed =
-                        builder.endpoints(http).allowHttpEndpoints().build()) {
-            plain.kv().put("in clear text", "1");
-            List.of(plain, secure, allowed, etcd).forEach(client -> client.setEndpoints(http + "/later"));
+    void httpEndpoint_withTls_isRejectedUnlessAllowed() throws Exception {
+        EtcdClient.Builder builder =
+                V3Clients.builder().tls(Tls.of(SSLContext.getDefault())).endpoints(server.endpoints());
 
-            assertThat(log.lines())
-                    .filteredOn(line -> line.startsWith("WARNING tls(") && line.contains(http))
-                    .satisfiesExactly(
-                            line -> assertThat(line).contains("[" + http + "]", "clear text", "allowHttpEndpoints()"),
-                            line -> assertThat(line).contains("[" + http + "/later]"));
+        assertThatThrownBy(builder::build)
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContainingAll(server.endpoints()[0], "clear text", "allowHttpEndpoints()");
+        try (EtcdClient allowed = builder.allowHttpEndpoints().build()) {
+            allowed.kv().put("in clear text", "1");
         }
+        assertThat(etcd.kv().get("in clear text")).isPresent();
     }
 
     @Test
