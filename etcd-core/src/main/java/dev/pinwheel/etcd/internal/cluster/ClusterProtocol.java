@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.internal.cluster;
 import dev.pinwheel.etcd.EndpointFailure;
 import dev.pinwheel.etcd.MemberAddress;
 import dev.pinwheel.etcd.internal.engine.ApiCall;
+import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.protocol.Protocol;
 import java.util.List;
 import java.util.Optional;
@@ -18,8 +19,8 @@ public interface ClusterProtocol extends Protocol {
     /** Whether a server failed to answer {@link #leaderId} because it knows no leader. */
     boolean isWithoutLeader(EndpointFailure failure);
 
-    /** Returns the call that lists a member's alarms, or empty if this API's health check already covers alarms. */
-    default Optional<ApiCall<List<String>>> alarms() {
+    /** Returns the steps that list a member's alarms, or empty if this API's health check already covers alarms. */
+    default Optional<? extends Steps<List<String>>> alarms() {
         return Optional.empty();
     }
 }

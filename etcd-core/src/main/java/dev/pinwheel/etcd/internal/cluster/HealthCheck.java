@@ -2,8 +2,8 @@ package dev.pinwheel.etcd.internal.cluster;
 
 import dev.pinwheel.etcd.EndpointHealth;
 import dev.pinwheel.etcd.EndpointHealth.Status;
-import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.health.Probes;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.internal.runtime.Futures;
@@ -59,7 +59,7 @@ record HealthCheck(Calls calls, ClusterProtocol protocol, Probes probes) {
 
     /** Checks one target. If it does not respond, reports it as unreachable shortly before the deadline. */
     private CompletableFuture<EndpointHealth> checkTarget(URI target, Optional<Deadline> until) {
-        Optional<ApiCall<List<String>>> alarms = protocol.alarms();
+        Optional<? extends Steps<List<String>>> alarms = protocol.alarms();
         return probes.health(target, until)
                 .thenCompose(health -> health.isHealthy() && alarms.isPresent()
                         ? withAlarms(target, health, alarms.get(), until)
@@ -71,7 +71,7 @@ record HealthCheck(Calls calls, ClusterProtocol protocol, Probes probes) {
      * authentication, the endpoint stays healthy, since it did reach a quorum.
      */
     private CompletableFuture<EndpointHealth> withAlarms(
-            URI target, EndpointHealth health, ApiCall<List<String>> alarms, Optional<Deadline> until) {
+            URI target, EndpointHealth health, Steps<List<String>> alarms, Optional<Deadline> until) {
         Calls there = calls.trusts(target) ? calls.atMembers(List.of(target)) : calls.at(target);
         return until.map(time -> there.within(time.left()))
                 .orElse(there)

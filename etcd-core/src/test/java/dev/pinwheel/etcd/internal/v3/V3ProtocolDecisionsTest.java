@@ -129,12 +129,11 @@ class V3ProtocolDecisionsTest {
     }
 
     @Test
-    void status_givesTheLeaderAndTheAlarms() throws UnreadableResponseException {
+    void status_givesTheLeader() throws UnreadableResponseException {
         // A StatusResponse with an empty header, a leader ID and two errors.
         String status = "\12\0" + "\40\52" + "\102\16alarm:NOSPACE " + "\102\5other";
 
         assertThat(read(protocol.leaderId(), status)).isEqualTo("2a");
-        assertThat(read(protocol.alarms().orElseThrow(), status)).containsExactly("alarm:NOSPACE");
     }
 
     @Test

@@ -4,7 +4,9 @@ import static dev.pinwheel.etcd.internal.v3.admin.AdminCalls.change;
 
 import dev.pinwheel.etcd.ClusterException;
 import dev.pinwheel.etcd.EndpointFailure;
+import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.NoLeaderException;
+import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.internal.cluster.Cluster;
 import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Calls;
@@ -12,6 +14,7 @@ import dev.pinwheel.etcd.internal.engine.ViewText;
 import dev.pinwheel.etcd.internal.failover.CallKind;
 import dev.pinwheel.etcd.internal.failover.Endpoints;
 import dev.pinwheel.etcd.internal.protocol.Request;
+import dev.pinwheel.etcd.internal.protocol.Response;
 import dev.pinwheel.etcd.internal.v3.GrpcCalls;
 import dev.pinwheel.etcd.internal.v3.MemberCalls;
 import dev.pinwheel.etcd.internal.v3.RestatedFailures;
@@ -85,7 +88,43 @@ public record BlockingMembers(Calls calls, Cluster cluster) implements Members {
     @Override
     public void promote(String id) {
         byte[] message = ClusterMessages.member(Arguments.memberId(id));
-        change(calls, V3Names.CLUSTER_MEMBER_PROMOTE, "promote member " + id, message);
+        ApiCall<Boolean> promote = GrpcCalls.of(
+                V3Names.CLUSTER_MEMBER_PROMOTE, message, CallKind.WRITE, "promote member " + id, response -> true);
+        // A follower repeats the request if it loses its connection, so this call may be why the member votes (C16).
+        ApiCall<Boolean> unlessVoter = new ApiCall<>(
+                promote.request(),
+                (sent, response) -> isVoter(response) || promote.reader().read(sent, response));
+        calls.observeAction(
+                V3Names.CLUSTER_MEMBER_PROMOTE,
+                promote.request(),
+                on -> promote(Arguments.memberId(id), unlessVoter, on.withSharedDeadline()));
+    }
+
+    private static void promote(long id, ApiCall<Boolean> promote, Calls withinDeadline) {
+        try {
+            withinDeadline.await(promote);
+        } catch (RefusedException refused) {
+            // etcd checks whether the member has caught up before it checks whether the member is a learner.
+            if (refused.reason() != RefusedException.Reason.OTHER || !isListedAsVoter(id, refused, withinDeadline)) {
+                throw refused;
+            }
+        }
+    }
+
+    private static boolean isListedAsVoter(long id, RefusedException refused, Calls withinDeadline) {
+        try {
+            return withinDeadline.await(listing()).stream()
+                    .anyMatch(member -> Arguments.memberId(member.id()) == id && !member.isLearner());
+        } catch (EtcdException unlisted) {
+            refused.addSuppressed(unlisted);
+            return false;
+        }
+    }
+
+    /** etcd's error for a learner that is behind starts with the same words as its error for a voter. */
+    private static boolean isVoter(Response response) {
+        return GrpcCalls.isRefusal(response, "can only promote a learner member")
+                && !GrpcCalls.isRefusal(response, "can only promote a learner member which is in sync");
     }
 
     @Override

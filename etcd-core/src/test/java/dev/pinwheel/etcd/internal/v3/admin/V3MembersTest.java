@@ -13,7 +13,7 @@ import dev.pinwheel.etcd.spi.Headers;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import org.junit.jupiter.api.Test;
 
-/** Tests v3 membership calls that need to find the leader. */
+/** Tests v3 membership calls that take more than one request, or interpret an error. */
 class V3MembersTest {
     private static final Reaction DONE =
             new Reaction.Grpc("\0\0\0\0\0".getBytes(ISO_8859_1), Headers.of("grpc-status", "0"));
@@ -54,6 +54,15 @@ class V3MembersTest {
                     .isInstanceOf(NoLeaderException.class)
                     .hasMessageContaining("credentialsFrom");
         }
+    }
+
+    @Test // C16
+    void promote_repeatedByAFollower_succeedsWithoutAskingAgain() {
+        etcd.transport().onAny(request -> grpcError(9, "etcdserver: can only promote a learner member"));
+        try (EtcdClient client = etcd.client()) {
+            client.members().promote("1f");
+        }
+        assertThat(etcd.transport().hosts()).containsExactly("a");
     }
 
     @Test // C2

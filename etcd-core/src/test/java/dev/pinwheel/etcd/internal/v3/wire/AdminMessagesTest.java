@@ -97,7 +97,7 @@ class AdminMessagesTest {
                 response("AuthUserListResponse", "users: 'a' users: 'b'", AuthMessages::names, List.of("a", "b")),
                 response("AuthUserGetResponse", "roles: 'a'", AuthMessages::names, List.of("a")),
                 response("AuthRoleListResponse", "roles: 'a'", AuthMessages::names, List.of("a")),
-                response("AuthStatusResponse", "enabled: true authRevision: 7", AuthMessages::isEnabled, true),
+                response("AuthStatusResponse", "enabled: true authRevision: 7", AuthMessages::revision, 7L),
                 response(
                         "AuthRoleGetResponse",
                         "perm { key: 'a' } perm { permType: WRITE key: 'a/' range_end: 'a0' }"

@@ -41,7 +41,6 @@ record ResponseKind(String type, Decoder decoder, @Nullable Function<Expected, O
                 new ResponseKind("WatchResponse", ResponseKind::watch, Expected::watch),
                 new ResponseKind("AuthenticateResponse", AuthMessages::token, e -> e.text("token")),
                 new ResponseKind("AuthUserListResponse", AuthMessages::names, e -> e.texts("users")),
-                new ResponseKind("AuthStatusResponse", AuthMessages::isEnabled, e -> e.flag("enabled")),
                 new ResponseKind("AuthRoleGetResponse", AuthMessages::permissions, null),
                 new ResponseKind("MemberListResponse", ClusterMessages::members, Expected::members),
                 new ResponseKind("MemberAddResponse", ClusterMessages::added, null),

@@ -102,6 +102,56 @@ class AdministrationTest {
         assertRefused(() -> auth.users().get("ann"), Reason.NOT_FOUND, "get user \"ann\"");
     }
 
+    @Test // C14
+    @Execution(ExecutionMode.CONCURRENT)
+    void grantAgain_withAnotherRangeOfTheSameStart_takesEffectOrFails() {
+        KeyRange first = KeyRange.key("config");
+        KeyRange second = KeyRange.prefix("config");
+        try (RealEtcd cluster = RealEtcd.startVersion(VERSION, 1);
+                EtcdClient etcd = client(cluster.endpoints()).build()) {
+            Auth.Roles roles = etcd.auth().roles();
+            roles.add("app");
+            roles.grant("app", PermissionType.READ_WRITE, first);
+            roles.grant("app", PermissionType.READ_WRITE, second);
+
+            roles.grant("app", PermissionType.READ, first);
+            assertRefused(() -> roles.grant("app", PermissionType.READ, second), Reason.OTHER, "Revoke the permission");
+            assertThat(roles.get("app").permissions())
+                    .containsExactly(
+                            new Auth.Permission(PermissionType.READ, first),
+                            new Auth.Permission(PermissionType.READ_WRITE, second));
+
+            roles.revoke("app", second);
+            roles.grant("app", PermissionType.READ, second);
+            roles.grant("app", PermissionType.READ, second);
+            assertThat(roles.get("app").permissions())
+                    .extracting(Auth.Permission::type)
+                    .containsOnly(PermissionType.READ);
+        }
+    }
+
+    @Test // C16
+    @Tag("slow")
+    @Execution(ExecutionMode.CONCURRENT)
+    void promote_ofAVoterThatIsBehind_succeeds() {
+        try (RealEtcd cluster = RealEtcd.startVersion(VERSION, 3, Timeouts.STABLE_LEADER);
+                EtcdClient etcd = client(cluster.endpoints()).build()) {
+            String leader = etcd.members().leader().id();
+            Member follower = etcd.members().list().stream()
+                    .filter(member -> !member.id().equals(leader))
+                    .findFirst()
+                    .orElseThrow();
+            cluster.member(follower.clientUrls().get(0)).kill();
+            for (int i = 0; i < 10; i++) {
+                etcd.kv().exactlyOnce().put("k", "v");
+            }
+
+            etcd.members().promote(follower.id());
+
+            assertThat(etcd.members().list()).contains(follower);
+        }
+    }
+
     @Test // E6
     void newName_longerThanADatabaseKey_isRejected() {
         String longest = "ä".repeat(16_384);
@@ -140,6 +190,7 @@ class AdministrationTest {
                 members.promote(added.id());
                 return true;
             });
+            members.promote(added.id()); // C16
             assertThat(etcd.maintenance().status(learner).memberId()).isEqualTo(added.id());
 
             members.moveLeader(added.id());
