@@ -25,6 +25,10 @@
  * next. The client protects newly opened watches against this, unless a load balancer mixes old and new members behind
  * one address. On those releases, the protection delays each watch's first events by up to 100 ms, which also affects
  * processes waiting for a lock.
+ *
+ * <p>Before etcd 3.4.31 and 3.5.13, a busy member can skip compacted changes without saying so. There, a watch that
+ * starts or resumes in the past costs one small read, which reveals such a gap. Rarely, it reports a gap although it
+ * has missed nothing. A watch that is already open can still lose changes if a compaction overtakes it.
  */
 @NullMarked
 package dev.pinwheel.etcd.v3.watch;

@@ -36,6 +36,15 @@ record MemberVersion(boolean losesDeletions, boolean defersNotifications) {
     private static final ApiCall<MemberVersion> STATUS =
             MemberCalls.status(CallKind.LOCAL_READ, "status request").map(status -> of(status.version()));
 
+    /**
+     * Returns whether the member may skip compacted revisions instead of cancelling the watch. It does so if its queue
+     * for the stream is full, as when more than 128 watches resume together (etcd issue 17529). The fix came in the
+     * same releases as the one for {@link #defersNotifications}.
+     */
+    boolean hidesCompactions() {
+        return defersNotifications;
+    }
+
     /** Parses a version such as "3.5.17". Returns {@link #UNKNOWN} if it is malformed. */
     static MemberVersion of(String text) {
         Matcher numbers = NUMBERS.matcher(text);

@@ -39,7 +39,7 @@
  * put is missing from the history: {@link RestoreDetector} remembers the put, and {@link HistoryCheck} reads it at its
  * revision for each new stream. Events do not wait for that read, so some may be delivered before the gap is reported.
  * Without either sign, or if that revision is compacted, a restore without a revision bump goes unnoticed. Old releases
- * of etcd can also lose events silently; see {@code docs/programming/guarantees.md}.
+ * of etcd can hide a compaction. {@link StartCheck} finds that when a watch starts or resumes, but not later; see {@code docs/programming/guarantees.md}.
  *
  * <p><b>Slow listeners.</b> A shared stream never waits for a listener. A watch whose backlog is full leaves the
  * stream, and resumes at {@code next} when the backlog is empty. It then gets a dedicated stream, which the client

@@ -1,7 +1,10 @@
 package dev.pinwheel.etcd.tests.v3.watches;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import dev.pinwheel.etcd.WatchGapException;
 import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.testing.EtcdVersions;
 import dev.pinwheel.etcd.testing.RealEtcdCommand;
@@ -15,7 +18,9 @@ import dev.pinwheel.etcd.v3.watch.WatchEvent;
 import dev.pinwheel.etcd.v3.watch.WatchOptions;
 import dev.pinwheel.etcd.v3.watch.Watcher;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -138,6 +143,21 @@ class WatchesOnEachVersionTest {
                 kv.watch(KeyRange.prefix("services/"), WatchOptions.from(stored).snapshotAfterGap())) {
             return next(watcher);
         }
+    }
+
+    @Test // V1.4: So many watches fill the member's queue for the stream, and 3.4.23 then drops their cancellations.
+    void thousandWatchesFromACompactedPosition_allReportAGap() {
+        WatchOptions stored = WatchOptions.from(kv.put("many", "").position());
+        kv.put("many", "");
+        client.maintenance().compact(kv.put("many", "").position().revision());
+
+        List<CompletableFuture<Void>> watches = IntStream.range(0, 1000)
+                .mapToObj(i -> client.async().kv().watch(KeyRange.key("many/" + i), stored, event -> {}))
+                .toList();
+
+        await().atMost(Duration.ofMinutes(1)).until(() -> watches.stream().allMatch(CompletableFuture::isDone));
+        assertThat(watches)
+                .allSatisfy(watch -> assertThatThrownBy(watch::join).hasCauseInstanceOf(WatchGapException.class));
     }
 
     @Test // W11
