@@ -27,7 +27,7 @@ final class StartCheck {
         backlog.reserve(size);
     }
 
-    /** Cancels the read if it is still running, and returns the postponed steps in order. */
+    /** Stops waiting for the read, and returns the postponed steps in order. */
     List<Runnable> end() {
         backlog.release(heldBytes);
         read.cancel(true);

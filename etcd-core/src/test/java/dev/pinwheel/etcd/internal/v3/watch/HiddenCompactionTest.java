@@ -96,6 +96,24 @@ class HiddenCompactionTest {
     }
 
     @Test // V1.4
+    void sharedRead_thatFindsACompaction_isAGapOnlyForTheOlderWatch() throws InterruptedException {
+        etcd.then(read -> new Reaction.Late(READ_TIME, etcd.answer(read)));
+        respondLate(COMPACTED);
+        etcd.version("3.4.23");
+        try (Watcher first = client.kv().watch(KeyRange.all(), WatchOptions.after(8));
+                Watcher newer = client.kv().watch(KeyRange.all(), WatchOptions.after(7));
+                Watcher older = watch("3.4.23")) {
+            ScriptedStream member = requested(etcd).send(created(FIRST, 9));
+            next(member);
+            next(member);
+            member.send(created(FIRST + 1, 9), created(FIRST + 2, 9), put(FIRST, 10), put(FIRST + 1, 10));
+
+            assertGapAfterRevision4(older);
+            assertThat(List.of(nextRevision(first), nextRevision(newer))).containsOnly(10L);
+        }
+    }
+
+    @Test // V1.4
     void failedCheck_isRepeated() throws InterruptedException {
         respondLate(ScriptedTransport.grpcError(11, "etcdserver: mvcc: required revision is a future revision"));
         respondLate(COMPACTED);
