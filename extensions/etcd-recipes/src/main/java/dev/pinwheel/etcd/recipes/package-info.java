@@ -21,8 +21,7 @@
  * </table>
  *
  * <p>Do not write lock, permit or shard keys directly. A {@code put} without a lease detaches the key from its lease,
- * so if the holder then crashes, the key blocks the lock or semaphore until you delete it. Likewise, overwriting a
- * shard's key leaves the shard without an owner until you delete the key.
+ * so if the holder then crashes, the key blocks the lock, semaphore or shard until you delete it.
  */
 @NullMarked
 package dev.pinwheel.etcd.recipes;

@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.pinwheel.etcd.LockLostException;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.embedded.fault.Fault;
+import dev.pinwheel.etcd.v3.kv.KeyValue;
+import dev.pinwheel.etcd.v3.kv.Put;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -13,6 +16,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @SuppressWarnings("try") // Workers run in the background, so the try blocks never reference them.
 class ShardsTest extends WithCluster {
@@ -88,15 +93,82 @@ class ShardsTest extends WithCluster {
         assertThat(failedCallbacks).isEmpty();
     }
 
+    @ParameterizedTest // L4.3
+    @ValueSource(booleans = {false, true})
+    void overwrittenShard_runsAgainWithAHigherToken_andWorkersCanJoin(boolean hasLease) throws Exception {
+        try (Worker worker = recipes.shards("a", 1, this::idle)) {
+            Shard old = started.take();
+            long token = old.fencingToken();
+            Put put = Put.of("a/owners/0", "edited");
+
+            other.kv().put(hasLease ? put.withLease(other.leases().grant(Duration.ofHours(1)).id()) : put);
+
+            eventually(() -> !started.isEmpty());
+            assertThat(started.take().fencingToken()).isGreaterThan(token);
+            assertThat(old.isHeld()).isFalse();
+            others.shards("a", 1, this::idle).close();
+        }
+    }
+
+    @ParameterizedTest // L4.3
+    @ValueSource(booleans = {false, true})
+    void overwrittenShard_keepsItsKeyUntilTheJobHasEnded(boolean isClosing) throws Exception {
+        CompletableFuture<Void> interrupted = new CompletableFuture<>();
+        CompletableFuture<Void> mayEnd = new CompletableFuture<>();
+        CompletableFuture<Worker> worker = new CompletableFuture<>();
+        worker.complete(recipes.shards("a", 2, shard -> {
+            try {
+                idle(shard);
+            } finally {
+                if (shard.number() == 0 && interrupted.complete(null)) {
+                    mayEnd.join();
+                    if (isClosing) {
+                        worker.join().close();
+                    }
+                }
+            }
+        }));
+        try (Worker running = worker.join()) {
+            eventually(() -> started.size() == 2);
+            other.kv().put("a/owners/0", "edited");
+            eventually(interrupted::isDone);
+
+            other.kv().delete("a/owners/1"); // The worker restarts this shard, which shows that it has written again.
+            eventually(() -> started.size() == 3);
+            assertThat(other.kv().get("a/owners/0").map(KeyValue::value)).contains("edited");
+
+            mayEnd.complete(null);
+            eventually(() -> isClosing ? entries("a/").isEmpty() : started.size() == 4);
+        } finally {
+            mayEnd.complete(null);
+        }
+    }
+
+    @Test // L4.3
+    void overwrittenWorkerKey_isDeleted_andTheWorkerJoinsAgain() throws Exception {
+        try (Worker worker = recipes.shards("a", 1, this::idle)) {
+            started.take();
+            String key = entries("a/workers/").get(0).key();
+
+            other.kv().put(key, "1");
+
+            eventually(() -> !started.isEmpty());
+            assertThat(other.kv().get(key)).isEmpty();
+        }
+    }
+
     @Test
     void foreignKey_inPlaceOfAnOwner_stopsOnlyThatShard() throws Exception {
+        long lease = other.leases().grant(Duration.ofHours(1)).id();
+        other.kv().put(Put.of("a/owners/1", "").withLease(lease)); // With a lease, the key does not prevent joining.
         try (Worker worker = recipes.shards("a", 2, this::idle)) {
-            List<Shard> shards = List.of(started.take(), started.take());
+            Shard running = started.take();
             int before = cluster.journal().entries(TRANSACTIONS).size();
 
             other.kv().put("a/owners/1", "data");
             eventually(() -> cluster.journal().entries(TRANSACTIONS).size() >= before + 2);
-            assertThat(shards).allMatch(shard -> shard.isHeld() == (shard.number() == 0));
+            assertThat(running.isHeld()).isTrue();
+            assertThat(other.kv().get("a/owners/1").map(KeyValue::value)).contains("data");
             other.kv().delete("a/owners/1");
 
             assertThat(started.take().number()).isOne();

@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * The keys of a group of workers: {@code NAME/workers/LEASE}, which holds the shard count, and
@@ -78,7 +79,39 @@ record ShardKeys(String name, int count) {
     }
 
     Txn release(int shard, long token) {
-        return Txn.when(Condition.createRevision(owner(shard)).is(token)).then(Delete.key(owner(shard)));
+        return deleteIfCreatedAt(owner(shard), token);
+    }
+
+    private static Txn deleteIfCreatedAt(String key, long revision) {
+        return Txn.when(Condition.createRevision(key).is(revision)).then(Delete.key(key));
+    }
+
+    /**
+     * Returns the tokens of the shards whose keys a worker created, but which a put has since taken off its lease.
+     *
+     * @param tokens the tokens of the worker's latest keys, by shard number
+     */
+    Map<Integer, Long> overwrittenShards(List<KeyValue> entries, long lease, Map<Integer, Long> tokens) {
+        Map<Integer, Long> overwritten = new TreeMap<>();
+        for (KeyValue entry : entries) {
+            if (entry.leaseId() != lease && entry.modRevision() != entry.createRevision()) {
+                tokens.forEach((shard, token) -> {
+                    if (token == entry.createRevision() && entry.keyBytes().equals(Bytes.utf8(owner(shard)))) {
+                        overwritten.put(shard, token);
+                    }
+                });
+            }
+        }
+        return overwritten;
+    }
+
+    /** Returns a transaction that deletes a worker's own key, if a put has taken that key off its lease. */
+    Optional<Txn> deleteOverwrittenWorker(List<KeyValue> entries, long lease) {
+        String key = StoredKeys.of(workers(), lease);
+        return entries.stream()
+                .filter(entry -> entry.leaseId() != lease && entry.keyBytes().equals(Bytes.utf8(key)))
+                .findFirst()
+                .map(entry -> deleteIfCreatedAt(key, entry.createRevision()));
     }
 
     /**
