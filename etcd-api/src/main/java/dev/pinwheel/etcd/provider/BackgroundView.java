@@ -1,12 +1,14 @@
 package dev.pinwheel.etcd.provider;
 
 import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.v3.kv.KeyRange;
+import dev.pinwheel.etcd.v3.watch.Mirror;
 import java.time.Duration;
 import java.util.Optional;
 
 /**
  * Lets extensions make background calls that fail fast when etcd is down, even if the application has enabled
- * {@code waitForReady}.
+ * {@code waitForReady}, and keep mirrors in the background.
  */
 public interface BackgroundView {
 
@@ -21,6 +23,17 @@ public interface BackgroundView {
     static Optional<Duration> deadlineOf(EtcdClient etcd) {
         return etcd instanceof BackgroundView own ? own.deadline() : Optional.empty();
     }
+
+    /** Calls {@link #internalMirror}, or opens an ordinary mirror if the client does not implement this interface. */
+    static Mirror mirrorOf(EtcdClient etcd, KeyRange range) {
+        return etcd instanceof BackgroundView own ? own.internalMirror(range) : etcd.kv().mirror(range);
+    }
+
+    /**
+     * Opens a mirror that also works behind {@code etcd grpc-proxy}. The caller must report its failure and replace it,
+     * because the application's listeners are not told.
+     */
+    Mirror internalMirror(KeyRange range);
 
     /** Returns a view of this client that ignores {@code waitForReady}. */
     EtcdClient withoutWaiting();

@@ -46,6 +46,8 @@ import java.util.Optional;
  * {@link InvalidResponseException} that names the limit. Watches that do not cover that key continue. If a proxy has a
  * lower gRPC message limit, the watch ends with the proxy's error, and the other watches reconnect.
  *
+ * <p>Behind {@code etcd grpc-proxy}, which can drop changes, a watch ends with an {@link InvalidResponseException}.
+ *
  * <p>Not thread-safe, except for {@link #close()}.
  */
 public interface Watcher extends Iterable<WatchEvent>, AutoCloseable {
@@ -73,8 +75,8 @@ public interface Watcher extends Iterable<WatchEvent>, AutoCloseable {
      * Returns the position from which to resume this watch. It normally advances even if the range does not change.
      * With {@link WatchOptions#fromSnapshot()}, it is revision 0 until you have received the first snapshot.
      *
-     * <p>On etcd releases before 3.4.25 and 3.5.8, whose progress notifications are unreliable, and behind etcd's gRPC
-     * proxy, the position does not advance while the range is idle.
+     * <p>On etcd releases before 3.4.25 and 3.5.8, whose progress notifications are unreliable, the position does not
+     * advance while the range is idle.
      */
     WatchPosition position();
 

@@ -69,14 +69,6 @@ class ClientEventsTest {
                 .containsExactly("http://etcd.invalid at 10.0.0.1 is suspect and will be tried last: cannot connect");
     }
 
-    @Test
-    void serverThatIgnoresWatchIds_mayAlsoBeAnOldEtcd() {
-        assertThat(linesOf(events -> events.watchesThroughProxy(ENDPOINT)))
-                .singleElement()
-                .asString()
-                .contains("grpc-proxy, or like an etcd older than 3.4");
-    }
-
     private static EndpointFailure refusalAt(String address) {
         TransportException refused = new TransportException(TransportException.Kind.CONNECT_FAILED, true, "", null);
         return new EndpointFailure.NotSent(ENDPOINT, "at " + address + ": cannot connect", refused);

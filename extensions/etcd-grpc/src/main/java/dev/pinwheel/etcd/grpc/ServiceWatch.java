@@ -4,6 +4,7 @@ import static java.lang.System.Logger.Level.DEBUG;
 import static java.lang.System.Logger.Level.WARNING;
 import static java.util.Objects.requireNonNull;
 
+import dev.pinwheel.etcd.InvalidResponseException;
 import dev.pinwheel.etcd.spi.ServerText;
 import dev.pinwheel.etcd.v3.watch.Mirror;
 import io.grpc.NameResolver;
@@ -135,10 +136,16 @@ final class ServiceWatch {
         }
     }
 
-    /** If the cause persists, reopening fails too, and the listener hears about it then. */
+    /**
+     * If a rejection persists, reopening fails too, and the listener hears about it then. An invalid response may affect
+     * only the watch, so the listener hears about it now.
+     */
     private void onMirrorEnded(RuntimeException cause) {
         LOG.log(DEBUG, "the gRPC resolver's etcd mirror stopped", cause);
         closeMirror(State.WAITING);
+        if (cause instanceof InvalidResponseException) {
+            listener.onReadFailed(cause);
+        }
     }
 
     private void closeMirror(State next) {

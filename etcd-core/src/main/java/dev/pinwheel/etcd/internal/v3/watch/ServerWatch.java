@@ -8,9 +8,6 @@ import dev.pinwheel.etcd.v3.watch.WatchOptions;
  * Thread-safe.
  */
 class ServerWatch {
-    /** The maximum number of revisions that a member includes in one watch response. */
-    private static final int MAX_REVISIONS_PER_RESPONSE = 1000;
-
     private final Watch watch;
     private final WatchOptions options;
     private final long next;
@@ -84,11 +81,6 @@ class ServerWatch {
                 start());
     }
 
-    /** Returns whether the member filters out puts or deletions. */
-    boolean isFiltered() {
-        return !options.hasPuts() || !options.hasDeletes();
-    }
-
     boolean allowsFragments() {
         return allowsFragments;
     }
@@ -96,14 +88,6 @@ class ServerWatch {
     /** Returns the revision at which the member starts the watch, provided that {@link #hasKnownStart()} is true. */
     long start() {
         return start(next, isEarly);
-    }
-
-    /**
-     * Returns whether a response may have been truncated at {@link #MAX_REVISIONS_PER_RESPONSE} revisions, so that
-     * changes up to {@code revision} are still to come.
-     */
-    boolean mayHaveMore(long lastChange, long revision) {
-        return lastChange >= next && lastChange < revision && revision - start() >= MAX_REVISIONS_PER_RESPONSE;
     }
 
     /**

@@ -16,8 +16,14 @@ import java.util.Queue;
  * <p>etcd responds to create requests in order, with the IDs that the client chose. {@code etcd grpc-proxy} assigns its
  * own IDs and responds in any order, so its responses cannot be matched to concurrent requests. The client therefore
  * sends one request at a time until a response echoes the requested ID.
+ *
+ * <p>A stream starts with a ping, so that the proxy is detected before it gets a watch (V1.3). A member always includes
+ * its cluster ID when it rejects the ping, and the proxy never does.
  */
 final class ServerWatches {
+    /** All watch IDs that the client chooses are above this value. The proxy counts from 0, so it never echoes one. */
+    static final long FIRST_ID = 1L << 32;
+
     private final ProgressNotifications<Long> notifications;
     private final WatchGroups created;
 
@@ -33,6 +39,8 @@ final class ServerWatches {
 
     @GuardedBy("this")
     private boolean isPingPending;
+
+    private volatile boolean hasAnsweredPing;
 
     private enum Server {
         UNKNOWN,
@@ -96,13 +104,30 @@ final class ServerWatches {
     }
 
     /**
-     * Marks the pending ping as answered. Returns false if there is none, in which case the response belongs to a
-     * watch.
+     * Takes a {@code created} response as the answer to the pending ping. Returns false if there is none, in which case
+     * the response belongs to a watch.
      */
-    synchronized boolean endPing() {
-        boolean wasPending = isPingPending;
+    synchronized boolean endPing(WatchResponse response) {
+        if (!isPingPending) {
+            return false;
+        }
         isPingPending = false;
-        return wasPending;
+        hasAnsweredPing = true;
+        if (response.isCanceled() && response.header().clusterId().equals("0")) {
+            onProxyFound();
+        }
+        return true;
+    }
+
+    /** Returns whether the server has answered the ping with which the stream starts. */
+    boolean hasAnsweredPing() {
+        return hasAnsweredPing;
+    }
+
+    @GuardedBy("this")
+    private void onProxyFound() {
+        server = Server.PROXY;
+        notifications.distrust(); // A proxy does not answer progress requests.
     }
 
     /**
@@ -116,30 +141,24 @@ final class ServerWatches {
         if (one != null) {
             server = Server.ETCD;
         } else if (requested.size() == 1 || (isRefused && !requested.isEmpty())) {
-            server = isRefused ? server : Server.PROXY;
+            if (!isRefused) {
+                onProxyFound();
+            }
             one = requested.values().iterator().next();
             requested.remove(one.id());
         } else {
             throw new MalformedMessageException("the server created a watch that was not requested");
-        }
-        if (server == Server.PROXY) {
-            notifications.distrust(); // A proxy does not answer progress requests.
         }
         if (isRefused || id != one.id()) {
             notifications.remove(one.id());
         }
         if (!isRefused) {
             one.changeId(id);
-            // Do not group watches behind a proxy: WatchResponses.proxyMaySkip needs each watch's own start.
+            // Do not group watches behind a proxy, which does its own merging.
             created.add(one, server == Server.ETCD && one.hasKnownStart());
             notifications.onCreated(id, response.header().revision());
         }
         return one;
-    }
-
-    /** Returns whether the server is known to be etcd itself, and not a proxy. */
-    synchronized boolean isEtcd() {
-        return server == Server.ETCD;
     }
 
     /** Returns whether the server is known to be {@code etcd grpc-proxy}. */

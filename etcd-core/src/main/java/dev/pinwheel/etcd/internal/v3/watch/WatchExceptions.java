@@ -51,6 +51,18 @@ final class WatchExceptions {
                         message, Targets.endpointOf(target), 200, Outcome.NOT_APPLIED, null));
     }
 
+    static RuntimeException throughProxy(WatchedRange range, URI target) {
+        return new InvalidResponseException(
+                "watch on " + range + " failed because " + Targets.describe(target)
+                        + " responds like etcd grpc-proxy, which can drop changes without reporting it."
+                        + " Connect to members running etcd 3.4 or later: directly, through a load balancer,"
+                        + " or through etcd gateway",
+                Targets.endpointOf(target),
+                200,
+                Outcome.NOT_APPLIED,
+                null);
+    }
+
     static RuntimeException gap(WatchedRange range, WatchTask.ReportGap gap) {
         long to = gap.position().revision();
         String lost = switch (gap.reason()) {

@@ -11,7 +11,8 @@ import java.util.Optional;
  *
  * @param keys the range without the namespace
  * @param hidden keys whose changes are not delivered
- * @param isInternal whether the client mirrors the range for its own use, and reopens that mirror if it fails
+ * @param isInternal whether the client mirrors the range for its own use, and reopens that mirror if it fails. Such a
+ *     mirror also works behind {@code etcd grpc-proxy}
  * @param subject describes the watch or mirror if etcd rejects it
  */
 public record WatchedRange(

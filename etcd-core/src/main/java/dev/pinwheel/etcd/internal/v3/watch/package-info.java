@@ -41,6 +41,9 @@
  * Without either sign, or if that revision is compacted, a restore without a revision bump goes unnoticed. Old releases
  * of etcd can hide a compaction. {@link StartCheck} finds that when a watch starts or resumes, but not later; see {@code docs/programming/guarantees.md}.
  *
+ * <p><b>etcd's gRPC proxy.</b> The proxy can lose changes, so it never gets a watch of the application.
+ * {@link ServerWatches} detects it on each stream, and {@link Watch#mayUseProxy} says which watches it does get.
+ *
  * <p><b>Slow listeners.</b> A shared stream never waits for a listener. A watch whose backlog is full leaves the
  * stream, and resumes at {@code next} when the backlog is empty. It then gets a dedicated stream, which the client
  * reads only as fast as the listener. If eight watches already have one, any additional slow watches share a second

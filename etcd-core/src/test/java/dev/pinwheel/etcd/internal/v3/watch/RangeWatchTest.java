@@ -78,28 +78,11 @@ class RangeWatchTest {
         }
     }
 
-    @Test // V1: A proxy assigns its own watch IDs, and may respond to concurrent create requests out of order.
-    void proxy_getsOneRequestAtATime() throws InterruptedException {
-        try (Watcher first = watch(4);
-                Watcher second = watch(5);
-                Watcher third = watch(6)) {
-            ScriptedStream server = etcd.transport().stream();
-            for (int id = 0; id < 3; id++) {
-                assertThat(next(server)).isEqualTo(new Request(Kind.CREATE, 5 + id));
-                assertThat(server.hasMore()).isFalse();
-                server.send(FakeWatches.created(id, 9));
-            }
-            server.send(put(2, 12), put(1, 11), put(0, 10));
-            assertThat(List.of(revision(first.next()), revision(second.next()), revision(third.next())))
-                    .containsExactly(10L, 11L, 12L);
-        }
-    }
-
     @Test // V1, V2
     void lostStream_isReplacedAtTheNextRevision() throws InterruptedException {
         try (Watcher watcher = watch(4)) {
             ScriptedStream server = requested(etcd);
-            server.send(FakeWatches.created(0, 9), put(0, 6)).lose();
+            server.send(FakeWatches.created(FIRST, 9), put(FIRST, 6)).lose();
             assertThat(revision(watcher.next())).isEqualTo(6);
             ScriptedStream other = etcd.transport().stream();
             assertThat(other.request().uri().getHost()).isEqualTo("b");
@@ -165,7 +148,7 @@ class RangeWatchTest {
             for (int i = 0; i < 5; i++) {
                 etcd.transport().stream().end(code, text);
             }
-            requested(etcd).send(FakeWatches.created(FIRST, 9), put(FIRST, 2));
+            requested(etcd).send(FakeWatches.created(FIRST + 5, 9), put(FIRST + 5, 2));
             assertThat(revision(watcher.next())).isEqualTo(2);
         }
     }
@@ -204,7 +187,7 @@ class RangeWatchTest {
     @Test // E7, E12
     void keyOutsideOfTheRange_endsTheWatch() throws InterruptedException {
         try (Watcher watcher = client.kv().watch(KeyRange.key("b"), WatchOptions.after(1))) {
-            requested(etcd).send(FakeWatches.created(0, 1), put(0, 2));
+            requested(etcd).send(FakeWatches.created(FIRST, 1), put(FIRST, 2));
             assertThatThrownBy(watcher::next)
                     .isInstanceOf(InvalidResponseException.class)
                     .hasMessageContaining("outside the watched range");
@@ -227,7 +210,7 @@ class RangeWatchTest {
         try (Watcher watcher = watch(1)) {
             ScriptedStream server = requested(etcd);
             server.send(
-                    FakeWatches.progress(-1, 40), FakeWatches.created(0, 1), FakeWatches.progress(-1, 50), put(0, 45));
+                    FakeWatches.progress(-1, 40), FakeWatches.created(FIRST, 1), FakeWatches.progress(-1, 50), put(FIRST, 45));
             assertThat(revision(watcher.next())).isEqualTo(45);
         }
     }
@@ -306,10 +289,10 @@ class RangeWatchTest {
     void thousandsOfEvents_arriveInOrder() throws InterruptedException {
         try (Watcher watcher = watch(1)) {
             ScriptedStream server = requested(etcd);
-            server.send(FakeWatches.created(0, 1));
+            server.send(FakeWatches.created(FIRST, 1));
             for (long first = 2; first < 5_002; first += 500) {
                 server.send(FakeWatches.puts(
-                        0, "a", 10, LongStream.range(first, first + 500).boxed().toList()));
+                        FIRST, "a", 10, LongStream.range(first, first + 500).boxed().toList()));
             }
             for (long revision = 2; revision < 5_002; revision++) {
                 assertThat(revision(watcher.next(Duration.ofSeconds(10)).orElseThrow()))

@@ -44,10 +44,6 @@ class WatchOptionsCopiesTest {
                 .filter(options -> !Arrays.equals(encode(options.getPayload()), encode(PLAIN)));
     }
 
-    static Stream<Named<WatchOptions>> optionsExceptFilters() {
-        return Options.each(WatchOptions.class, WatchOptions::fromNow, Set.of("withoutPuts", "withoutDeletes"));
-    }
-
     private static byte[] encode(WatchOptions options) {
         return WatchRequests.create(1, Namespace.NONE, KEY, options, 1, false);
     }
@@ -74,20 +70,5 @@ class WatchOptionsCopiesTest {
         assertThat(next(server))
                 .as("WatchGroups.Remainder must include the option")
                 .isEqualTo(new Request(Request.Kind.CANCEL, FIRST + 2));
-    }
-
-    @ParameterizedTest
-    @MethodSource("optionsExceptFilters")
-    void filteredWatchBehindProxy_isReopenedWithEveryOtherOption(WatchOptions options) throws InterruptedException {
-        watchers.add(client.kv().watch(KEY, options.withoutPuts()));
-        ScriptedStream proxy = requested(etcd).send(created(0, 1)); // A proxy ignores the requested watch ID.
-        assertThat(next(proxy).kind()).isEqualTo(Request.Kind.CANCEL);
-
-        byte[] reopened = nextMessage(proxy);
-
-        long start = FakeWatches.request(reopened).number();
-        byte[] framed = WatchRequests.create(
-                FakeWatches.idOf(reopened), Namespace.NONE, KEY, options, start, FakeWatches.isCut(reopened));
-        assertThat(framed).as("Watch.reopenUnfiltered must copy the option").endsWith(reopened);
     }
 }

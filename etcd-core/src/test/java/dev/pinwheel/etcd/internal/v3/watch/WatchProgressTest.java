@@ -180,19 +180,6 @@ class WatchProgressTest {
     }
 
     @Test // V1
-    void proxyThatMaySkipChanges_isAskedAgainUntilNothingIsNew() throws InterruptedException {
-        etcd.version("3.4.23");
-        try (Watcher watcher = watch(4)) {
-            ScriptedStream proxy = requested(etcd).send(created(0, 5000), puts(0, "a", 1, List.of(5L), 5000));
-            assertThat(nextRevision(watcher)).isEqualTo(5);
-            assertThat(next(proxy)).isEqualTo(new Request(Kind.CANCEL, 0));
-            assertThat(next(proxy)).isEqualTo(new Request(Kind.CREATE, 5));
-            proxy.send(created(1, 5000), puts(1, "a", 1, List.of(5L), 5000), put(1, 5001));
-            assertThat(nextRevision(watcher)).isEqualTo(5001);
-        }
-    }
-
-    @Test // V1
     void memberThatHidesItsVersion_stillGetsTheWatch() throws InterruptedException {
         etcd.transport().onAny(request -> ScriptedTransport.silence());
         try (EtcdClient usual = etcd.client();

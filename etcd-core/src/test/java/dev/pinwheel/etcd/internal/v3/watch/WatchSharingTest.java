@@ -161,15 +161,6 @@ class WatchSharingTest {
     }
 
     @Test
-    void proxy_keepsEachWatch() throws InterruptedException {
-        Watcher second = client.kv().watch(KEY, WatchOptions.after(4));
-        next(server);
-        server.send(created(0, 9), put(0, 5));
-
-        assertGets(second, 5);
-    }
-
-    @Test
     void rightThatWasRevoked_refusesOnlyTheNewWatch() throws InterruptedException {
         Watcher second = client.kv().watch(KEY, WatchOptions.after(4));
         next(server);

@@ -93,7 +93,7 @@ final class ServiceDirectory implements AutoCloseable {
     private void run() {
         try {
             while (!isClosed) {
-                try (Mirror mirror = etcd.kv().mirror(KeyRange.prefix(prefix))) {
+                try (Mirror mirror = BackgroundView.mirrorOf(etcd, KeyRange.prefix(prefix))) {
                     follow(mirror);
                 } catch (InterruptedException closed) {
                     throw closed;

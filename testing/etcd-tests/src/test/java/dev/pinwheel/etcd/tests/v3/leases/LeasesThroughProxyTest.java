@@ -3,7 +3,7 @@ package dev.pinwheel.etcd.tests.v3.leases;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.pinwheel.etcd.tests.support.GrpcProxy;
+import dev.pinwheel.etcd.testing.GrpcProxy;
 import dev.pinwheel.etcd.tests.support.SharedEtcd;
 import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;

@@ -1,13 +1,11 @@
-package dev.pinwheel.etcd.tests.support;
+package dev.pinwheel.etcd.testing;
 
 import static org.awaitility.Awaitility.await;
 
-import dev.pinwheel.etcd.testing.Ports;
-import dev.pinwheel.etcd.testing.Programs;
-import dev.pinwheel.etcd.testing.RealEtcd;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
+import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,11 +17,16 @@ import java.util.stream.Collectors;
 public record GrpcProxy(Process process, URI endpoint, Path dir) implements AutoCloseable {
 
     public static GrpcProxy start(List<URI> members, String... flags) {
+        return startVersion(EtcdVersions.V3, members, flags);
+    }
+
+    /** Starts the proxy of an etcd version, such as "3.6". */
+    public static GrpcProxy startVersion(String version, List<URI> members, String... flags) {
         try {
             Path dir = Files.createTempDirectory("grpc-proxy");
             String address = "127.0.0.1:" + Ports.free(1).get(0);
             List<String> command = new ArrayList<>(List.of(
-                    Programs.require("etcd", V3Clients.VERSION),
+                    Programs.require("etcd", version),
                     "grpc-proxy",
                     "start",
                     "--endpoints=" + members.stream().map(URI::getAuthority).collect(Collectors.joining(",")),
@@ -37,7 +40,8 @@ public record GrpcProxy(Process process, URI endpoint, Path dir) implements Auto
                     .redirectOutput(dir.resolve("log").toFile())
                     .start();
             GrpcProxy proxy = new GrpcProxy(process, URI.create("http://" + address), dir);
-            await().atMost(Duration.ofMinutes(1)).until(() -> V3Clients.isHealthy(proxy.endpoint()));
+            HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+            await().atMost(Duration.ofMinutes(1)).ignoreExceptions().until(() -> RealEtcd.isHealthy(http, proxy.endpoint()));
             return proxy;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
