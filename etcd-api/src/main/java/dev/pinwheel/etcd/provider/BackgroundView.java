@@ -26,7 +26,9 @@ public interface BackgroundView {
 
     /** Calls {@link #internalMirror}, or opens an ordinary mirror if the client does not implement this interface. */
     static Mirror mirrorOf(EtcdClient etcd, KeyRange range) {
-        return etcd instanceof BackgroundView own ? own.internalMirror(range) : etcd.kv().mirror(range);
+        return etcd instanceof BackgroundView own
+                ? own.internalMirror(range)
+                : etcd.kv().mirror(range);
     }
 
     /**

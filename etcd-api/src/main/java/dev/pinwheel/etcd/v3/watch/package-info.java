@@ -27,8 +27,8 @@
  * processes waiting for a lock.
  *
  * <p>Before etcd 3.4.31 and 3.5.13, a busy member can skip compacted changes without saying so. There, a watch that
- * starts or resumes in the past costs up to one small read, which reveals such a gap. Rarely, it reports a gap although it
- * has missed nothing. A watch that is already open can still lose changes if a compaction overtakes it.
+ * starts or resumes in the past costs up to one small read, which reveals such a gap. Rarely, it reports a gap although
+ * it has missed nothing. A watch that is already open can still lose changes if a compaction overtakes it.
  */
 @NullMarked
 package dev.pinwheel.etcd.v3.watch;

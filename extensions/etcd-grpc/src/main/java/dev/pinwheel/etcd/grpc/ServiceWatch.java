@@ -137,8 +137,8 @@ final class ServiceWatch {
     }
 
     /**
-     * If a rejection persists, reopening fails too, and the listener hears about it then. An invalid response may affect
-     * only the watch, so the listener hears about it now.
+     * If a rejection persists, reopening fails too, and the listener hears about it then. An invalid response may
+     * affect only the watch, so the listener hears about it now.
      */
     private void onMirrorEnded(RuntimeException cause) {
         LOG.log(DEBUG, "the gRPC resolver's etcd mirror stopped", cause);

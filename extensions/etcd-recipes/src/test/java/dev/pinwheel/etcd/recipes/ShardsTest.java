@@ -101,7 +101,13 @@ class ShardsTest extends WithCluster {
             long token = old.fencingToken();
             Put put = Put.of("a/owners/0", "edited");
 
-            other.kv().put(hasLease ? put.withLease(other.leases().grant(Duration.ofHours(1)).id()) : put);
+            other.kv()
+                    .put(
+                            hasLease
+                                    ? put.withLease(other.leases()
+                                            .grant(Duration.ofHours(1))
+                                            .id())
+                                    : put);
 
             eventually(() -> !started.isEmpty());
             assertThat(started.take().fencingToken()).isGreaterThan(token);

@@ -40,8 +40,11 @@ public record GrpcProxy(Process process, URI endpoint, Path dir) implements Auto
                     .redirectOutput(dir.resolve("log").toFile())
                     .start();
             GrpcProxy proxy = new GrpcProxy(process, URI.create("http://" + address), dir);
-            HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-            await().atMost(Duration.ofMinutes(1)).ignoreExceptions().until(() -> RealEtcd.isHealthy(http, proxy.endpoint()));
+            HttpClient http =
+                    HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+            await().atMost(Duration.ofMinutes(1))
+                    .ignoreExceptions()
+                    .until(() -> RealEtcd.isHealthy(http, proxy.endpoint()));
             return proxy;
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -39,7 +39,8 @@
  * put is missing from the history: {@link RestoreDetector} remembers the put, and {@link HistoryCheck} reads it at its
  * revision for each new stream. Events do not wait for that read, so some may be delivered before the gap is reported.
  * Without either sign, or if that revision is compacted, a restore without a revision bump goes unnoticed. Old releases
- * of etcd can hide a compaction. {@link StartCheck} finds that when a watch starts or resumes, but not later; see {@code docs/programming/guarantees.md}.
+ * of etcd can hide a compaction. {@link StartCheck} finds that when a watch starts or resumes, but not later; see
+ * {@code docs/programming/guarantees.md}.
  *
  * <p><b>etcd's gRPC proxy.</b> The proxy can lose changes, so it never gets a watch of the application.
  * {@link ServerWatches} detects it on each stream, and {@link Watch#mayUseProxy} says which watches it does get.

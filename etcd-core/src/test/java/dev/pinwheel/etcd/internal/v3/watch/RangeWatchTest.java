@@ -210,7 +210,10 @@ class RangeWatchTest {
         try (Watcher watcher = watch(1)) {
             ScriptedStream server = requested(etcd);
             server.send(
-                    FakeWatches.progress(-1, 40), FakeWatches.created(FIRST, 1), FakeWatches.progress(-1, 50), put(FIRST, 45));
+                    FakeWatches.progress(-1, 40),
+                    FakeWatches.created(FIRST, 1),
+                    FakeWatches.progress(-1, 50),
+                    put(FIRST, 45));
             assertThat(revision(watcher.next())).isEqualTo(45);
         }
     }
@@ -292,7 +295,10 @@ class RangeWatchTest {
             server.send(FakeWatches.created(FIRST, 1));
             for (long first = 2; first < 5_002; first += 500) {
                 server.send(FakeWatches.puts(
-                        FIRST, "a", 10, LongStream.range(first, first + 500).boxed().toList()));
+                        FIRST,
+                        "a",
+                        10,
+                        LongStream.range(first, first + 500).boxed().toList()));
             }
             for (long revision = 2; revision < 5_002; revision++) {
                 assertThat(revision(watcher.next(Duration.ofSeconds(10)).orElseThrow()))

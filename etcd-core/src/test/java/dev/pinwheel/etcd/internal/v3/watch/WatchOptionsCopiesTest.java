@@ -1,7 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.watch;
 
 import static dev.pinwheel.etcd.internal.client.ScriptedWatches.next;
-import static dev.pinwheel.etcd.internal.client.ScriptedWatches.nextMessage;
 import static dev.pinwheel.etcd.internal.client.ScriptedWatches.requested;
 import static dev.pinwheel.etcd.internal.v3.wire.FakeWatches.FIRST;
 import static dev.pinwheel.etcd.internal.v3.wire.FakeWatches.created;
@@ -9,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.internal.client.ScriptedEtcd;
 import dev.pinwheel.etcd.internal.client.ScriptedStream;
-import dev.pinwheel.etcd.internal.v3.wire.FakeWatches;
 import dev.pinwheel.etcd.internal.v3.wire.FakeWatches.Request;
 import dev.pinwheel.etcd.internal.v3.wire.Namespace;
 import dev.pinwheel.etcd.internal.v3.wire.WatchRequests;

@@ -4,6 +4,7 @@ import static dev.pinwheel.etcd.tests.network.Application.TIMEOUT;
 import static dev.pinwheel.etcd.tests.network.Application.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pinwheel.etcd.auth.PermissionType;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.testing.EtcdVersions;
 import dev.pinwheel.etcd.testing.Ports;
@@ -11,7 +12,6 @@ import dev.pinwheel.etcd.testing.Programs;
 import dev.pinwheel.etcd.testing.RealEtcd;
 import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
-import dev.pinwheel.etcd.auth.PermissionType;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.v3.watch.WatchOptions;
 import dev.pinwheel.etcd.v3.watch.Watcher;
@@ -39,8 +39,14 @@ class NotAProxyTest {
     }
 
     private static void assertDelivers(EtcdClient writer, Watcher watcher) {
-        long revision = writer.withDeadline(TIMEOUT).kv().exactlyOnce().put("a", "").header().revision();
-        assertThat(watcher.next(TIMEOUT).map(event -> event.position().revision())).contains(revision);
+        long revision = writer.withDeadline(TIMEOUT)
+                .kv()
+                .exactlyOnce()
+                .put("a", "")
+                .header()
+                .revision();
+        assertThat(watcher.next(TIMEOUT).map(event -> event.position().revision()))
+                .contains(revision);
     }
 
     private static void assertWatchWorks(URI endpoint) {
@@ -56,7 +62,8 @@ class NotAProxyTest {
         try (RealEtcd etcd = RealEtcd.startVersion(version, 3);
                 EtcdClient all = V3Clients.builder().endpoints(etcd.endpoints()).build()) {
             RealEtcd.Member leader = etcd.members().stream()
-                    .filter(member -> all.maintenance().status(member.endpoint()).isLeader())
+                    .filter(member ->
+                            all.maintenance().status(member.endpoint()).isLeader())
                     .findFirst()
                     .orElseThrow();
             List<RealEtcd.Member> followers =
@@ -103,7 +110,10 @@ class NotAProxyTest {
             admin.auth().users().add("app", "app");
             admin.auth().users().grant("app", "app");
             admin.auth().enable();
-            try (EtcdClient app = V3Clients.builder().endpoints(etcd.endpoints()).credentials("app", "app").build();
+            try (EtcdClient app = V3Clients.builder()
+                            .endpoints(etcd.endpoints())
+                            .credentials("app", "app")
+                            .build();
                     Watcher watcher = app.kv().watch(KEY)) {
                 app.kv().put("a", "");
 
@@ -146,7 +156,8 @@ class NotAProxyTest {
     @ParameterizedTest
     @ValueSource(strings = {"3.4", "3.5", "3.6", "3.7"})
     void embeddedMember(String version) {
-        try (EmbeddedEtcd cluster = EmbeddedEtcd.builder().version(version).members(1).start()) {
+        try (EmbeddedEtcd cluster =
+                EmbeddedEtcd.builder().version(version).members(1).start()) {
             assertWatchWorks(cluster.members().get(0).uri());
         }
     }

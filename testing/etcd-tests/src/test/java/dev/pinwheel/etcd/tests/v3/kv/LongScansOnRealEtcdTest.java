@@ -3,10 +3,10 @@ package dev.pinwheel.etcd.tests.v3.kv;
 import static dev.pinwheel.etcd.tests.v3.kv.LongRange.ALL;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pinwheel.etcd.testing.GrpcProxy;
 import dev.pinwheel.etcd.testing.RealEtcd;
 import dev.pinwheel.etcd.testing.RealEtcdCommand;
 import dev.pinwheel.etcd.tests.support.EachTransport;
-import dev.pinwheel.etcd.testing.GrpcProxy;
 import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.KeyValue;

@@ -3,9 +3,9 @@ package dev.pinwheel.etcd.tests.v3.leases;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.pinwheel.etcd.testing.GrpcProxy;
 import dev.pinwheel.etcd.testing.RealEtcd;
 import dev.pinwheel.etcd.testing.RealEtcdCommand;
-import dev.pinwheel.etcd.testing.GrpcProxy;
 import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Get;

@@ -134,7 +134,9 @@ class WatchesThroughProxyTest {
             root.auth().users().add("root", "root");
             root.auth().users().grant("root", "root");
             root.auth().enable();
-            try (EtcdClient anonymous = V3Clients.builder().endpoints(inFront.endpoint().toString()).build();
+            try (EtcdClient anonymous = V3Clients.builder()
+                            .endpoints(inFront.endpoint().toString())
+                            .build();
                     Watcher watcher = anonymous.kv().watch(KeyRange.key("a"), WatchOptions.after(1))) {
                 assertNamesTheProxy(() -> watcher.next(SOON));
             }
