@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 /**
  * The asynchronous version of {@link EtcdV2Client}. It has the same arguments, results and exceptions, and uses the
  * same connections. Cancelling a future, or one derived from it, aborts the request. So does completing it early in any
- * other way, for example with {@code orTimeout}.
+ * other way, for example with {@code orTimeout}. Only a {@link CompletableFuture#copy copy} protects the request.
  */
 public interface AsyncEtcdV2Client {
 

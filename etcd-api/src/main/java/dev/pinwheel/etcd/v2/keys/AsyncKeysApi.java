@@ -16,8 +16,9 @@ import java.util.concurrent.Flow;
  * throws; {@code join} and dependent futures wrap it in a {@link java.util.concurrent.CompletionException}. The methods
  * themselves throw immediately if an argument is invalid or the client is closed.
  *
- * <p>Cancelling a future, or one derived from it, aborts the request, but etcd may have applied the write. Futures
- * complete on the executor that {@link dev.pinwheel.etcd.ClientBuilder#callbackExecutor} sets. Thread-safe.
+ * <p>Cancelling a future, or one derived from it, aborts the request, but etcd may have applied the write. Only a
+ * {@link CompletableFuture#copy copy} protects the request. Futures complete on the executor that
+ * {@link dev.pinwheel.etcd.ClientBuilder#callbackExecutor} sets. Thread-safe.
  */
 public interface AsyncKeysApi {
 

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The future that the application gets for a call. If the application cancels or completes this future, or a future
- * derived from it, the work behind the future is aborted (TC6).
+ * derived from it other than through {@link #copy}, the work behind the future is aborted (TC6).
  *
  * <p>The client delivers the result with {@link #succeed} or {@link #fail}. All inherited methods that complete a
  * future count as a cancellation by the application. That includes {@code orTimeout} and {@code completeOnTimeout}.
@@ -177,6 +177,16 @@ public sealed class CallFuture<T> extends CompletableFuture<T> permits ObservedF
     @Override
     public <U> CompletableFuture<U> newIncompleteFuture() {
         return new CallFuture<>(work);
+    }
+
+    /** Ending a copy early leaves the work running, because the JDK specifies that a copy protects its original. */
+    @Override
+    public CompletableFuture<T> copy() {
+        Work waitOnly = new Work(() -> {}, () -> {});
+        waitOnly.onWait(work::awaited);
+        CallFuture<T> copy = (CallFuture<T>) super.copy();
+        copy.work = waitOnly;
+        return copy;
     }
 
     @Override

@@ -60,7 +60,7 @@ class GuestReadsTest {
         if (closes) {
             client.close();
         } else {
-            read.copy().cancel(true);
+            read.thenApply(KeysResponse::node).cancel(true);
         }
 
         assertFailsWith(KeysException.class, read);

@@ -77,8 +77,30 @@ class CancellationTest {
             for (Function<EtcdClient, CompletableFuture<?>> call : calls) {
                 assertAborts(end, () -> call.apply(client));
                 assertAborts(
-                        end, () -> call.apply(client).thenApply(String::valueOf).copy());
+                        end, () -> call.apply(client).thenApply(String::valueOf).thenRun(() -> {}));
             }
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("ends")
+    void cancellationOfACopy_leavesTheCallRunning(End end, boolean isObserved) {
+        etcd.transport().onPath("a", PUT, ScriptedTransport.silence());
+        try (EtcdClient client = client(isObserved)) {
+            CompletableFuture<?> put = client.async().kv().put("a", "1");
+            await().until(() -> etcd.transport().count("a", PUT) == 1);
+
+            end.of(put.copy());
+            end.of(put.copy().thenApply(String::valueOf));
+            end.of(put.thenApply(String::valueOf).copy());
+            end.of(put.copy().thenCompose(CompletableFuture::completedFuture));
+
+            assertThat(put).isNotDone();
+            assertThat(etcd.transport().aborted()).isZero();
+            CompletableFuture<?> copy = put.copy();
+            put.cancel(false);
+            assertThat(copy).isCompletedExceptionally();
+            assertThat(etcd.transport().aborted()).isOne();
         }
     }
 

@@ -46,9 +46,10 @@ public final class GuestReads {
             }
             return CompletableFuture.failedFuture(failure);
         });
-        // Cancelling a copy aborts the request in flight, and leaves it to report its own failure.
+        // Cancelling a derived future aborts the request in flight, and leaves it to report its own failure.
         CallFuture<T> result = new CallFuture<>(
-                () -> isCancelled.set(true), () -> either.copy().cancel(true));
+                () -> isCancelled.set(true),
+                () -> either.thenApply(value -> value).cancel(true));
         Futures.whenDone(either, result::finish);
         return result;
     }
