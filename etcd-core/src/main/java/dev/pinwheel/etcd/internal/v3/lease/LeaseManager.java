@@ -345,13 +345,13 @@ public final class LeaseManager implements KeyLeases {
         revocations.later(id);
     }
 
-    /** Interrupts the jobs. {@link #close} waits for them, but not beyond the deadline of {@code calls}. */
+    /** Tells the jobs to stop. {@link #close} waits for them, but not beyond the deadline of {@code calls}. */
     public void stopJobs(Calls calls) {
         jobs.close(calls.newDeadline());
     }
 
     /**
-     * Revokes all leases, including those whose revocation is still pending. Waits for the jobs to stop, and then for
+     * Revokes all leases that are no longer in use, including those whose revocation is still pending. Waits for the jobs to stop, and then for
      * the revocations, as long as {@link Calls#awaitClose} allows. Call {@link #stopJobs} first.
      */
     public void close(Calls calls) {
@@ -376,17 +376,20 @@ public final class LeaseManager implements KeyLeases {
                 .toArray(CompletableFuture[]::new));
     }
 
-    /** Revokes each lease as soon as its jobs have stopped, or immediately if it has no jobs. */
+    /**
+     * Revokes each lease as soon as its jobs have stopped, or immediately if it has no jobs. If a job outlasts the wait,
+     * its lease is left to expire, which keeps other processes out for as long as possible.
+     */
     private CompletableFuture<Void> revokeAll(List<ManagedLease> last, Calls within) {
-        Map<Long, CompletableFuture<Void>> endsOfJobs = jobs.ends();
+        Map<Long, CompletableFuture<Boolean>> endsOfJobs = jobs.ends();
         List<ManagedLease> withoutJobs = new ArrayList<>();
         List<CompletableFuture<?>> revoked = new ArrayList<>();
         for (ManagedLease lease : last) {
-            CompletableFuture<Void> stopped = endsOfJobs.get(lease.id());
+            CompletableFuture<Boolean> stopped = endsOfJobs.get(lease.id());
             if (stopped == null) {
                 withoutJobs.add(lease);
             } else {
-                revoked.add(stopped.thenCompose(done -> revoke(lease, within)));
+                revoked.add(stopped.thenCompose(hasStopped -> hasStopped ? revoke(lease, within) : CompletableFuture.completedFuture(false)));
             }
         }
         List<Long> ids = withoutJobs.stream()

@@ -31,23 +31,39 @@ public final class LossNotices implements AutoCloseable {
         this.threads = new ThreadPool(MAX_THREADS, runtime.threads("etcd-loss-notice"), runtime);
     }
 
-    /** Runs an action after a loss, unless the application has closed its lock or lease before the action begins. */
-    public void after(CompletableFuture<?> loss, BooleanSupplier isHandleClosed, Runnable action, Timer timer) {
+    /**
+     * Runs an action after a loss, unless the application has closed its lock or lease before the action begins.
+     *
+     * @param isAwaitedByClient whether a closing client waits for this holder, who must then be told to stop
+     */
+    public void after(
+            CompletableFuture<?> loss,
+            BooleanSupplier isHandleClosed,
+            BooleanSupplier isAwaitedByClient,
+            Runnable action,
+            Timer timer) {
         AtomicBoolean hasBegun = new AtomicBoolean(); // With a full heap, the notice may be submitted twice.
         Runnable notice = () -> {
             if (!hasBegun.getAndSet(true) && !isHandleClosed.getAsBoolean()) {
                 action.run();
             }
         };
-        VitalTask submission = new VitalTask(timer, () -> run(notice));
+        VitalTask submission = new VitalTask(timer, () -> {
+            if (!isClosed || isAwaitedByClient.getAsBoolean()) {
+                submit(notice);
+            }
+        });
         Futures.onSuccess(loss, reason -> submission.run());
     }
 
     /** Runs a callback on one of the pool's threads, unless the client is closed. */
     public void run(Runnable notice) {
-        if (isClosed) {
-            return; // Do not report losses that the application caused by closing the client.
+        if (!isClosed) { // Do not report losses that the application caused by closing the client.
+            submit(notice);
         }
+    }
+
+    private void submit(Runnable notice) {
         try {
             Consumer<Throwable> onFailure = events::callbackFailed;
             threads.execute(() -> Futures.guard(notice, onFailure));

@@ -58,9 +58,10 @@
  *       leader resets every lease to its full TTL, so the keys could otherwise block other clients for a long time.
  * </ol>
  *
- * <p><b>Closing the client.</b> {@code V3Parts.close} first interrupts the jobs of {@code lead}, {@code whileHeld} and
- * shards, which {@link LeaseJobs} tracks, and then waits for exactly-once writes. After that it revokes the leases. A
- * lease with jobs is revoked once they have stopped or timed out, and all others are revoked immediately.
+ * <p><b>Closing the client.</b> {@code V3Parts.close} first notifies the jobs and the holders of locks, which
+ * {@link LeaseJobs} tracks, and then waits for exactly-once writes. After that it revokes the leases. A lease that is in
+ * use is revoked once its holders have stopped, and is left to expire if they take too long. All others are revoked
+ * immediately.
  */
 @NullMarked
 package dev.pinwheel.etcd.internal.v3.lease;

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.session;
 
+import java.util.Optional;
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.LockLostException;
 import dev.pinwheel.etcd.internal.engine.Calls;
@@ -18,11 +19,12 @@ final class ExclusiveKeyHandle extends LockHandle implements ExclusiveKey {
     private final SessionHandle session;
 
     /** Creates the handle. {@code openedHere} records where the application claimed the key, for leak reports. */
-    ExclusiveKeyHandle(SessionHandle session, SessionKeyHost won, Throwable openedHere) {
+    ExclusiveKeyHandle(SessionHandle session, SessionKeyHost won, Thread claimer, Throwable openedHere) {
         super(session.managedSession().services(), holdOf(won), () -> remove(won));
         this.key = won.managedKey();
         this.session = session;
         ManagedSession managedSession = session.managedSession();
+        hold().beginUse(managedSession.services().leases().jobs(), Optional.of(claimer));
         reportIfForgotten(key::isOpen, openedHere);
         Futures.onSuccess(hold().loss(), reason -> report(managedSession, won, reason));
     }

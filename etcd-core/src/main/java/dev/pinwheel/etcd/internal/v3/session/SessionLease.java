@@ -110,7 +110,9 @@ final class SessionLease {
     }
 
     private void requestGrant() {
-        if (grant == null && lease == null && !session.isClosed()) {
+        if (leases.jobs().isClosed()) {
+            session.discard(); // A closing client takes the lease from exclusive keys before it refuses grants.
+        } else if (grant == null && lease == null && !session.isClosed()) {
             next.cancel();
             grant = leases.grant(calls, ttl);
             Futures.whenDone(grant, (granted, failure) -> mailbox.execute(() -> onGrantEnded(granted, failure)));

@@ -31,6 +31,7 @@ public enum Allowance {
     LEFT_TO_EXPIRE("a failed register call left its key to expire"),
     DEAD_WAITER("a departed waiter's key delayed the next waiter, although enough permits were free"),
     CLOSED_BEFORE_RECOVERY("a client that was closed before it had recovered left keys or leases behind"),
+    IN_USE_AT_CLOSE("a closing client left a lease to expire, because a lock on it was still in use"),
 
     // Watches.
     COMPACTED_CHANGE("a watch had a gap after a compaction past its position"),

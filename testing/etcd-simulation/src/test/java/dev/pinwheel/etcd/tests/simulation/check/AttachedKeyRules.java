@@ -46,7 +46,7 @@ final class AttachedKeyRules {
                         end));
         checker.require(
                 !hasKeys(history, checker.journal.released.revision(), lockKey.leaseId())
-                        || checker.allowsLeftoversOf(lease.call().client),
+                        || checker.allowsLeftoversOf(lease.call().client, lease.id()),
                 NOTHING_LEAKS,
                 "a key on a lock's lease still existed after everything was released",
                 lease);

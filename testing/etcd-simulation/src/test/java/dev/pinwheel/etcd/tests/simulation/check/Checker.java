@@ -92,6 +92,12 @@ public final class Checker {
         return allows(Allowance.CLOSED_BEFORE_RECOVERY, journal.wasClosedBeforeRecovery(client));
     }
 
+    /** Returns whether the client may leave this lease and its keys behind. */
+    boolean allowsLeftoversOf(String client, long lease) {
+        return allowsLeftoversOf(client)
+                || allows(Allowance.IN_USE_AT_CLOSE, ClosingRules.hasHolderThatOutlastedTheWait(this, lease));
+    }
+
     /** Returns whether the failure is a permission error, and the user really lacked permission during the interval. */
     boolean allowsDenial(Throwable failure, String client, Moment from, Moment to) {
         return allows(

@@ -20,6 +20,7 @@ final class SimulatedThread extends Thread {
     private long wakeAt;
     private boolean hasPermit;
     private boolean isInterruptPending;
+    private volatile boolean hasEnded;
     private final AtomicInteger ignoredEnds = new AtomicInteger();
 
     /** Thrown to unwind threads that are still waiting when the simulation ends. */
@@ -59,6 +60,7 @@ final class SimulatedThread extends Thread {
                 getUncaughtExceptionHandler().uncaughtException(this, failure);
             }
         } finally {
+            hasEnded = true; // The real thread ends a moment later, while the next one is already running.
             scheduler.remove(this);
         }
     }
@@ -86,6 +88,8 @@ final class SimulatedThread extends Thread {
     public State getState() {
         if (super.getState() == State.NEW) {
             return State.NEW;
+        } else if (hasEnded) {
+            return State.TERMINATED;
         }
         return wakeAt == 0 ? State.RUNNABLE : wakeAt == Scheduler.NEVER ? State.WAITING : State.TIMED_WAITING;
     }
