@@ -29,6 +29,7 @@ import java.util.function.Consumer;
  *
  * <p>After a loss, the lease first notifies its <i>holders</i>: the application's code that relies on it. A revocation
  * lets other processes take over, so it waits until the holders have stopped or the {@link #margin} has passed (L1.2).
+ * It would also delete registered keys, so it waits until they have moved to a new lease (L8.6).
  */
 public final class ManagedLease {
     private sealed interface State {}
@@ -83,6 +84,12 @@ public final class ManagedLease {
     /** Describes the latest rejection or invalid response since the last successful renewal. */
     @GuardedBy("this")
     private Optional<String> refusal = Optional.empty();
+
+    @GuardedBy("this")
+    private int keysToMove;
+
+    @GuardedBy("this")
+    private boolean isDoneWithHolders; // Whether the lease is lost, and its holders have had their time to stop.
 
     @GuardedBy("this")
     private State state = new Alive();
@@ -154,9 +161,32 @@ public final class ManagedLease {
 
     /** Allows the revocation of a lost lease, without waiting any longer for its holders. */
     void allowRevocation() {
-        if (lossReason().isPresent()) {
-            revocable.complete(null);
+        synchronized (this) {
+            isDoneWithHolders |= state instanceof Lost;
         }
+        checkRevocable();
+    }
+
+    /** Adds a registered key. If the lease is lost, its revocation waits for {@link #removeKeyToMove}. */
+    public synchronized void addKeyToMove() {
+        keysToMove++;
+    }
+
+    /** Removes a registered key that has moved to another lease, or that cannot or need not move. */
+    public void removeKeyToMove() {
+        synchronized (this) {
+            keysToMove--;
+        }
+        checkRevocable();
+    }
+
+    private void checkRevocable() {
+        synchronized (this) {
+            if (!isDoneWithHolders || keysToMove > 0) {
+                return;
+            }
+        }
+        revocable.complete(null);
     }
 
     /**

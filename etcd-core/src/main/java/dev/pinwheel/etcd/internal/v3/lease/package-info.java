@@ -24,7 +24,7 @@
  *   <li><i>Holders are notified of a loss first, and get time to stop.</i> A <i>holder</i> is application code that
  *       relies on the lease. {@link ManagedLease#lose} notifies the holders, then the client's own keys and contenders,
  *       and only then logs the loss. Revoking the lease lets other processes take over, so it waits until the holders
- *       have stopped or the margin has passed.
+ *       have stopped or the margin has passed. It also waits until the lease's registered keys have moved to a new one.
  *   <li><i>A late grant cannot bring back a managed lease.</i> A delayed request could recreate the lease after a
  *       revocation, and renewals would then succeed although the keys are gone. To prevent this, the client chooses the
  *       IDs, and uses a new one after each attempt in doubt. Any lease that such an attempt created has no keys, and is

@@ -19,6 +19,11 @@ interface KeyRules {
         return true;
     }
 
+    /** Returns whether the key moves to a new lease if its lease is lost. */
+    default boolean outlivesLease() {
+        return false;
+    }
+
     /** Returns whether the key is permanently lost. Never blocks. */
     default boolean isLost() {
         return false;

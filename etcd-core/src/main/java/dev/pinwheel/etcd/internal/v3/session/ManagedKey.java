@@ -69,6 +69,7 @@ final class ManagedKey {
     private final Retries retries;
     private final KeyWatch watch;
     private final ObservedKey key;
+    private final Queue<ManagedLease> leasesWithKey = new ArrayDeque<>(1); // The current lease, if any, comes last.
     private Optional<ManagedLease> lease = Optional.empty();
     private Runnable removeLossListener = () -> {};
     private Optional<CompletableFuture<?>> request = Optional.empty();
@@ -156,6 +157,7 @@ final class ManagedKey {
             return;
         }
         if (lease.isPresent() && !key.state().needsWrite()) {
+            leaveOldLeases();
             host.onSettled(lease.get());
         }
         if (request.isPresent()) {
@@ -217,8 +219,27 @@ final class ManagedKey {
 
     private void onLeaseGranted(ManagedLease granted) {
         lease = Optional.of(granted);
+        if (rules.outlivesLease()) {
+            granted.addKeyToMove();
+            leasesWithKey.add(granted);
+        }
         key.onLeaseGranted(granted.id());
         removeLossListener = granted.addLossListener(reason -> mailbox.execute(() -> onLeaseLost(granted, reason)));
+    }
+
+    /**
+     * Allows the revocation of the lost leases that the key may still be attached to. Until the key has moved, a
+     * revocation would make a healthy registration disappear (L8.6).
+     */
+    private void leaveOldLeases() {
+        while (leasesWithKey.size() > (lease.isPresent() ? 1 : 0)) {
+            leasesWithKey.remove().removeKeyToMove();
+        }
+    }
+
+    /** Stops waiting for the key to move, because etcd has refused its session a new lease. */
+    void onGrantRefused() {
+        mailbox.execute(this::leaveOldLeases);
     }
 
     /**
@@ -338,9 +359,12 @@ final class ManagedKey {
     private void retryInBackground(Throwable failure) {
         if (failure instanceof IllegalStateException clientClosed) {
             onClientClosed(clientClosed);
-        } else {
-            advanceAfter(retries.pauseAfter(failure));
+            return;
         }
+        if (failure instanceof RefusedException) {
+            leaveOldLeases();
+        }
+        advanceAfter(retries.pauseAfter(failure));
     }
 
     private void advanceAfter(Duration pause) {
@@ -407,6 +431,7 @@ final class ManagedKey {
         try {
             next.cancel();
             removeLossListener.run();
+            leaveOldLeases();
             watch.stop();
             if (request.isPresent() && !isAwaited) {
                 request.get().cancel(false);

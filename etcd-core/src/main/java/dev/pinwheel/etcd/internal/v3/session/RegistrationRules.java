@@ -32,6 +32,11 @@ final class RegistrationRules implements KeyRules {
     }
 
     @Override
+    public boolean outlivesLease() {
+        return true;
+    }
+
+    @Override
     public void onKeySeen(KeyState state) {
         Finding finding = state.finding();
         switch (finding) {

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.session;
 
+import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.internal.engine.Calls;
@@ -132,6 +133,9 @@ final class SessionLease {
             drain(callers).forEach(wanted -> wanted.complete(granted));
             drain(backgroundWaiters).forEach(wanted -> wanted.complete(granted));
         } else if (failure instanceof EtcdException known) {
+            if (known instanceof RefusedException) {
+                session.onGrantRefused();
+            }
             next = leases.after(retries.pauseAfter(failure), () -> mailbox.execute(this::requestGrant));
             String reason =
                     "the session has no lease: " + FailureText.withoutUnknownOutcome(RestatedFailures.headline(known));
