@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.runtime;
 
+import java.util.function.Consumer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -10,6 +11,11 @@ public final class SeparateThread {
     private SeparateThread() {}
 
     public static <T> CompletableFuture<T> run(ThreadFactory threads, Supplier<T> work) {
+        return run(threads, work, late -> {});
+    }
+
+    /** Like the other overload, but passes the work's value to {@code discard} if the future has already ended. */
+    public static <T> CompletableFuture<T> run(ThreadFactory threads, Supplier<T> work, Consumer<T> discard) {
         CompletableFuture<T> result = new CompletableFuture<>();
         AtomicBoolean hasReturned = new AtomicBoolean();
         Runnable task = () -> {
@@ -20,7 +26,9 @@ public final class SeparateThread {
                 hasReturned.set(true);
                 Thread.interrupted(); // Clear the flag, because this thread runs the dependent stages next.
             }
-            result.complete(value);
+            if (!result.complete(value)) {
+                Futures.guard(() -> discard.accept(value), Futures::log);
+            }
         };
         Thread thread = threads.newThread(() -> Futures.guard(task, result::completeExceptionally));
         Futures.whenDone(result, (value, failure) -> {
