@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.engine;
 
+import java.util.Optional;
 import static java.util.Objects.requireNonNull;
 
 import dev.pinwheel.etcd.internal.callback.Work;
@@ -86,7 +87,19 @@ public sealed class CallFuture<T> extends CompletableFuture<T> permits ObservedF
 
     @Override
     public boolean cancel(boolean mayInterruptIfRunning) {
-        return endEarly(() -> super.cancel(mayInterruptIfRunning));
+        boolean isCancelled = endEarly(() -> super.cancel(mayInterruptIfRunning));
+        if (!isCancelled) {
+            work.cancelledLate();
+        }
+        return isCancelled;
+    }
+
+    /**
+     * Returns a test for whether the application has ever cancelled this future or a derived one, even after the
+     * result had arrived. The test does not keep the result reachable.
+     */
+    public BooleanSupplier cancellation() {
+        return work::wasCancelled;
     }
 
     @Override
@@ -153,19 +166,32 @@ public sealed class CallFuture<T> extends CompletableFuture<T> permits ObservedF
     @Override
     public T join() {
         beforeWait();
-        return super.join();
+        return received(super.join());
     }
 
     @Override
     public T get() throws InterruptedException, ExecutionException {
         beforeWait();
-        return super.get();
+        return received(super.get());
     }
 
     @Override
     public T get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException, TimeoutException {
         beforeWait();
-        return super.get(timeout, unit);
+        return received(super.get(timeout, unit));
+    }
+
+    @Override
+    public T getNow(T valueIfAbsent) {
+        return received(super.getNow(valueIfAbsent));
+    }
+
+    private T received(T value) {
+        Object result = value instanceof Optional<?> optional ? optional.orElse(null) : value;
+        if (result instanceof Receivable receivable) {
+            receivable.markReceived();
+        }
+        return value;
     }
 
     private void beforeWait() {
