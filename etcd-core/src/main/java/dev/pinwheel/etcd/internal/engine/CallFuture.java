@@ -1,10 +1,10 @@
 package dev.pinwheel.etcd.internal.engine;
 
-import java.util.Optional;
 import static java.util.Objects.requireNonNull;
 
 import dev.pinwheel.etcd.internal.callback.Work;
 import dev.pinwheel.etcd.internal.runtime.Futures;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -95,8 +95,8 @@ public sealed class CallFuture<T> extends CompletableFuture<T> permits ObservedF
     }
 
     /**
-     * Returns a test for whether the application has ever cancelled this future or a derived one, even after the
-     * result had arrived. The test does not keep the result reachable.
+     * Returns a test for whether the application has ever cancelled this future or a derived one, even after the result
+     * had arrived. The test does not keep the result reachable.
      */
     public BooleanSupplier cancellation() {
         return work::wasCancelled;

@@ -1,6 +1,5 @@
 package dev.pinwheel.etcd.internal.observe;
 
-import java.util.function.Supplier;
 import dev.pinwheel.etcd.internal.runtime.OrderedSet;
 import dev.pinwheel.etcd.internal.runtime.Timer;
 import java.lang.ref.PhantomReference;
@@ -12,16 +11,16 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * A leak detector: reports resources that became unreachable without being closed, along with where they were opened.
  * Has no thread of its own. Thread-safe.
  *
- * <p>Garbage collection must not take away anything that the application relies on. A leaked resource is therefore
- * only closed if it does nothing without its handle, as is true of a watcher, or if the application has given up on it
- * without ever using it (L10.1). Blocking methods of these
- * handles must end with {@link Reference#reachabilityFence}, or the JVM may consider the handle unreachable while its
- * last call is still running.
+ * <p>Garbage collection must not take away anything that the application relies on. A leaked resource is therefore only
+ * closed if it does nothing without its handle, as is true of a watcher, or if the application has given up on it
+ * without ever using it (L10.1). Blocking methods of these handles must end with {@link Reference#reachabilityFence},
+ * or the JVM may consider the handle unreachable while its last call is still running.
  */
 public final class UnclosedResources {
     private static final Duration INTERVAL = Duration.ofSeconds(2);
@@ -53,7 +52,11 @@ public final class UnclosedResources {
         private final Throwable openedHere;
 
         private Tracked(
-                Object handle, String what, BooleanSupplier isOpen, Supplier<Optional<Runnable>> close, Throwable openedHere) {
+                Object handle,
+                String what,
+                BooleanSupplier isOpen,
+                Supplier<Optional<Runnable>> close,
+                Throwable openedHere) {
             super(handle, unreachable);
             this.what = what;
             this.isOpen = isOpen;
@@ -102,7 +105,11 @@ public final class UnclosedResources {
      *     Must not refer to the handle
      */
     public Tracking reportOrClose(
-            Object handle, String what, BooleanSupplier isOpen, Supplier<Optional<Runnable>> close, Throwable openedHere) {
+            Object handle,
+            String what,
+            BooleanSupplier isOpen,
+            Supplier<Optional<Runnable>> close,
+            Throwable openedHere) {
         return add(new Tracked(handle, what, isOpen, close, openedHere));
     }
 

@@ -1,9 +1,9 @@
 package dev.pinwheel.etcd.internal.runtime;
 
-import java.util.function.Consumer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Runs blocking work for a future. If the future is cancelled or completed early, the thread is interrupted. */

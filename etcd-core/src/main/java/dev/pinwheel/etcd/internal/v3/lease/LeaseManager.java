@@ -351,8 +351,9 @@ public final class LeaseManager implements KeyLeases {
     }
 
     /**
-     * Revokes all leases that are no longer in use, including those whose revocation is still pending. Waits for the jobs to stop, and then for
-     * the revocations, as long as {@link Calls#awaitClose} allows. Call {@link #stopJobs} first.
+     * Revokes all leases that are no longer in use, including those whose revocation is still pending. Waits for the
+     * jobs to stop, and then for the revocations, as long as {@link Calls#awaitClose} allows. Call {@link #stopJobs}
+     * first.
      */
     public void close(Calls calls) {
         isClosed = true;
@@ -377,8 +378,8 @@ public final class LeaseManager implements KeyLeases {
     }
 
     /**
-     * Revokes each lease as soon as its jobs have stopped, or immediately if it has no jobs. If a job outlasts the wait,
-     * its lease is left to expire, which keeps other processes out for as long as possible.
+     * Revokes each lease as soon as its jobs have stopped, or immediately if it has no jobs. If a job outlasts the
+     * wait, its lease is left to expire, which keeps other processes out for as long as possible.
      */
     private CompletableFuture<Void> revokeAll(List<ManagedLease> last, Calls within) {
         Map<Long, CompletableFuture<Boolean>> endsOfJobs = jobs.ends();
@@ -389,7 +390,8 @@ public final class LeaseManager implements KeyLeases {
             if (stopped == null) {
                 withoutJobs.add(lease);
             } else {
-                revoked.add(stopped.thenCompose(hasStopped -> hasStopped ? revoke(lease, within) : CompletableFuture.completedFuture(false)));
+                revoked.add(stopped.thenCompose(
+                        hasStopped -> hasStopped ? revoke(lease, within) : CompletableFuture.completedFuture(false)));
             }
         }
         List<Long> ids = withoutJobs.stream()

@@ -59,8 +59,8 @@
  * </ol>
  *
  * <p><b>Closing the client.</b> {@code V3Parts.close} first notifies the jobs and the holders of locks, which
- * {@link LeaseJobs} tracks, and then waits for exactly-once writes. After that it revokes the leases. A lease that is in
- * use is revoked once its holders have stopped, and is left to expire if they take too long. All others are revoked
+ * {@link LeaseJobs} tracks, and then waits for exactly-once writes. After that it revokes the leases. A lease that is
+ * in use is revoked once its holders have stopped, and is left to expire if they take too long. All others are revoked
  * immediately.
  */
 @NullMarked

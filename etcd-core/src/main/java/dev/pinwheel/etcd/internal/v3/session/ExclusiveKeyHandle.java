@@ -1,6 +1,5 @@
 package dev.pinwheel.etcd.internal.v3.session;
 
-import java.util.Optional;
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.LockLostException;
 import dev.pinwheel.etcd.internal.engine.Calls;
@@ -9,6 +8,7 @@ import dev.pinwheel.etcd.internal.v3.hold.Hold;
 import dev.pinwheel.etcd.internal.v3.hold.LockHandle;
 import dev.pinwheel.etcd.v3.lease.ExclusiveKey;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** The application's handle to an exclusive key. Thread-safe. */

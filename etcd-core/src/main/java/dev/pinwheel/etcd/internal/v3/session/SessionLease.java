@@ -1,8 +1,8 @@
 package dev.pinwheel.etcd.internal.v3.session;
 
-import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.protocol.FailureText;
 import dev.pinwheel.etcd.internal.runtime.Futures;

@@ -49,7 +49,8 @@
  *
  * <ol>
  *   <li>Shortly before the lease can expire, {@code v3.lease} declares it lost. It notifies the holders of exclusive
- *       keys first, and those keys are closed. It revokes the lease in the background, once the registrations have moved to a new one.
+ *       keys first, and those keys are closed. It revokes the lease in the background, once the registrations have
+ *       moved to a new one.
  *   <li>The session becomes {@code LOST}, and {@link SessionLease} retries until it is granted a new lease. The
  *       registrations wait for that lease. An {@code update} fails if its deadline passes first.
  *   <li>With the new lease, each registration that is not taken writes its last confirmed value. {@code KeyBatches}

@@ -32,8 +32,8 @@ class MovingRegistrationsTest {
             register(world, client, isInSession);
             KeyValue before = client.kv().get("it").orElseThrow();
             outlastTheTtl(world);
-            world.requestFaults(request ->
-                    request.method().equals("Lease/LeaseGrant") ? RequestFault.NOT_SENT : RequestFault.NONE);
+            world.requestFaults(
+                    request -> request.method().equals("Lease/LeaseGrant") ? RequestFault.NOT_SENT : RequestFault.NONE);
 
             world.cluster().start(0);
             world.sleep(RECOVERY);

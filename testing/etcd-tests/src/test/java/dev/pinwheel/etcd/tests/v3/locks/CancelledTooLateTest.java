@@ -42,15 +42,19 @@ class CancelledTooLateTest {
             }
         };
         try (EmbeddedEtcd etcd = EmbeddedEtcd.start(1)) {
-            EtcdClient.Builder builder = V3Clients.builder().endpoints(etcd.endpoints()).listener(listener);
+            EtcdClient.Builder builder =
+                    V3Clients.builder().endpoints(etcd.endpoints()).listener(listener);
             try (EtcdClient client = (isObserved ? builder.observer(call -> result -> {}) : builder).build()) {
-                CompletableFuture<Lock> reachable = cancelLate(client.async().locks().acquire("reachable"));
+                CompletableFuture<Lock> reachable =
+                        cancelLate(client.async().locks().acquire("reachable"));
                 dropWanted(client);
                 collectUntil(reports, WANTED);
                 dropUnwanted(client.async().locks());
                 collectUntil(reports, WANTED + UNWANTED);
 
-                await().atMost(HANG).untilAsserted(() -> assertThat(keys(client, "unwanted/")).isEmpty());
+                await().atMost(HANG)
+                        .untilAsserted(
+                                () -> assertThat(keys(client, "unwanted/")).isEmpty());
                 assertThat(keys(client, "wanted/")).hasSize(WANTED);
                 assertThat(reachable.join().isHeld()).isTrue();
             }
@@ -81,7 +85,8 @@ class CancelledTooLateTest {
 
         cancelLate(locks.acquire("wanted/joined")).join();
         cancelLate(locks.tryAcquire("wanted/optional", HANG)).join();
-        cancelLate(locks.tryAcquire("wanted/derived", HANG).thenApply(Optional::orElseThrow)).join();
+        cancelLate(locks.tryAcquire("wanted/derived", HANG).thenApply(Optional::orElseThrow))
+                .join();
         cancelLate(locks.acquire("wanted/copy").copy());
         cancelLate(client.async().elections().campaign("wanted/leader", "me"));
         CompletableFuture<Lock> notCancelled = locks.acquire("wanted/not-cancelled");
