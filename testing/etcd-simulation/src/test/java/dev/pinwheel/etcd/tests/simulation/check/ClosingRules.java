@@ -62,7 +62,7 @@ final class ClosingRules {
         Duration wait = DisturbanceWindow.min(
                 LeaseRules.marginOf(held.ttl),
                 journal.deadlineOf(client, closing).dividedBy(3).multipliedBy(2));
-        return held.closing.isAfter(closing.time().plus(wait).minus(TOLERANCE));
+        return held.closing.isAfter(closing.time().plus(wait).minus(TOLERANCE).minus(journal.slack));
     }
 
     private Optional<Long> lease() {
