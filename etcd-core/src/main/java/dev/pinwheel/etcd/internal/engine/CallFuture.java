@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.pinwheel.etcd.internal.callback.Work;
 import dev.pinwheel.etcd.internal.runtime.Futures;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The future that the application gets for a call. If the application cancels or completes this future, or a future
- * derived from it, the work behind the future is aborted (TC6).
+ * derived from it other than through {@link #copy}, the work behind the future is aborted (TC6).
  *
  * <p>The client delivers the result with {@link #succeed} or {@link #fail}. All inherited methods that complete a
  * future count as a cancellation by the application. That includes {@code orTimeout} and {@code completeOnTimeout}.
@@ -86,7 +87,19 @@ public sealed class CallFuture<T> extends CompletableFuture<T> permits ObservedF
 
     @Override
     public boolean cancel(boolean mayInterruptIfRunning) {
-        return endEarly(() -> super.cancel(mayInterruptIfRunning));
+        boolean isCancelled = endEarly(() -> super.cancel(mayInterruptIfRunning));
+        if (!isCancelled) {
+            work.cancelledLate();
+        }
+        return isCancelled;
+    }
+
+    /**
+     * Returns a test for whether the application has ever cancelled this future or a derived one, even after the result
+     * had arrived. The test does not keep the result reachable.
+     */
+    public BooleanSupplier cancellation() {
+        return work::wasCancelled;
     }
 
     @Override
@@ -153,19 +166,32 @@ public sealed class CallFuture<T> extends CompletableFuture<T> permits ObservedF
     @Override
     public T join() {
         beforeWait();
-        return super.join();
+        return received(super.join());
     }
 
     @Override
     public T get() throws InterruptedException, ExecutionException {
         beforeWait();
-        return super.get();
+        return received(super.get());
     }
 
     @Override
     public T get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException, TimeoutException {
         beforeWait();
-        return super.get(timeout, unit);
+        return received(super.get(timeout, unit));
+    }
+
+    @Override
+    public T getNow(T valueIfAbsent) {
+        return received(super.getNow(valueIfAbsent));
+    }
+
+    private T received(T value) {
+        Object result = value instanceof Optional<?> optional ? optional.orElse(null) : value;
+        if (result instanceof Receivable receivable) {
+            receivable.markReceived();
+        }
+        return value;
     }
 
     private void beforeWait() {
@@ -177,6 +203,16 @@ public sealed class CallFuture<T> extends CompletableFuture<T> permits ObservedF
     @Override
     public <U> CompletableFuture<U> newIncompleteFuture() {
         return new CallFuture<>(work);
+    }
+
+    /** Ending a copy early leaves the work running, because the JDK specifies that a copy protects its original. */
+    @Override
+    public CompletableFuture<T> copy() {
+        Work waitOnly = new Work(() -> {}, () -> {});
+        waitOnly.onWait(work::awaited);
+        CallFuture<T> copy = (CallFuture<T>) super.copy();
+        copy.work = waitOnly;
+        return copy;
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.v3.session;
 
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.Outcome;
+import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.protocol.FailureText;
 import dev.pinwheel.etcd.internal.runtime.Futures;
@@ -110,7 +111,9 @@ final class SessionLease {
     }
 
     private void requestGrant() {
-        if (grant == null && lease == null && !session.isClosed()) {
+        if (leases.jobs().isClosed()) {
+            session.discard(); // A closing client takes the lease from exclusive keys before it refuses grants.
+        } else if (grant == null && lease == null && !session.isClosed()) {
             next.cancel();
             grant = leases.grant(calls, ttl);
             Futures.whenDone(grant, (granted, failure) -> mailbox.execute(() -> onGrantEnded(granted, failure)));
@@ -130,6 +133,9 @@ final class SessionLease {
             drain(callers).forEach(wanted -> wanted.complete(granted));
             drain(backgroundWaiters).forEach(wanted -> wanted.complete(granted));
         } else if (failure instanceof EtcdException known) {
+            if (known instanceof RefusedException) {
+                session.onGrantRefused();
+            }
             next = leases.after(retries.pauseAfter(failure), () -> mailbox.execute(this::requestGrant));
             String reason =
                     "the session has no lease: " + FailureText.withoutUnknownOutcome(RestatedFailures.headline(known));
