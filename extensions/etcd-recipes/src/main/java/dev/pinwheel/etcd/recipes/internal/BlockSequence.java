@@ -89,6 +89,7 @@ final class BlockSequence implements Sequence {
         @Override
         public Long apply(Kv.Transaction transaction) {
             long free = transaction.get(name).map(BlockSequence.this::firstFree).orElse(1L);
+            requireUnused(free);
             transaction.put(name, Long.toString(free + blockSize));
             return free;
         }
@@ -112,6 +113,20 @@ final class BlockSequence implements Sequence {
             } else {
                 ended.complete(Optional.empty());
             }
+        }
+    }
+
+    /**
+     * Throws if the key has gone back to numbers that this instance has passed. Continuing at {@link #end} would not be
+     * safe, because other processes may have reserved higher numbers.
+     */
+    private synchronized void requireUnused(long free) {
+        if (free < end) {
+            throw new RefusedException(
+                    RefusedException.Reason.ALREADY_EXISTS,
+                    this + " would repeat numbers: it has returned " + (end - 1) + ", but etcd would continue at "
+                            + free + ". Its key was deleted, lowered or restored from a backup. Set the key to a"
+                            + " number above all that any process has reserved");
         }
     }
 

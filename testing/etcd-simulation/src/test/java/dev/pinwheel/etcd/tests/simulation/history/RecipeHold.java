@@ -51,6 +51,9 @@ public record RecipeHold(Kind kind, int number, Journal.Holding holding, List<St
     /** The numbers that one thread received from a sequence. */
     public record SequenceNumbers(String client, List<Long> numbers) {}
 
+    /** A call of a sequence's {@code next}, and the last number that the same instance had returned before, or 0. */
+    public record SequenceCall(Call call, long last) {}
+
     /** Returns the holder's key at a revision, if it is there. */
     public Optional<KeyValue> keyAt(StoreHistory storeHistory, long revision) {
         String beginning = switch (kind) {

@@ -201,7 +201,10 @@ final class RecipeWorkloads {
         List<Long> numbers = new ArrayList<>();
         actor.journal.note(new RecipeHold.SequenceNumbers(actor.client, numbers));
         for (int i = 0; i < 5; i++) {
-            actor.attempt(actor.begin("next", 1), () -> numbers.add(sequence.next()));
+            Call next = actor.begin("next", 1);
+            actor.journal.note(
+                    new RecipeHold.SequenceCall(next, numbers.isEmpty() ? 0 : numbers.get(numbers.size() - 1)));
+            actor.attempt(next, () -> numbers.add(sequence.next()));
         }
     }
 
