@@ -1,9 +1,11 @@
 package dev.pinwheel.etcd.tests.v3.locks;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.Bytes;
+import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.tests.support.SharedEtcd;
 import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
@@ -124,6 +126,82 @@ class ElectionDataTest {
             try (Leadership next = ann.get(20, TimeUnit.SECONDS)) {
                 await().untilAsserted(() -> assertThat(leaders).containsExactly("node", "ann"));
             }
+        }
+    }
+
+    @ParameterizedTest // L3.8
+    @ValueSource(strings = {"pod-1", "app-1", "0f3c-11", "Zürich", "10.0.0.1:80"})
+    void candidateOfEtcdJava_refusesCampaignsUntilItLeaves(String id) {
+        EtcdClient client = SERVER.client();
+        long lease = client.leases().grantOnce(Duration.ofMinutes(5));
+        try {
+            client.kv().put(Put.of("ibm/" + id, id).withLease(lease));
+
+            assertThatThrownBy(() -> client.elections().campaign("ibm", "ann").close())
+                    .isInstanceOf(RefusedException.class)
+                    .hasMessageContainingAll("ibm/" + id, "etcd-java");
+            assertThat(client.kv().get(Get.prefix("ibm/")).count()).isOne();
+        } finally {
+            client.leases().revoke(lease);
+        }
+        client.elections().campaign("ibm", "ann").close();
+    }
+
+    @Test // L3.8
+    void candidateOfEtcdJava_ifYounger_waitsItsTurn() throws Exception {
+        EtcdClient client = SERVER.client();
+        long lease = client.leases().grantOnce(Duration.ofMinutes(5));
+        try (Leadership ann = client.elections().campaign("young", "ann")) {
+            CompletableFuture<Leadership> bob = client.async().elections().campaign("young", "bob");
+            await().until(() -> client.kv().get(Get.prefix("young/")).count() == 2);
+            client.kv().put(Put.of("young/pod-1", "pod-1").withLease(lease));
+
+            ann.close();
+
+            bob.get(20, TimeUnit.SECONDS).close();
+        } finally {
+            client.leases().revoke(lease);
+        }
+    }
+
+    @Test // L3.8
+    void candidateOfEtcdJava_behindAPageOfYoungerOnes_isFound() throws Exception {
+        EtcdClient client = SERVER.client();
+        long lease = client.leases().grantOnce(Duration.ofMinutes(5));
+        try (Leadership ann = client.elections().campaign("many", "ann")) {
+            client.kv().put(Put.of("many/pod-9", "other data").withLease(lease));
+            CompletableFuture<Leadership> bob = client.async().elections().campaign("many", "bob");
+            await().until(() -> client.kv().get(Get.prefix("many/")).count() == 3);
+            // Turn the older key into a candidate only now, so that bob first sees it when he checks the queue again.
+            client.kv().put(Put.of("many/pod-9", "pod-9").withLease(lease));
+            for (int i = 100; i < 140; i++) {
+                client.kv().put(Put.of("many/pod-" + i, "pod-" + i).withLease(lease));
+            }
+
+            ann.close();
+
+            assertThatThrownBy(() -> bob.get(20, TimeUnit.SECONDS).close())
+                    .hasCauseInstanceOf(RefusedException.class)
+                    .hasMessageContaining("many/pod-9");
+        } finally {
+            client.leases().revoke(lease);
+        }
+    }
+
+    @Test // L3.8
+    void keysThatOnlyResembleACandidateOfEtcdJava_areIgnored() {
+        EtcdClient client = SERVER.client();
+        long lease = client.leases().grantOnce(Duration.ofMinutes(5));
+        try {
+            client.kv().put("alike/permanent", "permanent");
+            client.kv().put(Put.of("alike/pod-1", "10.0.0.1").withLease(lease));
+            client.kv().put(Put.of("alike/nested/pod-1", "pod-1").withLease(lease));
+
+            try (Leadership ann = client.elections().campaign("alike", "ann")) {
+                assertThat(client.elections().leader("alike")).contains("ann");
+            }
+        } finally {
+            client.leases().revoke(lease);
         }
     }
 
