@@ -44,12 +44,19 @@ public final class Comparison {
                 if (node.nodes().isEmpty()) {
                     emptyDirectories.add(node.key());
                 }
-            } else if (!scope.copiesTtl() && v2.ttls().of(node).isPresent()) {
+                continue;
+            }
+            boolean isLeftOut = !scope.copiesTtl() && v2.ttls().of(node).isPresent();
+            if (isLeftOut) {
                 withTtl.add(node.key());
-            } else if (!Source.isReadable(node)) {
-                unreadable.add(node.key());
-            } else {
+            }
+            if (isLeftOut && scope.skipsTtl()) {
+                continue;
+            }
+            if (Source.isReadable(node)) {
                 expected.put(Bytes.utf8(scope.v3Key(node.key())), node);
+            } else {
+                unreadable.add(node.key());
             }
         }
         compared = expected.size();
@@ -123,7 +130,10 @@ public final class Comparison {
         return List.copyOf(unreadable);
     }
 
-    /** Returns the keys that are skipped because they have a TTL. They are not differences. */
+    /**
+     * Returns the keys that the copy skips because they have a TTL. With {@link KeysWithTtl#LEAVE_OUT}, they are not
+     * differences. Without a choice, they also count as {@link #missing()}.
+     */
     public List<String> withTtl() {
         return List.copyOf(withTtl);
     }

@@ -37,21 +37,23 @@ final class Copy {
     private final Ownership ownership;
     private final SharedLeases leases;
     private final LeaseWarning leaseWarning;
+    private final TtlWarning ttlWarning;
     private Target target;
     private long nextSnapshot = System.nanoTime();
     private volatile long lastCheck;
 
     /** Takes ownership of the prefix, or throws if that is not safe. */
-    Copy(Source first, EtcdClient v3, boolean overwrite, SharedLeases leases) {
+    Copy(Source first, EtcdClient v3, StartChecks checks, SharedLeases leases) {
         String owner = UUID.randomUUID().toString();
-        Ownership.Claim claim = new Ownership(v3, new StateStore(v3.kv(), first.scope(), first.retry()), owner)
-                .acquire(first, overwrite);
+        Ownership.Claim claim =
+                new Ownership(v3, new StateStore(v3.kv(), first.scope(), first.retry()), owner).acquire(first, checks);
         Scope scope = claim.stored().state().scope();
         this.source = new Source(first.client(), scope, retry);
         this.ownership = new Ownership(v3, new StateStore(v3.kv(), scope, retry), owner);
         this.target = new Target(ownership.store(), claim, progress);
         this.leases = leases;
         this.leaseWarning = new LeaseWarning(v3);
+        this.ttlWarning = new TtlWarning(scope);
     }
 
     Progress progress() {
@@ -102,7 +104,8 @@ final class Copy {
         List<CompletableFuture<Boolean>> waiting = List.copyOf(requests);
         Source.Snapshot snapshot = readSnapshot();
         ownership.check();
-        Rules rules = new Rules(source.scope(), snapshot.ttls(), target, ttl -> retry.get(() -> leases.idFor(ttl)));
+        Rules rules = new Rules(
+                source.scope(), snapshot.ttls(), target, ttl -> retry.get(() -> leases.idFor(ttl)), ttlWarning);
         if (!watches.isEmpty() && rules.isEmptied(snapshot)) {
             applyPendingDeletions(rules, watches);
         }

@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.migrate;
 
 /** How a copy treats keys that have a TTL, or are in a directory that has one. */
 public enum KeysWithTtl {
-    /** Skips the key, on the assumption that its owner will write it to v3. This is the default. */
+    /** Skips the key, on the assumption that its owner will write it to v3. */
     LEAVE_OUT,
 
     /**

@@ -26,6 +26,11 @@ public final class MigrationException extends RuntimeException {
         super(start + explanation, cause);
     }
 
+    /** Returns an exception whose message continues with the message of its cause. */
+    static MigrationException explaining(String start, EtcdException cause) {
+        return new MigrationException(start, String.valueOf(cause.getMessage()), cause);
+    }
+
     static MigrationException notCaughtUp(Duration timeout, Progress now) {
         return new MigrationException(
                 "the copy is still running, but did not catch up within " + timeout.toMillis() + " ms: ",

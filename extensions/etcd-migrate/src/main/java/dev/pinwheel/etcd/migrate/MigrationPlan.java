@@ -6,6 +6,7 @@ import dev.pinwheel.etcd.CheckReturnValue;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongConsumer;
 
 /**
@@ -19,13 +20,13 @@ public final class MigrationPlan {
     private final EtcdV2Client v2;
     private final EtcdClient v3;
     private final Scope scope;
-    private final boolean overwrite;
+    private final StartChecks checks;
 
-    MigrationPlan(EtcdV2Client v2, EtcdClient v3, Scope scope, boolean overwrite) {
+    MigrationPlan(EtcdV2Client v2, EtcdClient v3, Scope scope, StartChecks checks) {
         this.v2 = v2;
         this.v3 = v3;
         this.scope = scope;
-        this.overwrite = overwrite;
+        this.checks = checks;
     }
 
     /**
@@ -37,14 +38,19 @@ public final class MigrationPlan {
      */
     @CheckReturnValue
     public MigrationPlan toPrefix(String prefix) {
-        return with(new Scope(scope.from(), requireNonNull(prefix, "prefix"), scope.hidden(), scope.copiesTtl()));
+        return with(new Scope(scope.from(), requireNonNull(prefix, "prefix"), scope.hidden(), scope.ttlChoice()));
     }
 
-    /** Sets what to do with keys that expire. Once a copy has started with leases, all later steps use them. */
+    /**
+     * Sets what to do with keys that expire. Without this choice, a migration does not begin if there are such keys,
+     * and {@link #verify()} reports any that appear later as missing.
+     *
+     * <p>A copy stores the choice for all later steps. Once a copy has started with leases, they cannot be turned off.
+     */
     @CheckReturnValue
     public MigrationPlan keysWithTtl(KeysWithTtl choice) {
-        return with(new Scope(
-                scope.from(), scope.prefix(), scope.hidden(), requireNonNull(choice, "choice") == KeysWithTtl.LEASE));
+        return with(
+                new Scope(scope.from(), scope.prefix(), scope.hidden(), Optional.of(requireNonNull(choice, "choice"))));
     }
 
     /**
@@ -57,8 +63,8 @@ public final class MigrationPlan {
      */
     @CheckReturnValue
     public MigrationPlan hidden(String path) {
-        return with(scope.plus(
-                new Scope(scope.from(), scope.prefix(), List.of(Scope.clean(requireNonNull(path, "path"))), false)));
+        return with(scope.plus(new Scope(
+                scope.from(), scope.prefix(), List.of(Scope.clean(requireNonNull(path, "path"))), Optional.empty())));
     }
 
     /**
@@ -67,18 +73,30 @@ public final class MigrationPlan {
      */
     @CheckReturnValue
     public MigrationPlan overwrite() {
-        return new MigrationPlan(v2, v3, scope, true);
+        return new MigrationPlan(v2, v3, scope, new StartChecks(true, checks.allowsOpenTarget()));
+    }
+
+    /**
+     * Allows the first copy to start even if authentication is enabled in v2 but not in v3, where anyone can then read
+     * and change the copied keys.
+     */
+    @CheckReturnValue
+    public MigrationPlan allowOpenTarget() {
+        return new MigrationPlan(v2, v3, scope, new StartChecks(checks.allowsOverwrite(), true));
     }
 
     /**
      * Starts the copy, or resumes an earlier one. If the earlier copy is still running, this one takes over and the
      * earlier one fails.
+     *
+     * @throws MigrationException if a new migration needs {@link #keysWithTtl}, {@link #overwrite()} or
+     *     {@link #allowOpenTarget()}. Nothing is written to v3 in that case
      */
     @CheckReturnValue
     public V2Migration start() {
         connect();
         SharedLeases leases = new SharedLeases(v3);
-        return V2Migration.start(this, new Copy(new Source(v2, scope, Retry.LIMITED), v3, overwrite, leases), leases);
+        return V2Migration.start(this, new Copy(new Source(v2, scope, Retry.LIMITED), v3, checks, leases), leases);
     }
 
     /**
@@ -117,6 +135,6 @@ public final class MigrationPlan {
     }
 
     private MigrationPlan with(Scope newScope) {
-        return new MigrationPlan(v2, v3, newScope, overwrite);
+        return new MigrationPlan(v2, v3, newScope, checks);
     }
 }

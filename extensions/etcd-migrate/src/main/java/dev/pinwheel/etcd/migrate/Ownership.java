@@ -17,7 +17,7 @@ record Ownership(EtcdClient client, StateStore store, String owner) {
     record Claim(Stored stored, NavigableMap<Bytes, Inventory.Entry> entries) {}
 
     /** Begins a migration, or takes it over from an earlier run. */
-    Claim acquire(Source source, boolean overwrite) {
+    Claim acquire(Source source, StartChecks checks) {
         Optional<Stored> earlier = store.read();
         earlier.ifPresent(stored -> stored.state().requireUnfinished());
         WatchPosition position = source.position();
@@ -26,6 +26,7 @@ record Ownership(EtcdClient client, StateStore store, String owner) {
         store.requireNoOverlap(position.clusterId());
         if (earlier.isEmpty()) {
             return begin(
+                    source,
                     new State(
                             store.scope(),
                             position.clusterId(),
@@ -33,7 +34,7 @@ record Ownership(EtcdClient client, StateStore store, String owner) {
                             owner,
                             Map.of(),
                             OptionalLong.empty()),
-                    overwrite);
+                    checks);
         }
         return load(store.update(state -> {
             state.requireUnfinished();
@@ -65,14 +66,11 @@ record Ownership(EtcdClient client, StateStore store, String owner) {
                 "another copy to " + store.scope().prefix() + " has taken over. Run only one copy at a time");
     }
 
-    private Claim begin(State empty, boolean overwrite) {
+    private Claim begin(Source source, State empty, StartChecks checks) {
+        checks.requireProtectedTarget(source, client);
+        checks.requireTtlChoice(source, empty);
         Inventory found = store.retry().get(() -> Inventory.scan(client.kv(), empty));
-        if (!overwrite && !found.entries().isEmpty()) {
-            throw new MigrationException("v3 already has keys under "
-                    + store.scope().prefix() + " (" + found.entries().size() + " in total; the first is "
-                    + found.entries().firstKey()
-                    + "). Use a different --to-prefix, or add --overwrite to replace keys that also exist in v2");
-        }
+        checks.requireEmptyTarget(store.scope(), found);
         State state =
                 empty.at(0, found.checksums()).withForeign(found.checksums().getOrDefault(0L, 0L));
         Stored first = store.commit(new Stored(empty, 0, 0), state, List.of(), List.of())

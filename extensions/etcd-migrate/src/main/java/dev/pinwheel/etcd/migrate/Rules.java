@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Turns a snapshot of v2, and the changes after it, into writes to v3. Not thread-safe. */
-record Rules(Scope scope, Ttls ttls, Target target, Function<Duration, Long> leases) {
+record Rules(Scope scope, Ttls ttls, Target target, Function<Duration, Long> leases, TtlWarning ttlWarning) {
     private static final Set<Action> REMOVALS = Set.of(Action.DELETE, Action.COMPARE_AND_DELETE, Action.EXPIRE);
 
     /** Writes the differences between the snapshot and v3, and reports how many keys are left to look at. */
@@ -92,6 +92,9 @@ record Rules(Scope scope, Ttls ttls, Target target, Function<Duration, Long> lea
     }
 
     private void write(Node key) {
+        if (ttls.of(key).isPresent()) {
+            ttlWarning.onKeyWithTtl(key);
+        }
         if (isCopied(key)) {
             target.put(
                     scope.v3Key(key.key()),

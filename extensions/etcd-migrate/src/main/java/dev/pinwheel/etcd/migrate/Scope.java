@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.migrate;
 import dev.pinwheel.etcd.migrate.internal.Text;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
@@ -12,9 +13,9 @@ import java.util.stream.Stream;
  * @param from the v2 directory, in canonical form
  * @param prefix replaces {@code from} and the slash after it in v3
  * @param hidden the hidden nodes to copy too
- * @param copiesTtl whether to copy keys with a time to live
+ * @param ttlChoice what to do with keys that have a time to live; empty if the user has not chosen
  */
-record Scope(String from, String prefix, List<String> hidden, boolean copiesTtl) {
+record Scope(String from, String prefix, List<String> hidden, Optional<KeysWithTtl> ttlChoice) {
 
     Scope {
         if (!prefix.endsWith("/") || overlap(prefix, StateStore.PREFIX)) {
@@ -28,6 +29,15 @@ record Scope(String from, String prefix, List<String> hidden, boolean copiesTtl)
             }
         }
         hidden = List.copyOf(new TreeSet<>(hidden));
+    }
+
+    boolean copiesTtl() {
+        return ttlChoice.equals(Optional.of(KeysWithTtl.LEASE));
+    }
+
+    /** Returns whether the user has chosen to do without the keys that have a time to live. */
+    boolean skipsTtl() {
+        return ttlChoice.equals(Optional.of(KeysWithTtl.LEAVE_OUT));
     }
 
     /** Returns the paths to read and watch. No key is visible from two of them. */
@@ -45,7 +55,7 @@ record Scope(String from, String prefix, List<String> hidden, boolean copiesTtl)
                 from,
                 prefix,
                 Stream.concat(hidden.stream(), other.hidden.stream()).toList(),
-                copiesTtl || other.copiesTtl);
+                other.copiesTtl() || ttlChoice.isEmpty() ? other.ttlChoice : ttlChoice);
     }
 
     /** Returns the path in etcd's canonical form, with a leading slash and no repeated or trailing slashes. */

@@ -8,6 +8,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 
@@ -32,11 +33,7 @@ record State(Scope scope, String cluster, long index, String owner, Map<Long, Lo
 
     static State parse(KeyValue stored) {
         return Fields.parse(stored, fields -> {
-            Scope scope = new Scope(
-                    fields.one("from"),
-                    fields.one("prefix"),
-                    fields.all("hidden"),
-                    Boolean.parseBoolean(fields.one("ttl")));
+            Scope scope = new Scope(fields.one("from"), fields.one("prefix"), fields.all("hidden"), ttlChoice(fields));
             Map<Long, Long> checksums = new HashMap<>();
             fields.numbers("checksum").forEach((lease, sum) -> checksums.put(Long.parseLong(lease), sum));
             OptionalLong foreign =
@@ -51,13 +48,21 @@ record State(Scope scope, String cluster, long index, String owner, Map<Long, Lo
         });
     }
 
+    private static Optional<KeysWithTtl> ttlChoice(Fields fields) {
+        if (Boolean.parseBoolean(fields.one("ttl"))) {
+            return Optional.of(KeysWithTtl.LEASE);
+        }
+        return fields.all("skipTtl").contains("true") ? Optional.of(KeysWithTtl.LEAVE_OUT) : Optional.empty();
+    }
+
     Fields fields() {
         Fields fields = new Fields().add("from", scope.from()).add("prefix", scope.prefix());
         scope.hidden().forEach(path -> fields.add("hidden", path));
-        fields.add("ttl", scope.copiesTtl())
-                .add("cluster", cluster)
-                .add("index", index)
-                .add("owner", owner);
+        fields.add("ttl", scope.copiesTtl());
+        if (scope.skipsTtl()) {
+            fields.add("skipTtl", true);
+        }
+        fields.add("cluster", cluster).add("index", index).add("owner", owner);
         new TreeMap<>(checksums).forEach((lease, sum) -> fields.add("checksum", lease + ":" + sum));
         foreign.ifPresent(sum -> fields.add("foreign", sum));
         return fields;

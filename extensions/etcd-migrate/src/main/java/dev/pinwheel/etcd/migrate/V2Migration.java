@@ -6,6 +6,7 @@ import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
@@ -63,7 +64,10 @@ public final class V2Migration implements AutoCloseable {
         requireNonNull(v2, "v2");
         String from = Scope.clean(requireNonNull(directory, "directory"));
         return v3 -> new MigrationPlan(
-                v2, requireNonNull(v3, "v3"), new Scope(from, Scope.below(from), List.of(), false), false);
+                v2,
+                requireNonNull(v3, "v3"),
+                new Scope(from, Scope.below(from), List.of(), Optional.empty()),
+                new StartChecks(false, false));
     }
 
     static V2Migration start(MigrationPlan plan, Copy copy, SharedLeases leases) {

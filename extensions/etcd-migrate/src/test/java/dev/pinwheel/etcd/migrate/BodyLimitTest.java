@@ -27,7 +27,10 @@ class BodyLimitTest extends WithCluster {
                         .livenessProbeAfter(Duration.ZERO)
                         .bodyLimit(4096)
                         .build();
-                V2Migration copy = V2Migration.from(small, "/app").to(v3).start()) {
+                V2Migration copy = V2Migration.from(small, "/app")
+                        .to(v3)
+                        .keysWithTtl(KeysWithTtl.LEAVE_OUT)
+                        .start()) {
             eventually(() -> assertThat(copy.progress().problem().orElse("")).contains("body limit of 4096 bytes"));
             EtcdException tooLarge =
                     catchThrowableOfType(EtcdException.class, () -> small.keys().get("/app", GetOptions.recursive()));

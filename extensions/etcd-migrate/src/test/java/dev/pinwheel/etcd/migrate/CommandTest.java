@@ -47,6 +47,7 @@ class CommandTest extends WithCluster {
                 "--from /a --from /b | specified more than once",
                 "--from /a/.. | Use a path such as /app",
                 "--from /a --verify --delete-source | not both",
+                "--from /a --ttl --skip-ttl | either --ttl or --skip-ttl",
                 "--from /a --overwrite=false | does not take a value",
                 "--from /a --to-prefix x | must end with a slash",
                 "--from /a --to-prefix pinwheel/ | must not overlap",

@@ -109,7 +109,7 @@ class CopyTest extends WithCluster {
     void keysWithTtl_areLeftOutWhileTheyHaveOne() {
         keys.set("/app/tmp", "", SetOptions.dir().withTtl(HOUR));
         set("tmp/a=1", "b=1", "d/c=1");
-        follow(plan);
+        follow(plan.keysWithTtl(KeysWithTtl.LEAVE_OUT));
 
         keys.set("/app/new", "", SetOptions.dir().withTtl(HOUR));
         set("new/a=1");
@@ -129,7 +129,9 @@ class CopyTest extends WithCluster {
         keys.set("/app", "", SetOptions.dir().withTtl(HOUR));
         set("d/a=1");
 
-        assertThat(follow(V2Migration.from(v2, "/app/d").to(v3)).progress().keysLeftOut())
+        assertThat(follow(V2Migration.from(v2, "/app/d").to(v3).keysWithTtl(KeysWithTtl.LEAVE_OUT))
+                        .progress()
+                        .keysLeftOut())
                 .isOne();
     }
 

@@ -39,7 +39,7 @@ class DeleteSourceTest extends WithCluster {
         keys.set("/app/session", "1", SetOptions.ttl(HOUR));
         keys.set("/app/tmp", "", SetOptions.dir().withTtl(HOUR));
         set("d/e/a=1", "late=1", "h/i/_x=1", "_copied/a=1", "_named/a=1", "tmp/a=1", "binary=\uFFFD");
-        copyAndVerify(plan.hidden("/app/_copied"));
+        copyAndVerify(plan.hidden("/app/_copied").keysWithTtl(KeysWithTtl.LEAVE_OUT));
         kv.put("/app/d/e/a", "the application uses v3");
         set("late=2");
         keys.set("/app/tmp", "", SetOptions.dir().withPrevExist(PrevExist.YES));

@@ -57,7 +57,7 @@ class ForeignKeysTest extends WithCluster {
     @Test
     void writtenAgain_staysBesideAKeyThatIsLeftOut() {
         keys.set("/app/own", "session", SetOptions.ttl(HOUR));
-        follow(plan.overwrite()).close();
+        follow(plan.overwrite().keysWithTtl(KeysWithTtl.LEAVE_OUT)).close();
         kv.put("/app/own", "setting");
 
         follow(plan);

@@ -97,7 +97,7 @@ class LeaseWarningTest extends WithCluster {
         setMany(1_001, "sessions");
         Path password = Files.writeString(dir.resolve("password"), "secret");
 
-        Command withoutTtl = run("--from=/app", "--to-user=mover", "--to-password-file=" + password);
+        Command withoutTtl = run("--from=/app", "--skip-ttl", "--to-user=mover", "--to-password-file=" + password);
         assertThat(withoutTtl.stopAfter("following").output()).doesNotContain("warning");
 
         Command copy = run("--from=/app", "--ttl", "--to-user=mover", "--to-password-file=" + password);

@@ -2,6 +2,8 @@ package dev.pinwheel.etcd.migrate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pinwheel.etcd.RefusedException;
+import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v2.keys.DeleteOptions;
 import dev.pinwheel.etcd.v3.kv.Delete;
 import dev.pinwheel.etcd.v3.kv.Get;
@@ -155,5 +157,20 @@ class ProtectionTest extends WithCluster {
         assertRefused(() -> follow(plan.toPrefix("x/")), "overlaps this one");
         assertRefused(() -> follow(apple.toPrefix("/app/le/")), "overlaps this one");
         assertThat(follow(apple).progress().keysCopied()).isOne();
+    }
+
+    @Test
+    void start_ifTheAuthApiIsBlocked_isRefusedUntilTheCheckIsSkipped() {
+        set("a=1");
+        EtcdV2Client blocked = replace(EtcdV2Client.class, v2, "auth", none -> {
+            throw new RefusedException(RefusedException.Reason.OTHER, "blocked by a proxy");
+        });
+        MigrationPlan unchecked = V2Migration.from(blocked, "/app").to(v3);
+
+        assertRefused(() -> follow(unchecked), "--allow-open-target to skip this check: blocked by a proxy");
+        assertThat(inV3()).isEmpty();
+
+        follow(unchecked.allowOpenTarget());
+        assertThat(inV3()).containsExactly("a=1");
     }
 }

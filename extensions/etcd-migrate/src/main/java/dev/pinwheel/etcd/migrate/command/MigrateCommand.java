@@ -99,9 +99,15 @@ public final class MigrateCommand {
     }
 
     private static MigrationPlan plan(Arguments arguments, EtcdV2Client v2, EtcdClient v3) {
-        MigrationPlan plan = V2Migration.from(v2, arguments.get("--from"))
-                .to(v3)
-                .keysWithTtl(arguments.has("--ttl") ? KeysWithTtl.LEASE : KeysWithTtl.LEAVE_OUT);
+        MigrationPlan plan = V2Migration.from(v2, arguments.get("--from")).to(v3);
+        if (arguments.has("--ttl")) {
+            plan = plan.keysWithTtl(KeysWithTtl.LEASE);
+        } else if (arguments.has("--skip-ttl")) {
+            plan = plan.keysWithTtl(KeysWithTtl.LEAVE_OUT);
+        }
+        if (arguments.has("--allow-open-target")) {
+            plan = plan.allowOpenTarget();
+        }
         if (arguments.has("--to-prefix")) {
             plan = plan.toPrefix(arguments.get("--to-prefix"));
         }

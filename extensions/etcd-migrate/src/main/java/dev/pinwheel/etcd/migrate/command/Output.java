@@ -9,6 +9,7 @@ import java.io.StringWriter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -83,9 +84,14 @@ final class Output {
                         "note: empty directories, which v3 does not support",
                         result.emptyDirectories()),
                 new Names("hiddenNotFound", "note: hidden paths not found in v2", result.hiddenNotFound()));
-        if (!isJson) {
-            out.println("note: etcd does not list hidden keys (_name), so only those passed to --hidden were compared");
+        if (isJson) {
+            return;
         }
+        if (result.withTtl().stream().anyMatch(Set.copyOf(result.missing())::contains)) {
+            out.println(
+                    "note: keys with a TTL count as missing. Restart the copy with --ttl, or verify with --skip-ttl");
+        }
+        out.println("note: etcd does not list hidden keys (_name), so only those passed to --hidden were compared");
     }
 
     void deleting(long keys) {

@@ -139,6 +139,7 @@ class LargeMigrationTest {
         List<String> options = List.of(
                 "--from=/app",
                 "--hidden=/app/_hidden",
+                "--skip-ttl",
                 "--endpoints=" + String.join(",", source.endpoints()),
                 "--to-endpoints=" + String.join(",", target.endpoints()));
         return Program.migrate(dir, options, more);
