@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.lock;
 
 import dev.pinwheel.etcd.RefusedException;
+import dev.pinwheel.etcd.provider.LockKeys;
 import dev.pinwheel.etcd.provider.QueueRules;
 import dev.pinwheel.etcd.spi.ServerText;
 import dev.pinwheel.etcd.v3.kv.Get;
@@ -14,8 +15,9 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * The queue rules for a lock. An acquisition fails if it finds an unrelated key under the lock's prefix, because other
- * etcd clients would wait for that key forever.
+ * The queue rules for a lock. A contender holds the lock when no older key is left under the lock's prefix, so it also
+ * waits for the contenders of nested locks (L3.9). It fails if it finds an unrelated key there, because other etcd
+ * clients would wait for that key forever.
  */
 record LockRules(LockQueue queue) implements QueueRules {
     static LockRules of(String name) {
@@ -31,7 +33,7 @@ record LockRules(LockQueue queue) implements QueueRules {
     public Optional<Peek> peek() {
         return Optional.of(new Peek(
                 Txn.when().then(oldest()),
-                found -> found.get(0).first().filter(queue::isContender).isPresent()));
+                found -> found.get(0).first().filter(this::isContender).isPresent()));
     }
 
     @Override
@@ -89,13 +91,17 @@ record LockRules(LockQueue queue) implements QueueRules {
         return new Wait(KeyRange.key(before.get().keyBytes()), own, revision, recheck(own));
     }
 
+    private boolean isContender(KeyValue entry) {
+        return queue.isContender(entry) || LockKeys.isContenderOfAnyLock(entry);
+    }
+
     private void requireContender(KeyValue entry) {
-        if (!queue.isContender(entry)) {
+        if (!isContender(entry)) {
             throw new RefusedException(
                     RefusedException.Reason.ALREADY_EXISTS,
                     this + " cannot be acquired because of unrelated key " + entry.keyBytes() + ": all keys under \""
                             + ServerText.printable(queue.prefix())
-                            + "\" must belong to the lock. Use a different name, or delete the key");
+                            + "\" must belong to a lock. " + LockKeys.remedyFor(entry));
         }
     }
 

@@ -101,6 +101,20 @@ class WithGoTest {
         }
     }
 
+    @ParameterizedTest // L3.9
+    @CsvSource({"read", "write"})
+    void plainLock_waitsForANestedLockOfGo(String ofGo) throws Exception {
+        String outer = "outer-" + ofGo;
+        start(outer + "/nested");
+        assertThat(tell(ofGo).get()).isEqualTo(ofGo);
+
+        CompletableFuture<Lock> java = etcd.async().locks().acquire(outer);
+        assertWaits(outer, java);
+        tell("release").get();
+
+        assertThat(java.get().isHeld()).isTrue();
+    }
+
     private void assertWaits(String name, CompletableFuture<?> contender) {
         await().atMost(Duration.ofMinutes(1))
                 .until(() -> etcd.kv().get(Get.prefix(name + "/")).count() == 2);
