@@ -46,7 +46,11 @@ public final class MigrationException extends RuntimeException {
 
     /** Returns the exception to throw for the failure of another thread. */
     static MigrationException of(ExecutionException failed) {
-        Throwable cause = requireNonNull(failed.getCause());
+        return ofCopy(requireNonNull(failed.getCause()));
+    }
+
+    /** Returns the exception to throw for a failure while reading or copying the tree. */
+    static MigrationException ofCopy(Throwable cause) {
         if (isOutOfMemory(cause)) {
             return new MigrationException(
                     "the JVM ran out of memory. The heap must be large enough for the entire v2 tree", cause);

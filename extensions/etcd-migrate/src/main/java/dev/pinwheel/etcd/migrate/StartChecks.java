@@ -41,7 +41,8 @@ record StartChecks(boolean allowsOverwrite, boolean allowsOpenTarget) {
         } catch (EtcdException failed) {
             // A proxy may block the Auth API, which the copy does not otherwise need.
             throw MigrationException.explaining(
-                    "cannot tell whether v3 would protect the copied keys. Add --allow-open-target to skip this check: ",
+                    "cannot tell whether v3 would protect the copied keys."
+                            + " Add --allow-open-target to skip this check: ",
                     failed);
         }
     }
@@ -51,7 +52,12 @@ record StartChecks(boolean allowsOverwrite, boolean allowsOpenTarget) {
         if (source.scope().ttlChoice().isPresent()) {
             return;
         }
-        Source.Snapshot snapshot = source.snapshot(state);
+        Source.Snapshot snapshot;
+        try {
+            snapshot = source.snapshot(state);
+        } catch (EtcdException | OutOfMemoryError failed) {
+            throw MigrationException.ofCopy(failed);
+        }
         List<Node> expiring = snapshot.keys().stream()
                 .filter(key -> snapshot.ttls().of(key).isPresent())
                 .toList();

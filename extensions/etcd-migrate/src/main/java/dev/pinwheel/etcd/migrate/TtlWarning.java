@@ -23,7 +23,7 @@ final class TtlWarning {
             LOG.log(
                     Level.WARNING,
                     Text.escaped(key.key()) + " has a TTL, so it is not copied, and --verify will report such keys as"
-                            + " missing. Restart the copy with --ttl to copy them, or with --skip-ttl to leave them out");
+                            + " missing. Restart the copy with --ttl to copy them, or with --skip-ttl to omit them");
         }
     }
 }

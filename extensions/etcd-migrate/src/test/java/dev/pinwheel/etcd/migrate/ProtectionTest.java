@@ -161,7 +161,6 @@ class ProtectionTest extends WithCluster {
 
     @Test
     void start_ifTheAuthApiIsBlocked_isRefusedUntilTheCheckIsSkipped() {
-        set("a=1");
         EtcdV2Client blocked = replace(EtcdV2Client.class, v2, "auth", none -> {
             throw new RefusedException(RefusedException.Reason.OTHER, "blocked by a proxy");
         });
@@ -171,6 +170,6 @@ class ProtectionTest extends WithCluster {
         assertThat(inV3()).isEmpty();
 
         follow(unchecked.allowOpenTarget());
-        assertThat(inV3()).containsExactly("a=1");
+        assertThat(inV3()).containsExactly("a=1", "b=1");
     }
 }
