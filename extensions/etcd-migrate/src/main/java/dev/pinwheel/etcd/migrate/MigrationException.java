@@ -26,6 +26,11 @@ public final class MigrationException extends RuntimeException {
         super(start + explanation, cause);
     }
 
+    /** Returns an exception whose message continues with the message of its cause. */
+    static MigrationException explaining(String start, EtcdException cause) {
+        return new MigrationException(start, String.valueOf(cause.getMessage()), cause);
+    }
+
     static MigrationException notCaughtUp(Duration timeout, Progress now) {
         return new MigrationException(
                 "the copy is still running, but did not catch up within " + timeout.toMillis() + " ms: ",
@@ -41,7 +46,11 @@ public final class MigrationException extends RuntimeException {
 
     /** Returns the exception to throw for the failure of another thread. */
     static MigrationException of(ExecutionException failed) {
-        Throwable cause = requireNonNull(failed.getCause());
+        return ofCopy(requireNonNull(failed.getCause()));
+    }
+
+    /** Returns the exception to throw for a failure while reading or copying the tree. */
+    static MigrationException ofCopy(Throwable cause) {
         if (isOutOfMemory(cause)) {
             return new MigrationException(
                     "the JVM ran out of memory. The heap must be large enough for the entire v2 tree", cause);
