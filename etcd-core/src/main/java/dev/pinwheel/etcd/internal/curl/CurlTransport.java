@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.internal.curl;
 import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.ResponseListener;
 import dev.pinwheel.etcd.spi.Transport;
+import dev.pinwheel.etcd.spi.support.BackgroundLog;
 import java.lang.System.Logger.Level;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -42,7 +43,7 @@ public final class CurlTransport implements Transport {
         } catch (Throwable thrown) {
             // A failing debug listener must not affect the request.
             Level level = hasWarned.getAndSet(true) ? Level.DEBUG : Level.WARNING;
-            System.getLogger("dev.pinwheel.etcd")
+            BackgroundLog.named("dev.pinwheel.etcd")
                     .log(
                             level,
                             "the curlListener failed. Calls are not affected,"

@@ -4,6 +4,7 @@ import dev.pinwheel.etcd.ClientListener;
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.runtime.Mailbox;
+import dev.pinwheel.etcd.spi.support.BackgroundLog;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -12,7 +13,7 @@ import java.util.function.Consumer;
 
 /** Delivers events to one listener, serially, on an executor. Drops events if the backlog is too long. Thread-safe. */
 final class ListenerCalls {
-    private static final System.Logger LOG = System.getLogger("dev.pinwheel.etcd");
+    private static final System.Logger LOG = BackgroundLog.named("dev.pinwheel.etcd");
 
     private final ClientListener listener;
     private final Mailbox calls;

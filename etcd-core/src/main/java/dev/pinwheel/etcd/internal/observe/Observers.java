@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.pinwheel.etcd.CallObserver;
 import dev.pinwheel.etcd.CallObserver.Observation;
+import dev.pinwheel.etcd.spi.support.BackgroundLog;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,7 +12,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Invokes a client's observers, and logs their exceptions so that they cannot fail a call. Thread-safe. */
 public final class Observers {
-    private static final System.Logger LOG = System.getLogger("dev.pinwheel.etcd");
+    private static final System.Logger LOG = BackgroundLog.named("dev.pinwheel.etcd");
 
     private final List<CallObserver> all;
     private final AtomicBoolean hasWarned = new AtomicBoolean();

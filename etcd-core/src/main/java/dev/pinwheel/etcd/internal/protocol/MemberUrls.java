@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.protocol;
 
 import dev.pinwheel.etcd.spi.ServerText;
+import dev.pinwheel.etcd.spi.support.BackgroundLog;
 import java.lang.System.Logger.Level;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -12,7 +13,7 @@ import java.util.List;
  * {@code http://[127.0.0.1]:2380} in 3.4. Those are skipped, because an operator needs the member list to repair them.
  */
 public final class MemberUrls {
-    private static final System.Logger LOG = System.getLogger("dev.pinwheel.etcd");
+    private static final System.Logger LOG = BackgroundLog.named("dev.pinwheel.etcd");
 
     // These limits bound how much a broken server can write to the log.
     private static final int MAX_REPORTED_URLS = 10;

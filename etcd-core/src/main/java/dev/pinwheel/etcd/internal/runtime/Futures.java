@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.runtime;
 
+import dev.pinwheel.etcd.spi.support.BackgroundLog;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -118,7 +119,7 @@ public final class Futures {
         try {
             // Background work is expected to fail once the client is closed.
             boolean isExpected = ClientClosed.is(thrown);
-            System.getLogger("dev.pinwheel.etcd").log(isExpected ? Level.DEBUG : Level.WARNING, TASK_FAILED, thrown);
+            BackgroundLog.named("dev.pinwheel.etcd").log(isExpected ? Level.DEBUG : Level.WARNING, TASK_FAILED, thrown);
         } catch (Throwable ofLogger) {
             // Logging ran out of heap or stack. Ignore that, so that the caller can still run its other tasks.
         }

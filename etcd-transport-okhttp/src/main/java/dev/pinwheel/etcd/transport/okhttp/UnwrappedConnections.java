@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.transport.okhttp;
 
+import dev.pinwheel.etcd.spi.support.BackgroundLog;
 import java.util.concurrent.atomic.AtomicBoolean;
 import okhttp3.Call;
 import okhttp3.Connection;
@@ -39,7 +40,7 @@ final class UnwrappedConnections extends EventListener {
             pool.evictAll();
         }
         if (hasWarned.compareAndSet(false, true)) {
-            System.getLogger("dev.pinwheel.etcd")
+            BackgroundLog.named("dev.pinwheel.etcd")
                     .log(
                             System.Logger.Level.WARNING,
                             "OkHttp may open a new connection to etcd for every call,"

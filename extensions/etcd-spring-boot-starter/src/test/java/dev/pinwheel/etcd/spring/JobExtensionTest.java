@@ -10,6 +10,7 @@ import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.embedded.fault.Fault;
 import dev.pinwheel.etcd.embedded.request.Requests;
+import dev.pinwheel.etcd.spi.support.BackgroundLog;
 import dev.pinwheel.etcd.spring.internal.locks.JobRun;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.lang.reflect.Proxy;
@@ -73,6 +74,7 @@ class JobExtensionTest extends ApplicationFixture {
 
         assertThat(extension.result()).succeedsWithin(LIMIT).matches(Optional::isPresent);
         assertThat(storedEnd()).isAfter(Instant.now().plus(HOUR));
+        BackgroundLog.flush();
         assertThat(output).doesNotContain(WARNING);
     }
 
@@ -213,6 +215,7 @@ class JobExtensionTest extends ApplicationFixture {
                 .havingCause()
                 .isInstanceOf(LockException.class)
                 .withCauseInstanceOf(cause);
+        BackgroundLog.flush();
     }
 
     private Instant storedEnd() {

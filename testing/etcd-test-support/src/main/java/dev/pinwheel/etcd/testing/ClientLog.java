@@ -10,6 +10,8 @@ import java.util.logging.SimpleFormatter;
 
 /** Captures the log output of all clients in this JVM. The default level is INFO. */
 public final class ClientLog extends Handler implements AutoCloseable {
+    private static final long MAX_WAIT_MILLIS = 10_000;
+
     private final Logger logger = Logger.getLogger("dev.pinwheel.etcd");
     private final Level before = logger.getLevel();
     private final SimpleFormatter formatter = new SimpleFormatter();
@@ -25,13 +27,27 @@ public final class ClientLog extends Handler implements AutoCloseable {
     }
 
     public List<String> lines() {
+        awaitWritten();
         return List.copyOf(lines);
     }
 
     public List<String> warningsContaining(String text) {
-        return lines.stream()
+        return lines().stream()
                 .filter(line -> line.startsWith("WARNING") && line.contains(text))
                 .toList();
+    }
+
+    /** Finds the writer by its name, because this module cannot depend on the API. */
+    private static void awaitWritten() {
+        for (Thread thread : Thread.getAllStackTraces().keySet()) {
+            if (thread.getName().equals("etcd-log")) {
+                try {
+                    thread.join(MAX_WAIT_MILLIS);
+                } catch (InterruptedException interrupted) {
+                    Thread.currentThread().interrupt();
+                }
+            }
+        }
     }
 
     @Override

@@ -8,6 +8,7 @@ import dev.pinwheel.etcd.internal.runtime.Timer;
 import dev.pinwheel.etcd.internal.v3.kv.KvOperations;
 import dev.pinwheel.etcd.internal.v3.lease.LeaseOperations;
 import dev.pinwheel.etcd.internal.v3.lease.ManagedLease;
+import dev.pinwheel.etcd.spi.support.BackgroundLog;
 import dev.pinwheel.etcd.v3.kv.Condition;
 import dev.pinwheel.etcd.v3.kv.Delete;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
@@ -24,7 +25,7 @@ import java.util.Iterator;
  * @param entryRevision the revision of the contender's first key. Only older keys are deleted
  */
 record LeftoverKeys(Calls calls, ManagedLease lease, long entryRevision) {
-    private static final System.Logger LOG = System.getLogger("dev.pinwheel.etcd");
+    private static final System.Logger LOG = BackgroundLog.named("dev.pinwheel.etcd");
     private static final KvOperations ALL_KEYS = KvOperations.of("");
 
     /** Schedules the check for a time when the pool no longer lends the lease, so no other contender is affected. */

@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.internal.v3.session;
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.internal.observe.ClientEvents;
 import dev.pinwheel.etcd.internal.v3.session.KeyState.Finding;
+import dev.pinwheel.etcd.spi.support.BackgroundLog;
 import java.lang.System.Logger.Level;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Not thread-safe.
  */
 final class RegistrationRules implements KeyRules {
-    private static final System.Logger LOG = System.getLogger("dev.pinwheel.etcd");
+    private static final System.Logger LOG = BackgroundLog.named("dev.pinwheel.etcd");
     private static final String WILL_REWRITE = ". The client will rewrite the key as soon as possible";
 
     private final Bytes key;

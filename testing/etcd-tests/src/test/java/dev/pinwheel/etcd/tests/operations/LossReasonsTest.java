@@ -15,7 +15,7 @@ import dev.pinwheel.etcd.v3.lease.Lease;
 import dev.pinwheel.etcd.v3.lock.Lock;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.logging.Handler;
+import java.util.logging.Filter;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.AutoClose;
@@ -82,8 +82,8 @@ class LossReasonsTest {
                 .hasMessageContaining("closed");
     }
 
-    /** Blocks the thread that logs the loss of a lease, until this handler is closed. */
-    private static final class BlockedLog extends Handler implements AutoCloseable {
+    /** Blocks the thread that logs the loss of a lease, until this filter is closed. A handler cannot block it. */
+    private static final class BlockedLog implements Filter, AutoCloseable {
         private final Logger logger = Logger.getLogger("dev.pinwheel.etcd");
         private final CompletableFuture<Void> closed = new CompletableFuture<>();
         private final String lease;
@@ -91,7 +91,7 @@ class LossReasonsTest {
 
         BlockedLog(long leaseId) {
             this.lease = "lease " + Long.toHexString(leaseId);
-            logger.addHandler(this);
+            logger.setFilter(this);
         }
 
         void awaitLoss() {
@@ -99,19 +99,17 @@ class LossReasonsTest {
         }
 
         @Override
-        public void publish(LogRecord line) {
+        public boolean isLoggable(LogRecord line) {
             if (line.getMessage().startsWith("lost " + lease)) {
                 isBlocking = true;
                 closed.join();
             }
+            return true;
         }
 
         @Override
-        public void flush() {}
-
-        @Override
         public void close() {
-            logger.removeHandler(this);
+            logger.setFilter(null);
             closed.complete(null);
         }
     }

@@ -1,0 +1,114 @@
+package dev.pinwheel.etcd.spi.support;
+
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes log lines in order on a daemon thread. That thread, and the shutdown hook that waits for it, exist only while
+ * there are lines to write, so an idle queue keeps no class loader alive. Thread-safe.
+ */
+final class LogQueue {
+    /** Enough for a burst in which thousands of leases are lost at once. */
+    static final int MAX_LINES = 10_000;
+
+    /** Enough for a working logger on a throttled CPU, and a small part of a typical shutdown grace period. */
+    private static final Duration MAX_FLUSH_TIME = Duration.ofSeconds(2);
+
+    private final System.Logger dropWarnings;
+
+    // These fields are guarded by this queue's monitor.
+    private final Queue<Runnable> lines = new ArrayDeque<>();
+    private long dropped;
+    private @Nullable Thread writer;
+
+    LogQueue(System.Logger dropWarnings) {
+        this.dropWarnings = dropWarnings;
+    }
+
+    /** Queues the task that writes a line. Never blocks. */
+    synchronized void add(Runnable line) {
+        if (lines.size() == MAX_LINES) {
+            lines.remove();
+            dropped++;
+        }
+        lines.add(line);
+        if (writer == null) {
+            startWriter();
+        }
+    }
+
+    void flush() {
+        Thread running;
+        synchronized (this) {
+            running = writer;
+        }
+        if (running != null && !running.equals(Thread.currentThread())) {
+            try {
+                running.join(MAX_FLUSH_TIME.toMillis());
+            } catch (InterruptedException interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    private void startWriter() {
+        try {
+            Thread hook = daemon("etcd-log-flush", this::flush);
+            Thread started = daemon("etcd-log", () -> writeAll(hook));
+            started.start();
+            writer = started;
+            Runtime.getRuntime().addShutdownHook(hook);
+        } catch (IllegalStateException exiting) {
+            // It is too late for a hook, but closing the client still flushes the queue.
+        } catch (OutOfMemoryError noThread) {
+            // The caller may be about to report a loss, so it must go on. The next line tries again.
+        }
+    }
+
+    private static Thread daemon(String name, Runnable task) {
+        Thread thread = new Thread(null, task, name, 0, false);
+        thread.setDaemon(true);
+        return thread;
+    }
+
+    private void writeAll(Thread hook) {
+        boolean hasMore = true;
+        while (hasMore) {
+            try {
+                hasMore = writeNext();
+            } catch (Throwable ofLogger) {
+                // A logger's failure cannot be logged. The remaining lines may still succeed.
+            }
+        }
+        try {
+            Runtime.getRuntime().removeShutdownHook(hook);
+        } catch (IllegalStateException exiting) {
+            // The hook is already running, and ends with this thread.
+        }
+    }
+
+    /** Returns false if nothing is left, in which case the writer must end. */
+    private boolean writeNext() {
+        Runnable line;
+        long droppedBefore;
+        synchronized (this) {
+            line = lines.poll();
+            if (line == null) {
+                writer = null;
+                return false;
+            }
+            droppedBefore = dropped;
+            dropped = 0;
+        }
+        if (droppedBefore > 0) {
+            dropWarnings.log(
+                    Level.WARNING,
+                    "dropped " + droppedBefore + " log lines, because the logger was blocked or too slow");
+        }
+        line.run();
+        return true;
+    }
+}
