@@ -24,6 +24,7 @@ import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.TransportException;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
 import dev.pinwheel.etcd.v3.kv.Get;
+import dev.pinwheel.etcd.v3.kv.Txn;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;
@@ -31,6 +32,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how {@link V3Protocol} classifies requests and responses for the failover engine. */
 class V3ProtocolDecisionsTest {
@@ -73,13 +75,16 @@ class V3ProtocolDecisionsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"KV/Range, mine", "KV/Put, health"})
-    void quorumRead_reusesTheKeyOfAGet(String method, String key) {
-        byte[] message = new KvRequests(Namespace.NONE).get(Get.key("mine"));
+    @ValueSource(strings = {"KV/Range", "KV/Txn"})
+    void quorumRead_reusesTheKeyOfAGet(String method) {
+        KvRequests requests = new KvRequests(Namespace.NONE);
+        Get get = Get.key("mine").serializable();
+        byte[] message = method.equals("KV/Txn") ? requests.commit(Txn.when().then(get)) : requests.get(get);
 
-        Request probe = protocol.quorumRead(GrpcCalls.request(method, message, CallKind.READ, method));
+        Request probe = protocol.quorumRead(GrpcCalls.request(method, message, CallKind.LOCAL_READ, method));
 
-        assertThat(requireNonNull(probe.body()).bytes()).asString(ISO_8859_1).contains(key);
+        assertThat(requireNonNull(probe.body()).bytes()).asString(ISO_8859_1).contains("mine");
+        assertThat(protocol.isQuorumRead(probe)).isTrue();
     }
 
     @ParameterizedTest
