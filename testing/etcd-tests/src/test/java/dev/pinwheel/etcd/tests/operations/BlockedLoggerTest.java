@@ -48,7 +48,7 @@ class BlockedLoggerTest {
                         .build();
                 BlockedLog log = new BlockedLog()) {
             new Thread(new FutureTask<>(() -> etcd.locks()
-                            .withTtl(Duration.ofSeconds(4))
+                            .withTtl(Duration.ofSeconds(8))
                             .whileHeld("printer", lock -> {
                                 lock.onLost(() -> told.complete(null));
                                 running.countDown();
@@ -60,6 +60,8 @@ class BlockedLoggerTest {
                             })))
                     .start();
             assertThat(running.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+            // This lease is lost first, so its warning blocks the logger before the lock is lost.
+            var unused = etcd.leases().grant(Duration.ofSeconds(3));
 
             cluster.members().forEach(EmbeddedMember::kill);
 
