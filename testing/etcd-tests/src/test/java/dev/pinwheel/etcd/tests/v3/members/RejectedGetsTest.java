@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -89,6 +90,22 @@ class RejectedGetsTest {
             Get readableAtBothEnds = Get.range(KeyRange.between("a/", "b0"));
             assertRejected(
                     members, Reason.PERMISSION_DENIED, () -> kv.commit(puts(127).then(readableAtBothEnds)));
+        }
+    }
+
+    @Test
+    void manyCountedRanges_fitAndAreAllChecked() {
+        try (ThreeMembers members = new ThreeMembers("3.6")) {
+            members.connect();
+            Kv kv = members.app(0).kv();
+            List<Get> counts = IntStream.range(0, 62)
+                    .mapToObj(i -> Get.prefix("b/" + i).countOnly())
+                    .toList();
+            Get readableAtBothEnds = Get.range(KeyRange.between("a/", "b0")).countOnly();
+            Txn txn = puts(64).then(counts);
+
+            assertRejected(members, Reason.PERMISSION_DENIED, () -> kv.commit(txn.then(readableAtBothEnds)));
+            assertThat(kv.commit(txn).results()).hasSize(126);
         }
     }
 
