@@ -67,7 +67,7 @@ public final class MigrateCommand {
                 out.print(Arguments.HELP);
                 return DONE;
             }
-            Clients clients = new Clients(arguments, output);
+            Clients clients = new Clients(arguments);
             if (arguments.has("--check-upgrade")) {
                 return checkUpgrade(clients, output);
             }
