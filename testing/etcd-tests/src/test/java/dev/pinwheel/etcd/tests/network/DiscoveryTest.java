@@ -144,6 +144,21 @@ class DiscoveryTest {
         }
     }
 
+    @Test
+    void onlyInsecureRecords_allowedDespiteTls_letASyncAddTheOtherMembers() { // C9
+        CertificateAuthority authority = CertificateAuthority.create();
+        try (EmbeddedEtcd cluster = EmbeddedEtcd.start(3);
+                NameServer names = NameServer.start(record(cluster.members().get(0)));
+                EtcdV2Client etcd = Transports.client()
+                        .tls(Tls.of(authority.clientContext(), authority.trustManager()))
+                        .discover(under(names).withInsecure())
+                        .build()) {
+            etcd.sync();
+
+            assertThat(etcd.endpoints()).hasSize(3);
+        }
+    }
+
     private static String record(EmbeddedMember member) {
         return "_etcd-client._tcp.example.test,localhost," + member.uri().getPort() + ",1,1";
     }
