@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.recipes.internal;
 
 import dev.pinwheel.etcd.Bytes;
+import dev.pinwheel.etcd.provider.LockKeys;
 import dev.pinwheel.etcd.provider.QueueRules;
 import dev.pinwheel.etcd.v3.kv.Condition;
 import dev.pinwheel.etcd.v3.kv.Get;
@@ -19,7 +20,7 @@ import java.util.stream.Stream;
  * The read or write side of a read-write lock, with the keys {@code NAME/read/LEASE} and {@code NAME/write/LEASE}. A
  * contender holds the lock when no blocker is older than its key. The {@code RWMutex} of etcd's Go client uses the same
  * prefixes, but orders the keys by their mod revision. This class therefore never writes a key twice, which would move
- * it to the end of the queue for a Go client.
+ * it to the end of the queue for a Go client. The contenders of nested locks are blockers too (L3.9).
  *
  * @param prefix this side's key prefix
  */
@@ -95,8 +96,9 @@ record ReadWriteRules(String name, String prefix, List<KeyRange> blockers) imple
     }
 
     private KeyValue requireContender(KeyValue entry) {
-        if (entry.leaseId() == 0
-                || !CONTENDER.matcher(StoredKeys.after(name + "/", entry)).matches()) {
+        boolean isOwnContender = entry.leaseId() != 0
+                && CONTENDER.matcher(StoredKeys.after(name + "/", entry)).matches();
+        if (!isOwnContender && !LockKeys.isContenderOfAnyLock(entry)) {
             throw StoredKeys.foreign(this, entry);
         }
         return entry;

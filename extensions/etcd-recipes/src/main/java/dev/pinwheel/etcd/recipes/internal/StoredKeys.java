@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.recipes.internal;
 
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.RefusedException;
+import dev.pinwheel.etcd.provider.LockKeys;
 import dev.pinwheel.etcd.v3.kv.Condition;
 import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
@@ -83,6 +84,6 @@ final class StoredKeys {
         return new RefusedException(
                 RefusedException.Reason.ALREADY_EXISTS,
                 "key " + entry.keyBytes() + " is under the prefix used by " + recipe
-                        + ", but does not belong to it. Use a different name, or delete the key");
+                        + ", but does not belong to it. " + LockKeys.remedyFor(entry));
     }
 }
