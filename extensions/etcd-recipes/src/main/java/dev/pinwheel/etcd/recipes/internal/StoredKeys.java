@@ -83,7 +83,7 @@ final class StoredKeys {
     static RefusedException foreign(Object recipe, KeyValue entry) {
         return new RefusedException(
                 RefusedException.Reason.ALREADY_EXISTS,
-                "key " + entry.keyBytes() + " is under the prefix used by " + recipe
-                        + ", but does not belong to it. " + LockKeys.remedyFor(entry));
+                "key " + entry.keyBytes() + " is under the prefix used by " + recipe + ", but does not belong to it. "
+                        + LockKeys.remedyFor(entry));
     }
 }
