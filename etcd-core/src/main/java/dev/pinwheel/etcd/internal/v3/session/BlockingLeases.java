@@ -53,7 +53,7 @@ public record BlockingLeases(LeaseServices services, Calls calls, String namespa
     @Override
     public Lease keepAlive(long id) {
         ManagedLease lease = services.leases().takeOver(id, () -> renewOnce(id));
-        return new LeaseHandle(services, calls, lease, new Throwable("kept alive from here"));
+        return LeaseHandle.takenOver(services, calls, lease);
     }
 
     @Override

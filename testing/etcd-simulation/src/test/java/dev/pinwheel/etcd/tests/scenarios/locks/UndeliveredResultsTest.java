@@ -84,6 +84,20 @@ class UndeliveredResultsTest extends HoldScenarios {
     }
 
     @Test
+    void call_cancelledWhileTakingOverALease_leavesItsKeysForARetry() {
+        run((world, client) -> {
+            long id = client.leases().grantOnce(TTL);
+            client.kv().put(Put.of("it", "up").withLease(id));
+
+            cancelBeforeReturning(world, client, etcd -> etcd.leases().keepAlive(id));
+
+            assertThat(client.clientStats().leases()).isZero();
+            assertThat(keysOf(world)).hasSize(1);
+            assertThat(world.keep(client.leases().keepAlive(id)).isAlive()).isTrue();
+        });
+    }
+
+    @Test
     void call_cancelledWithAnotherResource_leavesItOpen() {
         run((world, client) -> {
             AutoCloseable shared = () -> events.add("closed");
