@@ -123,7 +123,10 @@ class BlockedLoggerTest {
         }
 
         private static EtcdV2Client v2(String endpoint) {
-            return EtcdV2Client.builder().endpoints(endpoint).transport("apache").build();
+            return EtcdV2Client.builder()
+                    .endpoints(endpoint)
+                    .transport("apache")
+                    .build();
         }
 
         static EtcdClient v3(String endpoint) {
