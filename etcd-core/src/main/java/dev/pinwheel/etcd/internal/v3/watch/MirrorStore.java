@@ -16,7 +16,9 @@ import java.util.function.Supplier;
 final class MirrorStore implements Source.Listener<WatchEvent> {
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final Consumer<Supplier<RuntimeException>> whenEnded;
-    private volatile State state = new State(SortedEntries.NONE, new WatchPosition(ApiVersion.V3, "", 0), true);
+    private final ListenerProgress progress = new ListenerProgress(this::end);
+    private volatile State state =
+            new State(SortedEntries.NONE, new WatchPosition(ApiVersion.V3, "", 0), true, new MirrorVersion());
     private volatile Mirror.Contents contents = new Mirror.Contents(state.entries(), state.position());
     private volatile boolean isClosed;
     private volatile Optional<Supplier<RuntimeException>> end = Optional.empty();
@@ -33,7 +35,7 @@ final class MirrorStore implements Source.Listener<WatchEvent> {
      * @param position the position of the last revision that changed the entries
      * @param isSnapshot whether the entries come straight from a snapshot, with no changes applied since
      */
-    record State(SortedEntries entries, WatchPosition position, boolean isSnapshot) {}
+    record State(SortedEntries entries, WatchPosition position, boolean isSnapshot, MirrorVersion version) {}
 
     /**
      * Creates an empty store. The watch's first event is a snapshot, which fills the store.
@@ -42,6 +44,11 @@ final class MirrorStore implements Source.Listener<WatchEvent> {
      */
     MirrorStore(Consumer<Supplier<RuntimeException>> whenEnded) {
         this.whenEnded = whenEnded;
+        whenChanged(progress::completeWaiters);
+    }
+
+    ListenerProgress progress() {
+        return progress;
     }
 
     /** Returns the entries, or throws as {@link #requireOpen} does. */
@@ -62,6 +69,11 @@ final class MirrorStore implements Source.Listener<WatchEvent> {
     /** Returns the position of {@link #contents()}, even after the mirror has ended. */
     WatchPosition position() {
         return contents.position();
+    }
+
+    /** Returns the version of the entries, even after the mirror has ended. */
+    MirrorVersion version() {
+        return state.version();
     }
 
     /** Records that the entries are current up to {@code position}. Never runs concurrently with {@link #event}. */
@@ -106,7 +118,7 @@ final class MirrorStore implements Source.Listener<WatchEvent> {
     public void event(WatchEvent event) {
         if (event instanceof WatchEvent.Snapshot snapshot) {
             incomplete.clear();
-            change(new State(SortedEntries.of(snapshot.entries()), snapshot.position(), true));
+            change(SortedEntries.of(snapshot.entries()), snapshot.position(), true);
             return;
         }
         incomplete.add(event);
@@ -114,7 +126,7 @@ final class MirrorStore implements Source.Listener<WatchEvent> {
         if (event.position().revision() == revision) {
             SortedEntries changed = state.entries().after(incomplete);
             incomplete.clear();
-            change(new State(changed, event.position(), false));
+            change(changed, event.position(), false);
         }
     }
 
@@ -122,9 +134,9 @@ final class MirrorStore implements Source.Listener<WatchEvent> {
         return event instanceof WatchEvent.Put put ? put.entry().modRevision() : ((WatchEvent.Delete) event).revision();
     }
 
-    private void change(State next) {
-        state = next;
-        onProgress(next.position());
+    private void change(SortedEntries entries, WatchPosition position, boolean isSnapshot) {
+        state = new State(entries, position, isSnapshot, state.version().next(position.revision(), isSnapshot));
+        onProgress(position);
         listeners.forEach(Runnable::run);
     }
 

@@ -7,6 +7,7 @@ import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.WatchPosition.ApiVersion;
 import dev.pinwheel.etcd.internal.engine.BackgroundWork;
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.internal.observe.UnclosedResources;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
@@ -32,7 +33,7 @@ final class RangeMirror implements Mirror {
     /**
      * Creates a mirror whose entries are loaded.
      *
-     * @param calls supplies the deadline of {@link #await}
+     * @param calls supplies the deadline of {@link #await(WatchPosition)} and {@link #awaitListeners}
      */
     RangeMirror(MirrorWatch watch, Calls calls, UnclosedResources unclosed, Throwable openedHere) {
         this.watch = watch;
@@ -98,6 +99,23 @@ final class RangeMirror implements Mirror {
 
     @Override
     public void await(WatchPosition position) {
+        await(reaching(position));
+    }
+
+    @Override
+    public void awaitListeners(WatchPosition position) {
+        if (store.progress().isCalledFromListener()) {
+            throw new IllegalStateException("a listener of " + watch + " must not call awaitListeners, because it would"
+                    + " wait for itself. Call it from another thread, or use await");
+        }
+        await(reaching(position)
+                .then(reached -> BackgroundWork.bounded(
+                        "waiting for the listeners of " + watch + " to handle " + position,
+                        () -> store.progress().whenHandled(store.version(), position.revision()))));
+    }
+
+    /** Checks the position, and returns steps that wait for the mirror to reach it. */
+    private Steps<Void> reaching(WatchPosition position) {
         store.requireOpen();
         String cluster = watch.position().clusterId();
         boolean isSameCluster =
@@ -106,9 +124,13 @@ final class RangeMirror implements Mirror {
             throw new IllegalArgumentException("position must be a v3 position of cluster " + cluster + ": " + position
                     + ". Use the position of a response or event from this client");
         }
+        return BackgroundWork.bounded(
+                "waiting for " + watch + " to reach " + position, () -> watch.whenReached(position.revision()));
+    }
+
+    private void await(Steps<Void> steps) {
         try {
-            calls.await(BackgroundWork.bounded(
-                    "waiting for " + watch + " to reach " + position, () -> watch.whenReached(position.revision())));
+            calls.await(steps);
         } finally {
             Reference.reachabilityFence(this);
         }

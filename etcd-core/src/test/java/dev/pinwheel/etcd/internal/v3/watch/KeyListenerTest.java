@@ -251,4 +251,41 @@ class KeyListenerTest {
 
         assertThatThrownBy(() -> end.getNow(null)).hasRootCauseMessage("revoked");
     }
+
+    @Test // V5.12
+    void whenHandled_afterRestore_waitsForTheReload() {
+        var unused = listen(heard::add);
+        revision = 100;
+        put("a", "1");
+        runCallbacks();
+        revision = 10;
+        snapshot(KeyValue.of("b", "2"));
+
+        CompletableFuture<Void> handled = store.progress().whenHandled(store.version(), 5);
+
+        assertThat(handled).isNotDone();
+        runCallbacks();
+        assertThat(handled).isCompleted();
+    }
+
+    @Test // V5.12
+    void whenHandled_afterGapWithoutDifference_needsNoCall() {
+        var unused = listen(heard::add);
+        snapshot(KeyValue.of("b", "1"));
+
+        assertThat(store.progress().whenHandled(store.version(), revision)).isCompleted();
+    }
+
+    @Test // V5.12
+    void whenHandled_withFullQueue_waitsForThePostponedChanges() {
+        var unused = listen(heard::add);
+        put("a", "x".repeat(5 << 20));
+        put("c", "1");
+
+        CompletableFuture<Integer> calls =
+                store.progress().whenHandled(store.version(), revision).thenApply(done -> heard.size());
+        runCallbacks();
+
+        assertThat(calls).isCompletedWithValue(3);
+    }
 }

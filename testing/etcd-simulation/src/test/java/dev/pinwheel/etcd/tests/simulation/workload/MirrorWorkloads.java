@@ -9,10 +9,12 @@ import dev.pinwheel.etcd.tests.simulation.run.Actor;
 import dev.pinwheel.etcd.tests.simulation.run.ThrowingCallbacks;
 import dev.pinwheel.etcd.tests.simulation.run.Workload;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
+import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.watch.Mirror;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 
 /** Exercises mirror change listeners, including ones that throw or are removed early. */
 final class MirrorWorkloads {
@@ -20,7 +22,9 @@ final class MirrorWorkloads {
     private MirrorWorkloads() {}
 
     static List<Workload> all() {
-        return List.of(Workload.other("keyChanges", MirrorWorkloads::keyChanges));
+        return List.of(
+                Workload.other("keyChanges", MirrorWorkloads::keyChanges),
+                Workload.other("awaitListeners", MirrorWorkloads::awaitListeners));
     }
 
     private static void keyChanges(Actor actor) {
@@ -41,6 +45,29 @@ final class MirrorWorkloads {
             WatchWorkloads.newObservedValues(
                             actor, opening, (storeHistory, revision) -> storeHistory.at(revision, range))
                     .add(last);
+        }
+    }
+
+    /** Checks that both kinds of listener have seen the application's own write once the wait has ended (V5.12). */
+    private static void awaitListeners(Actor actor) {
+        KeyRange range = actor.dataRange();
+        Call opening = WatchWorkloads.beginMirror(actor, range);
+        try (Mirror mirror = actor.make(opening, () -> actor.kv().mirror(range))) {
+            MirrorListenerLog keys = listen(actor, opening, range, mirror);
+            AtomicReference<List<KeyValue>> entries = new AtomicReference<>(List.of());
+            actor.run("onChange", 1, () -> mirror.onChange(entries::set));
+            for (int round = 0; round < 3; round++) {
+                WatchWorkloads.write(actor)
+                        .ifPresent(position -> actor.attempt(actor.begin("awaitListeners", 1), () -> {
+                            mirror.awaitListeners(position);
+                            long now = actor.run.now().revision();
+                            for (List<KeyValue> seen : List.of(entries.get(), Observations.entriesAfter(keys.calls()))) {
+                                WatchWorkloads.newObservedValues(
+                                                actor, opening, (history, revision) -> history.at(revision, range))
+                                        .add(new ObservedValue(seen, position.revision(), now));
+                            }
+                        }));
+            }
         }
     }
 

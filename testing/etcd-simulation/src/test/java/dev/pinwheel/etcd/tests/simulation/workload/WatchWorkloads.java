@@ -274,7 +274,7 @@ final class WatchWorkloads {
                 actor.run.now().revision());
     }
 
-    private static Optional<WatchPosition> write(Actor actor) {
+    static Optional<WatchPosition> write(Actor actor) {
         if (actor.random.nextInt(4) == 0) {
             return Optional.empty();
         }
