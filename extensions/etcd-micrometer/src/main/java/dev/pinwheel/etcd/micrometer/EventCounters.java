@@ -23,6 +23,8 @@ final class EventCounters implements ClientListener {
     private final Counter lostLeases;
     private final Counter lostRegistrations;
     private final Counter lostLocks;
+    private final Counter failedCallbacks;
+    private final Counter endedMirrors;
 
     EventCounters(MeterRegistry registry, String clientName) {
         this.registry = registry;
@@ -31,6 +33,8 @@ final class EventCounters implements ClientListener {
         lostLeases = counter("etcd.client.leases.lost", "Leases lost while the client was keeping them alive");
         lostRegistrations = counter("etcd.client.registrations.lost", "Registered keys that disappeared");
         lostLocks = counter("etcd.client.locks.lost", "Locks and leaderships lost while held");
+        failedCallbacks = counter("etcd.client.callbacks.failed", "Exceptions thrown by the application's callbacks");
+        endedMirrors = counter("etcd.client.mirrors.ended", "Mirrors that stopped without being closed");
         Stream.of(GapReason.values()).forEach(this::gaps);
     }
 
@@ -71,6 +75,16 @@ final class EventCounters implements ClientListener {
     @Override
     public void watchGap(String range, GapReason reason) {
         gaps(reason).increment();
+    }
+
+    @Override
+    public void callbackFailed(Throwable failure) {
+        failedCallbacks.increment();
+    }
+
+    @Override
+    public void mirrorEnded(String range, RuntimeException reason) {
+        endedMirrors.increment();
     }
 
     /**

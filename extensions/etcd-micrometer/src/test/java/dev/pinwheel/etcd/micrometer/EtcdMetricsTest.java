@@ -1,5 +1,12 @@
 package dev.pinwheel.etcd.micrometer;
 
+import dev.pinwheel.etcd.RefusedException;
+import dev.pinwheel.etcd.WatchPosition;
+import dev.pinwheel.etcd.WatchPosition.ApiVersion;
+import dev.pinwheel.etcd.embedded.fault.Fault;
+import dev.pinwheel.etcd.embedded.request.Requests;
+import dev.pinwheel.etcd.v3.kv.KeyRange;
+import dev.pinwheel.etcd.v3.watch.Mirror;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -105,6 +112,25 @@ class EtcdMetricsTest {
                     .isEqualTo(3);
             assertThat(gauge("etcd.client.endpoints", "state", "good", "client", "other"))
                     .isOne();
+        }
+    }
+
+    @Test
+    void failedListenerAndEndedMirror_areCounted() {
+        try (EtcdClient etcd = connect(metrics);
+                Mirror mirror = etcd.kv().mirror(KeyRange.key("a"))) {
+            mirror.onChange(entries -> assertThat(entries).isEmpty());
+            etcd.kv().put("a", "1");
+            await().until(() -> meters.get("etcd.client.callbacks.failed").counter().count() == 1);
+            assertThat(meters.get("etcd.client.mirrors.ended").counter().count()).isZero();
+
+            cluster.faults()
+                    .always()
+                    .matching(Requests.path("/etcdserverpb.KV/Range"))
+                    .inject(Fault.status(7, "etcdserver: permission denied"));
+            assertThatThrownBy(() -> mirror.await(new WatchPosition(ApiVersion.V3, "", 1000)))
+                    .isInstanceOf(RefusedException.class);
+            await().until(() -> meters.get("etcd.client.mirrors.ended").counter().count() == 1);
         }
     }
 

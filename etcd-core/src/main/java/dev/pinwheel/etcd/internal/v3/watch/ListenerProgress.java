@@ -54,6 +54,14 @@ final class ListenerProgress {
         return callers.contains(Thread.currentThread());
     }
 
+    /** Returns the age of the oldest change that a listener has not finished handling, in nanoseconds (V5.13). */
+    long lag() {
+        return listeners.stream()
+                .mapToLong(listener -> listener.handled().nanosOutdated())
+                .max()
+                .orElse(0);
+    }
+
     /** Returns a future that completes when all listeners have handled the version's changes up to a revision. */
     CompletableFuture<Void> whenHandled(MirrorVersion version, long revision) {
         Waiter waiter = new Waiter(version, revision, new CompletableFuture<>());

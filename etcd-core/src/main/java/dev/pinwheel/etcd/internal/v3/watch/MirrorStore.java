@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.watch;
 
+import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.WatchPosition.ApiVersion;
 import dev.pinwheel.etcd.internal.stream.Source;
@@ -17,9 +18,8 @@ final class MirrorStore implements Source.Listener<WatchEvent> {
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final Consumer<Supplier<RuntimeException>> whenEnded;
     private final ListenerProgress progress = new ListenerProgress(this::end);
-    private volatile State state =
-            new State(SortedEntries.NONE, new WatchPosition(ApiVersion.V3, "", 0), true, new MirrorVersion());
-    private volatile Mirror.Contents contents = new Mirror.Contents(state.entries(), state.position());
+    private volatile State state;
+    private volatile Mirror.Contents contents;
     private volatile boolean isClosed;
     private volatile Optional<Supplier<RuntimeException>> end = Optional.empty();
 
@@ -42,8 +42,11 @@ final class MirrorStore implements Source.Listener<WatchEvent> {
      *
      * @param whenEnded receives the reason if the watch ends without being cancelled
      */
-    MirrorStore(Consumer<Supplier<RuntimeException>> whenEnded) {
+    MirrorStore(ClientRuntime runtime, Consumer<Supplier<RuntimeException>> whenEnded) {
+        WatchPosition start = new WatchPosition(ApiVersion.V3, "", 0);
         this.whenEnded = whenEnded;
+        this.state = new State(SortedEntries.NONE, start, true, new MirrorVersion(runtime));
+        this.contents = new Mirror.Contents(SortedEntries.NONE, start);
         whenChanged(progress::completeWaiters);
     }
 

@@ -1,5 +1,8 @@
 package dev.pinwheel.etcd.internal.v3.watch;
 
+import dev.pinwheel.etcd.internal.observe.WatchLag;
+import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
+
 /**
  * Identifies one state of a mirror, without retaining its entries. Revisions alone cannot order the states, because
  * they go backwards when the cluster is restored. Thread-safe.
@@ -7,6 +10,8 @@ package dev.pinwheel.etcd.internal.v3.watch;
 final class MirrorVersion {
     private static final long NO_SNAPSHOT = -1;
 
+    private final ClientRuntime runtime;
+    private final WatchLag outdated;
     private final long number;
 
     /** The number of the latest version that came from a snapshot. Revisions only increase until the next snapshot. */
@@ -15,11 +20,13 @@ final class MirrorVersion {
     private volatile long nextRevision;
 
     /** Creates the version of a mirror that has not loaded its entries yet. */
-    MirrorVersion() {
-        this(0, NO_SNAPSHOT);
+    MirrorVersion(ClientRuntime runtime) {
+        this(runtime, 0, NO_SNAPSHOT);
     }
 
-    private MirrorVersion(long number, long snapshot) {
+    private MirrorVersion(ClientRuntime runtime, long number, long snapshot) {
+        this.runtime = runtime;
+        this.outdated = new WatchLag(runtime);
         this.number = number;
         this.snapshot = snapshot;
     }
@@ -27,12 +34,20 @@ final class MirrorVersion {
     /** Records that the mirror changes at {@code revision}, and returns the version after that change. */
     MirrorVersion next(long revision, boolean isSnapshot) {
         nextRevision = revision;
-        return new MirrorVersion(number + 1, isSnapshot ? number + 1 : snapshot);
+        outdated.behind();
+        return new MirrorVersion(runtime, number + 1, isSnapshot ? number + 1 : snapshot);
     }
 
     /** Returns the version to report for a listener until its first call, which delivers this version, has ended. */
     MirrorVersion beforeFirstCall() {
-        return new MirrorVersion(number - 1, NO_SNAPSHOT);
+        MirrorVersion before = new MirrorVersion(runtime, number - 1, NO_SNAPSHOT);
+        before.outdated.behind();
+        return before;
+    }
+
+    /** Returns the time since the next version replaced this one, or zero if this one is current. */
+    long nanosOutdated() {
+        return outdated.nanos();
     }
 
     boolean isBefore(MirrorVersion other) {

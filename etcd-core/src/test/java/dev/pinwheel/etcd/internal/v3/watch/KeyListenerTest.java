@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the per-key changes that a mirror reports to listeners (V5.3). Each test runs queued callbacks explicitly. */
 class KeyListenerTest {
-    private final MirrorStore store = new MirrorStore(reason -> {});
+    private final MirrorStore store = new MirrorStore(new SystemRuntime(), reason -> {});
     private final Queue<Runnable> callbacks = new ArrayDeque<>();
     private final List<Mirror.Changes> heard = new ArrayList<>();
     private final List<Throwable> failures = new ArrayList<>();

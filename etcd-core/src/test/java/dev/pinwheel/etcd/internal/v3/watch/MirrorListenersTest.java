@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.internal.v3.watch;
 
+import static java.time.Duration.ofMillis;
 import static dev.pinwheel.etcd.internal.client.ScriptedWatches.put;
 import static dev.pinwheel.etcd.internal.client.ScriptedWatches.requested;
 import static dev.pinwheel.etcd.internal.client.VirtualTime.assertTakes;
@@ -33,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tests what an application can learn about the progress of a mirror's listeners (V5.12). */
+/** Tests what an application can learn about the progress of a mirror's listeners (V5.12, V5.13). */
 class MirrorListenersTest {
     private final ScriptedEtcd etcd = new ScriptedEtcd();
     private final EtcdClient client = etcd.builder().deadline(ofSeconds(4)).build();
@@ -171,6 +172,44 @@ class MirrorListenersTest {
         settle();
 
         assertThatThrownBy(() -> waiting.getNow(at(0))).hasCauseInstanceOf(CallCancelledException.class);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void oldestWatch_blockedListener_growsUntilItReturns(Kind kind) {
+        afterChanges(kind, () -> pass(ofSeconds(3)));
+        pass(ofSeconds(1));
+        assertThat(client.clientStats().oldestWatch()).isZero();
+
+        change(2);
+        pass(ofMillis(2500));
+        assertThat(client.clientStats().oldestWatch().toSeconds()).isEqualTo(2);
+
+        mirror.awaitListeners(at(2));
+        assertThat(client.clientStats().oldestWatch()).isZero();
+    }
+
+    @Test
+    void oldestWatch_listenerWithBacklog_isTheAgeOfItsOldestChange() {
+        afterChanges(Kind.ON_KEY_CHANGES, () -> pass(ofSeconds(1)));
+        for (int revision = 2; revision < 7; revision++) {
+            change(revision);
+        }
+
+        pass(ofMillis(3500));
+
+        assertThat(client.clientStats().oldestWatch().toSeconds()).isEqualTo(3);
+    }
+
+    @Test
+    void oldestWatch_slowListenerThatSkipsAhead_countsFromTheFirstSkippedChange() {
+        afterChanges(Kind.ON_CHANGE, () -> pass(ofSeconds(3)));
+        for (int revision = 2; revision < 5; revision++) {
+            change(revision);
+            pass(ofMillis(1100));
+        }
+
+        assertThat(client.clientStats().oldestWatch().toSeconds()).isEqualTo(2);
     }
 
     private CompletableFuture<WatchPosition> awaitChange() {
