@@ -59,7 +59,7 @@ class InstancesTest {
                 assertThat(get(shop, "/greeting")).isEqualTo("hello, take up to 3");
                 assertThat(get(shop, "/actuator/health/etcd")).contains("\"UP\"", "UNREACHABLE");
             });
-            assertThat(get(shop, "/actuator/metrics")).contains("etcd.config.refresh", "db.client.operation.duration");
+            assertThat(get(shop, "/actuator/metrics")).contains("etcd.config.refresh", "etcd.client.operation.duration");
             assertThat(get(shop, "/actuator/env")).contains("db.password").doesNotContain("s3cret");
 
             cluster.members().subList(0, 2).forEach(EmbeddedMember::kill);

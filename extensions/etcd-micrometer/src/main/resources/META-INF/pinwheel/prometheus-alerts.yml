@@ -13,9 +13,9 @@ groups:
         # The first refusal creates the series, so it is no increase.
         expr: |
           count by (job, instance, client) (
-            increase(db_client_operation_duration_seconds_count{db_system_name="etcd", error_type="OUT_OF_SPACE"}[5m]) > 0
-            or (db_client_operation_duration_seconds_count{db_system_name="etcd", error_type="OUT_OF_SPACE"}
-              unless last_over_time(db_client_operation_duration_seconds_count[1h] offset 5m)))
+            increase(etcd_client_operation_duration_seconds_count{db_system_name="etcd", error_type="OUT_OF_SPACE"}[5m]) > 0
+            or (etcd_client_operation_duration_seconds_count{db_system_name="etcd", error_type="OUT_OF_SPACE"}
+              unless last_over_time(etcd_client_operation_duration_seconds_count[1h] offset 5m)))
         labels: {severity: critical}
         annotations:
           summary: "etcd is rejecting writes from {{ $labels.instance }} because its database is full"
@@ -29,10 +29,10 @@ groups:
       - alert: EtcdClientErrors
         # Missing keys, false conditions, cancellations and exceptions of the application in transact do not count.
         expr: |
-          sum by (job, instance, client) (rate(db_client_operation_duration_seconds_count{db_system_name="etcd",
+          sum by (job, instance, client) (rate(etcd_client_operation_duration_seconds_count{db_system_name="etcd",
             error_type=~"[A-Z_]+|(Cluster|DeadlineExceeded|InvalidResponse|LockLost|NoLeader|Timeout)Exception",
             error_type!~"NOT_FOUND|ALREADY_EXISTS|COMPARE_FAILED"}[2m]))
-          / sum by (job, instance, client) (rate(db_client_operation_duration_seconds_count{db_system_name="etcd"}[2m])) > 0.01
+          / sum by (job, instance, client) (rate(etcd_client_operation_duration_seconds_count{db_system_name="etcd"}[2m])) > 0.01
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -41,7 +41,7 @@ groups:
       - alert: EtcdClientSlow
         expr: |
           histogram_quantile(0.99, sum by (job, instance, client, le) (
-            rate(db_client_operation_duration_seconds_bucket{db_system_name="etcd", db_operation_name!~"Maintenance/.*|KV/PutAll"}[2m]))) > 0.5
+            rate(etcd_client_operation_duration_seconds_bucket{db_system_name="etcd", db_operation_name!~"Maintenance/.*|KV/PutAll"}[2m]))) > 0.5
         for: 5m
         labels: {severity: warning}
         annotations:

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.micrometer;
 
+import org.jspecify.annotations.Nullable;
 import static io.micrometer.observation.Observation.createNotStarted;
 
 import dev.pinwheel.etcd.CallObserver;
@@ -7,15 +8,23 @@ import dev.pinwheel.etcd.v2.keys.KeysException;
 import io.micrometer.observation.ObservationRegistry;
 import java.io.Serial;
 
-/** Records each call as a Micrometer observation, whose parent is the calling thread's current observation. */
+/**
+ * Records each call as a Micrometer observation, whose parent is the calling thread's current observation.
+ *
+ * @param custom the application's convention; if null, Micrometer prefers a global convention to the default
+ */
 record CallObservations(
-        ObservationRegistry registry, String clientName, EtcdObservationConvention general, boolean hasKeysInSpans)
+        ObservationRegistry registry, String clientName, @Nullable EtcdObservationConvention custom, boolean hasKeysInSpans)
         implements CallObserver {
 
     @Override
     public Observation started(Call call) {
         EtcdCallContext context = new EtcdCallContext(call, clientName);
-        var observation = createNotStarted(LockConvention.choose(call, general), () -> context, registry);
+        var observation = createNotStarted(
+                custom == null ? null : LockConvention.choose(call, custom),
+                LockConvention.choose(call, EtcdMetrics.DEFAULT_CONVENTION),
+                () -> context,
+                registry);
         if (observation.isNoop()) {
             return Observation.NONE;
         }
@@ -26,6 +35,9 @@ record CallObservations(
         return result -> {
             context.ended(result);
             try {
+                if (call.waitsForLock()) { // A global convention does not add this tag.
+                    observation.lowCardinalityKeyValue(LockConvention.outcomeTag(context));
+                }
                 result.failure()
                         .map(failure -> hasKeysInSpans
                                 ? withoutValues(call, failure)

@@ -1,5 +1,7 @@
 package dev.pinwheel.etcd.micrometer;
 
+import io.micrometer.common.KeyValue;
+import io.micrometer.common.KeyValues;
 import dev.pinwheel.etcd.CallObserver.Call;
 import dev.pinwheel.etcd.CallObserver.Result;
 import dev.pinwheel.etcd.RefusedException;
@@ -11,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The observation context of one call, for use in conventions, predicates and handlers. */
 public final class EtcdCallContext extends SenderContext<Call> {
+    private static final KeyValue NO_ERROR = KeyValue.of("error.type", "none");
+
     private final Call call;
     private final String clientName;
     private volatile @Nullable Result result;
@@ -30,7 +34,7 @@ public final class EtcdCallContext extends SenderContext<Call> {
         return call;
     }
 
-    /** Returns the name set with {@link EtcdMetrics#withClientName}. */
+    /** Returns the value of the {@code client} tag; see {@link EtcdMetrics#withClientName}. */
     public String clientName() {
         return clientName;
     }
@@ -53,7 +57,24 @@ public final class EtcdCallContext extends SenderContext<Call> {
         if (failure instanceof RefusedException refusal) {
             return refusal.reason().name();
         }
-        return failure == null ? "none" : failure.getClass().getSimpleName();
+        return failure == null ? NO_ERROR.getValue() : failure.getClass().getSimpleName();
+    }
+
+    /** Returns the name of the timer. Lock acquisitions keep their own timer, even under a global convention. */
+    @Override
+    public @Nullable String getName() {
+        return call.waitsForLock() ? LockConvention.NAME : super.getName();
+    }
+
+    /**
+     * Returns the span's attributes. Unlike the timer's tags, they omit {@code error.type} unless the call failed,
+     * because some tracing services count every span with that attribute as an error.
+     */
+    @Override
+    public KeyValues getAllKeyValues() {
+        return KeyValues.of(super.getAllKeyValues().stream()
+                .filter(tag -> !tag.equals(NO_ERROR))
+                .toList());
     }
 
     void ended(Result result) {

@@ -1,5 +1,7 @@
 package dev.pinwheel.etcd.micrometer;
 
+import static java.util.Objects.requireNonNullElse;
+import java.lang.System.Logger.Level;
 import static java.util.Objects.requireNonNull;
 
 import dev.pinwheel.etcd.CheckReturnValue;
@@ -18,22 +20,26 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  */
 public final class EtcdMetrics {
+    static final EtcdObservationConvention DEFAULT_CONVENTION = new EtcdObservationConvention() {};
+
+    private static final System.Logger LOG = System.getLogger("dev.pinwheel.etcd");
+
     private final MeterRegistry meters;
     private final @Nullable ObservationRegistry observations;
     private final String clientName;
-    private final EtcdObservationConvention convention;
+    private final @Nullable EtcdObservationConvention convention;
     private final boolean hasKeysInSpans;
 
     /** Records timers, gauges and counters in a registry. For traces, add {@link #withObservations}. */
     public EtcdMetrics(MeterRegistry meters) {
-        this(requireNonNull(meters, "meters"), null, "etcd", new EtcdObservationConvention() {}, false);
+        this(requireNonNull(meters, "meters"), null, "etcd", null, false);
     }
 
     private EtcdMetrics(
             MeterRegistry meters,
             @Nullable ObservationRegistry observations,
             String clientName,
-            EtcdObservationConvention convention,
+            @Nullable EtcdObservationConvention convention,
             boolean hasKeysInSpans) {
         this.meters = meters;
         this.observations = observations;
@@ -55,8 +61,8 @@ public final class EtcdMetrics {
     }
 
     /**
-     * Returns a copy with a different {@code client} tag. The default is {@code etcd}. Clients that share a registry
-     * need different names.
+     * Returns a copy with a different {@code client} tag. The default is {@code etcd}. If an open client in the registry
+     * already has the name, the next client gets a suffix, as in {@code etcd-2}, and a warning is logged.
      *
      * @throws IllegalArgumentException if the name is blank
      */
@@ -71,9 +77,9 @@ public final class EtcdMetrics {
     /**
      * Returns a copy that uses the given convention to name and tag call timers and spans.
      *
-     * <p>If an SQL library registers a timer with the same name as the call timer, the Prometheus registry may drop one
-     * of them or fail. To resolve the conflict, rename Pinwheel's timer with this method, and update the alerts and
-     * dashboard to match.
+     * <p>It takes precedence over a {@code GlobalObservationConvention} in the {@linkplain #withObservations observation
+     * registry}, which otherwise replaces the default convention. If you rename the timer or its tags, update the alerts
+     * and dashboard to match.
      */
     @CheckReturnValue
     public EtcdMetrics withConvention(EtcdObservationConvention convention) {
@@ -106,22 +112,37 @@ public final class EtcdMetrics {
         }
     }
 
-    /** Adds a call observer and a listener to the builder. After building the client, pass it to {@link #bind}. */
+    /**
+     * Adds a call observer and a listener to the builder. After building the client, pass it to {@link #bind}. Do that
+     * before you configure another builder with the same client name, or the two clients share their timers and counters.
+     */
     public void configure(ClientBuilder<?, ?> builder) {
+        String name = StateGauges.freeName(meters, clientName);
         builder.observer(
                 observations == null
-                        ? new CallTimers(meters, clientName, convention)
-                        : new CallObservations(observations, clientName, convention, hasKeysInSpans));
-        builder.listener(new EventCounters(meters, clientName));
+                        ? new CallTimers(meters, name, requireNonNullElse(convention, DEFAULT_CONVENTION))
+                        : new CallObservations(observations, name, convention, hasKeysInSpans));
+        builder.listener(new EventCounters(meters, name));
     }
 
     /**
-     * Registers the client's gauges, replacing those of any earlier client with the same name. They report NaN once the
-     * client is closed.
+     * Registers the client's gauges. Call it once for each client. The gauges report NaN once the client is closed,
+     * until a new client takes over its {@linkplain #withClientName name}.
      */
     public void bind(ClusterClient client) {
-        new StateGauges(meters, clientName, requireNonNull(client, "client")).register();
-        new EventCounters(meters, clientName).endpointsChanged(client.endpoints());
+        requireNonNull(client, "client");
+        String name;
+        synchronized (meters) { // Otherwise, two clients that start together could both find the name free.
+            name = StateGauges.freeName(meters, clientName);
+            new StateGauges(meters, name, client).register();
+        }
+        if (!name.equals(clientName)) {
+            LOG.log(
+                    Level.WARNING,
+                    "another open client is named \"" + clientName + "\", so this client's metrics have the tag client=\""
+                            + name + "\". To choose the names yourself, use EtcdMetrics.withClientName");
+        }
+        new EventCounters(meters, name).endpointsChanged(client.endpoints());
     }
 
     /**

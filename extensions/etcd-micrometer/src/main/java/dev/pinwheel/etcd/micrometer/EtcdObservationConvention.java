@@ -8,7 +8,7 @@ import io.micrometer.observation.ObservationConvention;
 import java.util.stream.Collectors;
 
 /**
- * Names and tags the timers and spans of calls. The defaults follow OpenTelemetry's database conventions.
+ * Names and tags the timers and spans of calls. The default tags follow OpenTelemetry's database conventions. The timer does not have OpenTelemetry's name, because Prometheus could not keep it beside an SQL library's timer with other tags.
  *
  * <p>Lock acquisitions get the same tags plus {@code outcome}. Their timer is always named
  * {@code etcd.client.lock.acquire}.
@@ -23,7 +23,7 @@ public interface EtcdObservationConvention extends ObservationConvention<EtcdCal
     /** Returns the name of the timer. */
     @Override
     default String getName() {
-        return "db.client.operation.duration";
+        return "etcd.client.operation.duration";
     }
 
     /** Returns the name of the span. */
@@ -32,7 +32,10 @@ public interface EtcdObservationConvention extends ObservationConvention<EtcdCal
         return context.call().operation();
     }
 
-    /** Returns the tags for both the timer and the span. Prometheus requires the same tag keys for every call. */
+    /**
+     * Returns the tags for both the timer and the span. Prometheus requires the same tag keys for every call. Spans omit
+     * {@code error.type=none}.
+     */
     @Override
     default KeyValues getLowCardinalityKeyValues(EtcdCallContext context) {
         return KeyValues.of(

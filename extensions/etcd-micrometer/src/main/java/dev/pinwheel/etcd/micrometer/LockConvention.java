@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.micrometer;
 
+import io.micrometer.common.KeyValue;
 import dev.pinwheel.etcd.CallObserver.Call;
 import dev.pinwheel.etcd.CallObserver.Result;
 import io.micrometer.common.KeyValues;
@@ -25,12 +26,16 @@ record LockConvention(EtcdObservationConvention general) implements EtcdObservat
     @Override
     public KeyValues getLowCardinalityKeyValues(EtcdCallContext context) {
         return general.getLowCardinalityKeyValues(context)
-                .and("outcome", context.result().map(LockConvention::outcome).orElse("none"));
+                .and(outcomeTag(context));
     }
 
     @Override
     public KeyValues getHighCardinalityKeyValues(EtcdCallContext context) {
         return general.getHighCardinalityKeyValues(context);
+    }
+
+    static KeyValue outcomeTag(EtcdCallContext context) {
+        return KeyValue.of("outcome", context.result().map(LockConvention::outcome).orElse("none"));
     }
 
     private static String outcome(Result result) {

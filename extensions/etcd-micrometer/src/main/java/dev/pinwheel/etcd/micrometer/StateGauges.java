@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.micrometer;
 
+import java.util.Set;
 import dev.pinwheel.etcd.ClientStats;
 import dev.pinwheel.etcd.ClusterClient;
 import io.micrometer.core.instrument.Gauge;
@@ -13,11 +14,34 @@ import java.util.function.ToDoubleFunction;
 
 /** The gauges that read a client's {@link ClientStats}. */
 record StateGauges(MeterRegistry registry, String clientName, ClusterClient client) {
-    private static final System.Logger LOG = System.getLogger("dev.pinwheel.etcd");
     private static final String PREFIX = "etcd.client.";
 
+    /** The names are listed, because a registry may also have gauges for the histograms of the client's timers. */
+    private static final Set<String> NAMES = Set.of("available", "endpoints", "calls", "watches", "leases", "locks", "watch.age");
+
+    /** Returns {@code preferred}, with a suffix if an open client has that name. */
+    static String freeName(MeterRegistry registry, String preferred) {
+        String name = preferred;
+        for (int number = 2; isInUse(registry, name); number++) {
+            name = preferred + "-" + number;
+        }
+        return name;
+    }
+
+    private static boolean isInUse(MeterRegistry registry, String clientName) {
+        return find(registry, clientName).stream().anyMatch(gauge -> !Double.isNaN(gauge.value()));
+    }
+
+    private static Collection<Gauge> find(MeterRegistry registry, String clientName) {
+        return Search.in(registry)
+                .name(name -> name.startsWith(PREFIX) && NAMES.contains(name.substring(PREFIX.length())))
+                .tag("client", clientName)
+                .gauges();
+    }
+
     void register() {
-        removeEarlierGauges();
+        // Remove the gauges of a closed client with the same name, because Micrometer ignores duplicate registrations.
+        find(registry, clientName).forEach(registry::remove);
         gauge("available", "0 if no endpoint is serving requests, otherwise 1", stats -> stats.isAvailable() ? 1 : 0);
         gauge("endpoints", "Endpoints", stats -> stats.endpoints() - stats.suspects(), "state", "good");
         gauge("endpoints", "Endpoints", ClientStats::suspects, "state", "suspect");
@@ -34,23 +58,6 @@ record StateGauges(MeterRegistry registry, String clientName, ClusterClient clie
                 .description("Time since the stalest watch was last up to date")
                 .tag("client", clientName)
                 .register(registry);
-    }
-
-    /**
-     * Removes the gauges of an earlier client with the same name, because Micrometer ignores duplicate registrations.
-     */
-    private void removeEarlierGauges() {
-        Collection<Gauge> earlier = Search.in(registry)
-                .name(name -> name.startsWith(PREFIX) && !name.startsWith(LockConvention.NAME))
-                .tag("client", clientName)
-                .gauges();
-        if (earlier.stream().anyMatch(gauge -> !Double.isNaN(gauge.value()))) {
-            LOG.log(
-                    Level.WARNING,
-                    "two open clients are named \"" + clientName + "\", so the gauges show only the newer"
-                            + " one. Set a unique name for each with EtcdMetrics.withClientName");
-        }
-        earlier.forEach(registry::remove);
     }
 
     private void gauge(String name, String description, ToDoubleFunction<ClientStats> value, String... tags) {

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Checks that the dashboard and alert rules refer only to metrics and labels that the client exports. */
 class DashboardTest {
     private static final Path FILES = Path.of("src/main/resources/META-INF/pinwheel");
-    private static final String METRIC = "\\b((?:etcd|db)_(?:client|config)_\\w+)";
+    private static final String METRIC = "\\b(etcd_(?:client|config)_\\w+)";
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
@@ -40,7 +40,7 @@ class DashboardTest {
                 .isNotEmpty()
                 .allSatisfy(query -> check(query, scrape));
         assertThat(find("(?s)(expr:.*?)(?=- alert|\\z)", rules)).isNotEmpty().allSatisfy(rule -> check(rule, scrape));
-        assertThat(find("# TYPE (etcd_client_(?!lock_acquire)\\w+)", scrape))
+        assertThat(find("# TYPE (etcd_client_(?!lock_acquire|operation_duration)\\w+)", scrape))
                 .as("every gauge and counter has a panel")
                 .isNotEmpty()
                 .isSubsetOf(find(METRIC, dashboard));

@@ -1,5 +1,9 @@
 package dev.pinwheel.etcd.micrometer;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.WatchPosition.ApiVersion;
@@ -29,7 +33,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class EtcdMetricsTest {
-    private static final String CALLS = "db.client.operation.duration";
+    private static final String CALLS = "etcd.client.operation.duration";
 
     private final MeterRegistry meters = new SimpleMeterRegistry();
     private final EtcdMetrics metrics = new EtcdMetrics(meters);
@@ -100,7 +104,7 @@ class EtcdMetricsTest {
     }
 
     @Test
-    void gauges_belongToTheNewestClientOfEachName() {
+    void gauges_ofAClosedClient_areTakenOverByTheNext() {
         connect(metrics).close();
         assertThat(gauge("etcd.client.available")).isNaN();
 
@@ -113,6 +117,51 @@ class EtcdMetricsTest {
             assertThat(gauge("etcd.client.endpoints", "state", "good", "client", "other"))
                     .isOne();
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void secondOpenClient_getsItsOwnMeters(boolean bindsSeparately) {
+        try (EtcdClient first = connect(metrics);
+                EtcdClient second = bindsSeparately ? configureAndBind() : connect(metrics)) {
+            second.setEndpoints(first.endpoints().get(0).toString());
+            second.kv().put("a", "1");
+
+            assertThat(gauge("etcd.client.endpoints", "state", "good", "client", "etcd")).isEqualTo(3);
+            assertThat(gauge("etcd.client.endpoints", "state", "good", "client", "etcd-2")).isOne();
+            assertThat(meters.get(CALLS).timer().getId().getTag("client")).isEqualTo("etcd-2");
+        }
+    }
+
+    private EtcdClient configureAndBind() {
+        EtcdClient.Builder builder = Clients.patient(EtcdClient.builder(), cluster);
+        metrics.configure(builder);
+        EtcdClient client = builder.build();
+        metrics.bind(client);
+        return client;
+    }
+
+    @Test
+    void closedClientWithHistogramGauges_freesItsName() {
+        try (EtcdClient first = connect(metrics)) {
+            first.kv().put("a", "1");
+        }
+
+        connect(metrics).close();
+
+        assertThat(meters.find("etcd.client.available").gauges()).hasSize(1);
+    }
+
+    @Test
+    void sqlTimer_coexistsWithTheCallTimerInPrometheus() {
+        PrometheusMeterRegistry prometheus = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT).throwExceptionOnRegistrationFailure();
+        prometheus.timer("db.client.operation.duration", "db.system.name", "postgresql").record(Duration.ofMillis(1));
+
+        try (EtcdClient etcd = connect(new EtcdMetrics(prometheus))) {
+            etcd.kv().put("a", "1");
+        }
+
+        assertThat(prometheus.scrape()).contains("db_system_name=\"postgresql\"", "db_system_name=\"etcd\"");
     }
 
     @Test

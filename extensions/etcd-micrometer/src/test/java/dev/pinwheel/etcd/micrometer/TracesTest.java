@@ -1,5 +1,7 @@
 package dev.pinwheel.etcd.micrometer;
 
+import io.micrometer.observation.GlobalObservationConvention;
+import io.micrometer.core.instrument.Timer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -102,6 +104,44 @@ class TracesTest {
     }
 
     @Test
+    void errorType_isOnlyOnFailedSpans_butOnAllTimers() {
+        try (EtcdClient etcd = connect(metrics)) {
+            etcd.kv().get("a");
+            assertThatThrownBy(() -> etcd.kv().put(Put.of("a", "1").keepLease())).isInstanceOf(EtcdException.class);
+        }
+
+        AttributeKey<String> errorType = AttributeKey.stringKey("error.type");
+        assertThat(span("KV/Range").getAttributes().asMap()).doesNotContainKey(errorType);
+        assertThat(span("KV/Put").getAttributes().asMap()).containsKey(errorType);
+        assertThat(meters.find("etcd.client.operation.duration").tag("error.type", "none").timers()).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void globalConvention_appliesUnlessAConventionWasGiven(boolean isGiven) {
+        observations.observationConfig().observationConvention(new GlobalObservationConvention<EtcdCallContext>() {
+            @Override
+            public boolean supportsContext(Observation.Context context) {
+                return context instanceof EtcdCallContext;
+            }
+
+            @Override
+            public String getName() {
+                return "shop.etcd";
+            }
+        });
+        try (EtcdClient etcd = connect(isGiven ? metrics.withConvention(new EtcdObservationConvention() {}) : metrics)) {
+            etcd.kv().put("a", "1");
+            etcd.locks().acquire("x").close();
+        }
+
+        assertThat(meters.getMeters())
+                .filteredOn(Timer.class::isInstance)
+                .map(timer -> timer.getId().getName() + " " + timer.getId().getTag("outcome"))
+                .containsOnly(isGiven ? "etcd.client.operation.duration null" : "shop.etcd null", "etcd.client.lock.acquire acquired");
+    }
+
+    @Test
     void blockingCallAndFuture_areChildrenOfTheCurrentSpan() {
         try (EtcdClient etcd = connect(metrics)) {
             Observation.createNotStarted("checkout", observations)
@@ -136,7 +176,7 @@ class TracesTest {
             assertThat(attribute(span("KV/Put"), "etcd.attempts.failed"))
                     .matches("\\Q" + first + "\\E: [A-Za-z]+( [A-Z_]+)?");
             assertThat(span("KV/Put").getStatus().getStatusCode()).isNotEqualTo(StatusCode.ERROR);
-            assertThat(meters.get("db.client.operation.duration").timers())
+            assertThat(meters.get("etcd.client.operation.duration").timers())
                     .singleElement()
                     .matches(timer -> timer.count() == 1);
         }
