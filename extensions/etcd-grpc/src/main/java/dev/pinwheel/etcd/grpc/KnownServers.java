@@ -27,9 +27,10 @@ final class KnownServers {
     /** The default of the starter's {@code outage-grace}. */
     private static final Duration GRACE_PERIOD = Duration.ofSeconds(30);
 
-    /** An entry, and its address unless it is malformed. */
+    /** An entry, and its address unless it is malformed or names another service. */
     private record Server(KeyValue entry, Optional<InetSocketAddress> address) {}
 
+    private final String service;
     private final Consumer<Bytes> onMalformed;
     private final NavigableMap<Bytes, Server> stored = new TreeMap<>();
     private final Map<Bytes, Server> beforeOutage = new HashMap<>();
@@ -37,7 +38,8 @@ final class KnownServers {
     private long outageEnd;
     private long lastChange;
 
-    KnownServers(Consumer<Bytes> onMalformed) {
+    KnownServers(String service, Consumer<Bytes> onMalformed) {
+        this.service = service;
         this.onMalformed = onMalformed;
     }
 
@@ -78,11 +80,12 @@ final class KnownServers {
             stored.remove(entry.keyBytes());
             return;
         }
-        Server server = new Server(entry, Entries.read(entry));
+        boolean isForeign = Entries.namesAnother(entry, service);
+        Server server = new Server(entry, isForeign ? Optional.empty() : Entries.read(entry));
         Server previous = stored.put(entry.keyBytes(), server);
         beforeOutage.computeIfPresent(
                 entry.keyBytes(), (key, old) -> old.entry().equals(entry) ? old : null);
-        if (server.address().isEmpty()
+        if (!isForeign && server.address().isEmpty()
                 && (previous == null || previous.address().isPresent())) {
             onMalformed.accept(entry.keyBytes());
         }

@@ -45,7 +45,7 @@ final class ServiceResolver extends NameResolver implements ServiceWatch.Listene
         this.service = service;
         this.printablePrefix = ServerText.printable(Entries.prefix(service));
         this.args = args;
-        this.watch = new ServiceWatch(mirrors, clock, args, this);
+        this.watch = new ServiceWatch(service, mirrors, clock, args, this);
         this.lookups = new HostLookups(dns, args, this::onAddresses);
     }
 

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.grpc;
 
+import io.grpc.InsecureServerCredentials;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -41,6 +42,18 @@ class ChannelTest extends ChannelFixture {
 
         register("b");
         awaitResponses(channel, "b");
+    }
+
+    @Test
+    void nestedService_getsNoCalls() throws IOException {
+        int port = serve("staging", InsecureServerCredentials.create());
+        etcd.kv().put(EtcdNameResolverProvider.entry(SHOP + "/staging", "127.0.0.1:" + port));
+        ManagedChannel channel = channel("round_robin");
+        awaitResponses(channel, NO_SERVERS);
+
+        register("a");
+
+        awaitResponses(channel, "a");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.grpc;
 
+import org.junit.jupiter.params.provider.CsvSource;
 import static dev.pinwheel.etcd.grpc.EtcdNameResolverProvider.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -22,7 +23,28 @@ class EntriesTest {
         Put put = entry("services/shop", "10.0.0.7:9090");
 
         assertThat(put.keyBytes().utf8()).isEqualTo("services/shop/10.0.0.7:9090");
-        assertThat(put.valueBytes().utf8()).isEqualTo("{\"Op\":0,\"Addr\":\"10.0.0.7:9090\",\"Metadata\":null}");
+        assertThat(put.valueBytes().utf8()).isEqualTo("{\"Op\":0,\"Addr\":\"10.0.0.7:9090\",\"Metadata\":null,\"PinwheelService\":\"services/shop\"}");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "shop, shop/a:7, shop, false",
+        "shop, shop/staging/a:7, shop/staging, true",
+        "shop, shop/shop/a:7, shop/shop, true",
+        "shop, shop/a:7, mail, true",
+        "team/shop, team/shop/a:7, shop, false", // Only the writer has a namespace.
+        "shop, shop/a:7, team/shop, false", // Only the reader has one.
+        "a\"\\b, a\"\\b/c/a:7, a\"\\b/c, true"
+    })
+    void namesAnother_comparesTheNames(String reader, String key, String writer, boolean expected) {
+        KeyValue stored = KeyValue.of(key, entry(writer, "a:7").valueBytes().utf8());
+
+        assertThat(Entries.namesAnother(stored, reader)).isEqualTo(expected);
+    }
+
+    @Test
+    void namesAnother_nestedEntryWithoutName_isFalse() {
+        assertThat(Entries.namesAnother(KeyValue.of("shop/eu/a", "{\"Addr\":\"a:7\"}"), "shop")).isFalse();
     }
 
     @ParameterizedTest

@@ -41,7 +41,8 @@ class RegistrationTest extends DiscoveryFixture {
         KeyValue entry = awaitKey(key);
 
         String address = key.substring(key.lastIndexOf('/') + 1);
-        assertThat(entry.value()).isEqualTo("{\"Op\":0,\"Addr\":\"" + address + "\",\"Metadata\":" + metadata + "}");
+        String service = key.substring(0, key.lastIndexOf('/'));
+        assertThat(entry.value().replace("\\/", "/")).isEqualTo("{\"Op\":0,\"Addr\":\"" + address + "\",\"Metadata\":" + metadata + ",\"PinwheelService\":\"" + service + "\"}");
         assertThat(etcd.leases().times(entry.leaseId()).granted()).hasSeconds(15);
     }
 

@@ -1,5 +1,7 @@
 package dev.pinwheel.etcd.spring;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -34,6 +36,9 @@ class StoredFormatTest extends ApplicationFixture {
     /** Each line holds a key, its lease ID and its quoted value. */
     private static final Path RELEASED = Path.of("src/test/resources/released/stored-4c6ecfa6.txt");
 
+    /** The same keys for discovery, whose entries have named their service since 0.17. */
+    private static final Path NAMED_ENTRIES = Path.of("src/test/resources/released/stored-0.17.txt");
+
     private static final String RUNNING_SINCE = "2026-12-26T17:37:09.271578120Z";
     private static final String RELEASED_SINCE = "2026-12-26T17:37:09.718689218Z";
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -58,7 +63,9 @@ class StoredFormatTest extends ApplicationFixture {
         lockJob(context, "released", RELEASED_SINCE).orElseThrow().unlock();
         context.getBean(LockRegistry.class).obtain("orders/100%").lock();
 
-        List<String> released = Files.readAllLines(RELEASED).stream()
+        List<String> released = Stream.concat(
+                        Files.readAllLines(RELEASED).stream().filter(line -> !line.startsWith("services/")),
+                        Files.readAllLines(NAMED_ENTRIES).stream())
                 .map(StoredFormatTest::mask)
                 .toList();
         await().atMost(TIMEOUT)
@@ -67,9 +74,13 @@ class StoredFormatTest extends ApplicationFixture {
                         .containsExactlyInAnyOrderElementsOf(released));
     }
 
-    @Test
-    void application_respectsTheReleasedKeys() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void application_respectsTheReleasedKeys(boolean hasNamedEntries) throws IOException {
         Files.readAllLines(RELEASED).forEach(this::store);
+        if (hasNamedEntries) {
+            Files.readAllLines(NAMED_ENTRIES).forEach(this::store);
+        }
 
         ApplicationContext context = startShop("pinwheel.etcd.discovery.register=false");
 
@@ -120,9 +131,9 @@ class StoredFormatTest extends ApplicationFixture {
         return entry.key() + " | " + Long.toHexString(entry.leaseId()) + " | \"" + entry.value() + "\"";
     }
 
-    /** Replaces the parts that differ from run to run. */
+    /** Replaces the parts that differ from run to run. Some versions of Spring Boot escape slashes in JSON. */
     private static String mask(String line) {
         String lease = line.split(" \\| ", 3)[1];
-        return line.replace(lease, "LEASE").replaceFirst("[^ ]+/[-0-9a-f]{36}/", "HOST/UUID/");
+        return line.replace(lease, "LEASE").replace("\\/", "/").replaceFirst("[^ ]+/[-0-9a-f]{36}/", "HOST/UUID/");
     }
 }

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.spring.internal.discovery;
 
+import java.util.Optional;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.kv.Put;
 import java.net.URI;
@@ -16,9 +17,11 @@ import org.springframework.boot.json.JsonWriter;
 
 /**
  * Reads and writes instances in the format of Go's {@code clientv3/naming/endpoints} with the target {@code PREFIX +
- * NAME}. The key is {@code PREFIX + NAME/ID}, and the value {@code {"Op":0,"Addr":"host:port","Metadata":{…}}}.
+ * NAME}. The key is {@code PREFIX + NAME/ID}, and the value {@code {"Op":0,"Addr":"host:port","Metadata":{…}}}. An
+ * additional field names the target, because the keys of {@code shop/staging} are also under the prefix of {@code shop}.
  */
 record EndpointFormat(String prefix, JsonParser json) {
+    private static final String SERVICE = "PinwheelService";
     private static final Pattern HOST = Pattern.compile("\\[[\\w:.%]+]|[\\w.-]+");
     private static final Pattern ADDRESS = Pattern.compile("(.+):(\\d{1,5})");
 
@@ -36,6 +39,7 @@ record EndpointFormat(String prefix, JsonParser json) {
         value.put("Op", 0);
         value.put("Addr", instance.address());
         value.put("Metadata", new TreeMap<>(instance.metadata()));
+        value.put(SERVICE, prefix + instance.service());
         return Put.of(prefix + instance.service() + "/" + instance.id(), toJson(value));
     }
 
@@ -43,9 +47,10 @@ record EndpointFormat(String prefix, JsonParser json) {
      * Parses an entry under the prefix. Like the Go client, it ignores {@code Op} and matches field names
      * case-insensitively.
      *
+     * @return empty if the entry names another service than its key does
      * @throws IllegalArgumentException with a reason that does not quote the value
      */
-    Instance read(KeyValue entry) {
+    Optional<Instance> read(KeyValue entry) {
         String key;
         Map<String, String> metadata;
         Map<String, Object> fields = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
@@ -60,16 +65,26 @@ record EndpointFormat(String prefix, JsonParser json) {
         if (slash < 1) {
             throw new IllegalArgumentException("its key is not of the form " + prefix + "NAME/ID");
         }
+        String id = key.substring(slash + 1);
+        if (fields.get(SERVICE) instanceof String named && isAnother(named, prefix + key.substring(0, slash), id)) {
+            return Optional.empty();
+        }
         Matcher address = ADDRESS.matcher(String.valueOf(fields.get("Addr")));
         if (!address.matches() || !isHost(address.group(1)) || !Instance.isPort(Integer.parseInt(address.group(2)))) {
             throw new IllegalArgumentException("its \"Addr\" is not of the form host:port");
         }
-        return new Instance(
+        return Optional.of(new Instance(
                 key.substring(0, slash),
-                key.substring(slash + 1),
+                id,
                 address.group(1),
                 Integer.parseInt(address.group(2)),
-                metadata);
+                metadata));
+    }
+
+    /** Follows the same rule as the gRPC resolver's {@code Entries}. */
+    private static boolean isAnother(String named, String target, String id) {
+        // If the writer and the reader have different namespaces, one of their names for the service has a prefix.
+        return !named.equals(target) && (id.contains("/") || !(named.endsWith(target) || target.endsWith(named)));
     }
 
     /** Converts the stored metadata, which Go allows to be any JSON value, to the string map that Spring requires. */

@@ -40,8 +40,8 @@ final class KnownInstances {
     private long outageEnd;
     private long lastChangeInOutage;
 
-    /** An entry, and its instance unless it is unreadable. */
-    private record Known(KeyValue entry, Optional<ServiceInstance> instance) {}
+    /** An entry, and its instance unless it is unreadable or names another service. */
+    private record Known(KeyValue entry, Optional<Instance> instance) {}
 
     KnownInstances(EndpointFormat format, Duration grace, Consumer<String> warnings) {
         this.format = format;
@@ -92,7 +92,7 @@ final class KnownInstances {
         Map<Bytes, Known> all = new TreeMap<>(beforeOutage);
         all.putAll(stored);
         return all.values().stream()
-                .flatMap(known -> known.instance().stream())
+                .<ServiceInstance>flatMap(known -> known.instance().stream())
                 .collect(groupingBy(ServiceInstance::getServiceId, TreeMap::new, toUnmodifiableList()));
     }
 
@@ -101,7 +101,7 @@ final class KnownInstances {
             return before;
         }
         try {
-            return new Known(entry, Optional.of(format.read(entry)));
+            return new Known(entry, format.read(entry));
         } catch (IllegalArgumentException e) {
             if (before == null || before.instance().isPresent()) {
                 warnings.accept("service discovery is ignoring entry "

@@ -1,5 +1,7 @@
 package dev.pinwheel.etcd.spring.internal.discovery;
 
+import java.util.List;
+import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -23,6 +25,9 @@ class EndpointFormatTest {
     private static final String KEY = "services/shop/10.0.0.7:8443";
     private static final String VALUE =
             "{\"Op\":0,\"Addr\":\"10.0.0.7:8443\",\"Metadata\":{\"secure\":\"true\",\"zone\":\"eu\"}}";
+    private static final String NAMED_VALUE =
+            "{\"Op\":0,\"Addr\":\"10.0.0.7:8443\",\"Metadata\":{\"secure\":\"true\",\"zone\":\"eu\"},"
+                    + "\"PinwheelService\":\"services/shop\"}";
     private static final Instance SHOP =
             new Instance("shop", "10.0.0.7:8443", "10.0.0.7", 8443, Map.of("zone", "eu", "secure", "true"));
 
@@ -33,17 +38,33 @@ class EndpointFormatTest {
         Put put = format.write(SHOP);
 
         assertThat(put.keyBytes().utf8()).isEqualTo(KEY);
-        assertThat(put.valueBytes().utf8()).isEqualTo(VALUE);
+        // Some versions of Spring Boot escape slashes.
+        assertThat(put.valueBytes().utf8().replace("\\/", "/")).isEqualTo(NAMED_VALUE);
     }
 
     @Test
     void read_storedFormat_alsoWithoutJackson() {
-        KeyValue entry = KeyValue.of(KEY, VALUE);
+        for (String value : List.of(VALUE, NAMED_VALUE, NAMED_VALUE.replace("/", "\\/"))) {
+            KeyValue entry = KeyValue.of(KEY, value);
 
-        assertThat(format.read(entry)).isEqualTo(SHOP);
-        assertThat(format.read(entry).getUri()).hasToString("https://10.0.0.7:8443");
-        assertThat(new EndpointFormat("services/", new BasicJsonParser()).read(entry))
-                .isEqualTo(SHOP);
+            assertThat(format.read(entry)).contains(SHOP);
+            assertThat(format.read(entry).orElseThrow().getUri()).hasToString("https://10.0.0.7:8443");
+            assertThat(new EndpointFormat("services/", new BasicJsonParser()).read(entry)).contains(SHOP);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "services/shop/staging/a:1, services/shop/staging, false",
+        "services/shop/services/shop/a:1, services/shop/services/shop, false",
+        "services/shop/a:1, services/mail, false",
+        "services/shop/a:1, shop, true", // Only the writer has a namespace.
+        "services/shop/a:1, team/services/shop, true" // Only the reader has one.
+    })
+    void read_entryWithName_isSkippedIfItNamesAnotherService(String key, String name, boolean isUsed) {
+        KeyValue entry = KeyValue.of(key, "{\"Addr\":\"a:1\",\"PinwheelService\":\"" + name + "\"}");
+
+        assertThat(format.read(entry).isPresent()).isEqualTo(isUsed);
     }
 
     @Test
@@ -99,6 +120,6 @@ class EndpointFormatTest {
     }
 
     private Instance read(String value) {
-        return format.read(KeyValue.of("services/go/x/y", value));
+        return format.read(KeyValue.of("services/go/x/y", value)).orElseThrow();
     }
 }
