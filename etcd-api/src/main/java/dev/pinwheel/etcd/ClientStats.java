@@ -32,7 +32,8 @@ public interface ClientStats {
 
     /**
      * Returns the largest lag of any open watch: how long it has been without a connection to a working cluster, or how
-     * long an event has been waiting for its consumer. For a mirror, a change waits until all listeners have returned from it. Zero if all watches are current.
+     * long an event has been waiting for its consumer. For a mirror, a change waits until all listeners have returned
+     * from it. Zero if all watches are current.
      */
     Duration oldestWatch();
 

@@ -1,27 +1,29 @@
 package dev.pinwheel.etcd.grpc;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import java.io.StringWriter;
-import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import tools.jackson.core.JsonGenerator;
-import tools.jackson.core.ObjectWriteContext;
+
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.kv.Put;
+import java.io.StringWriter;
 import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
 
 /**
  * Reads and writes the format of Go's {@code clientv3/naming/endpoints}, which the Spring Boot starter also uses. An
- * additional field names the service, because the keys of {@code shop/staging} are also under the prefix of {@code shop}.
+ * additional field names the service, because the keys of {@code shop/staging} are also under the prefix of
+ * {@code shop}.
  */
 final class Entries {
     private static final JsonFactory JSON = new JsonFactory();

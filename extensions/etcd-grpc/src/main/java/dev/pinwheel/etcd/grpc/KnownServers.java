@@ -85,7 +85,8 @@ final class KnownServers {
         Server previous = stored.put(entry.keyBytes(), server);
         beforeOutage.computeIfPresent(
                 entry.keyBytes(), (key, old) -> old.entry().equals(entry) ? old : null);
-        if (!isForeign && server.address().isEmpty()
+        if (!isForeign
+                && server.address().isEmpty()
                 && (previous == null || previous.address().isPresent())) {
             onMalformed.accept(entry.keyBytes());
         }

@@ -48,16 +48,19 @@ final class ServiceWatch {
     private State state = State.WAITING;
     private @Nullable Mirror mirror;
 
-    ServiceWatch(String service, Supplier<Mirror> mirrors, LongSupplier clock, NameResolver.Args args, Listener listener) {
+    ServiceWatch(
+            String service, Supplier<Mirror> mirrors, LongSupplier clock, NameResolver.Args args, Listener listener) {
         this.mirrors = mirrors;
         this.clock = clock;
         this.context = args.getSynchronizationContext();
         this.executor = requireNonNull(args.getOffloadExecutor(), "offloadExecutor");
         this.listener = listener;
-        this.servers = new KnownServers(service, key -> LOG.log(
-            WARNING,
-            "the gRPC resolver is ignoring " + ServerText.printable(key.toString())
-                    + ", because its value is not of the form {\"Addr\":\"host:port\"}"));
+        this.servers = new KnownServers(
+                service,
+                key -> LOG.log(
+                        WARNING,
+                        "the gRPC resolver is ignoring " + ServerText.printable(key.toString())
+                                + ", because its value is not of the form {\"Addr\":\"host:port\"}"));
     }
 
     /** Opens a mirror if there is none. Otherwise checks the mirror's age, which needs no request. */

@@ -1,6 +1,5 @@
 package dev.pinwheel.etcd.grpc;
 
-import org.junit.jupiter.params.provider.CsvSource;
 import static dev.pinwheel.etcd.grpc.EtcdNameResolverProvider.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -11,6 +10,7 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -23,7 +23,9 @@ class EntriesTest {
         Put put = entry("services/shop", "10.0.0.7:9090");
 
         assertThat(put.keyBytes().utf8()).isEqualTo("services/shop/10.0.0.7:9090");
-        assertThat(put.valueBytes().utf8()).isEqualTo("{\"Op\":0,\"Addr\":\"10.0.0.7:9090\",\"Metadata\":null,\"PinwheelService\":\"services/shop\"}");
+        assertThat(put.valueBytes().utf8())
+                .isEqualTo(
+                        "{\"Op\":0,\"Addr\":\"10.0.0.7:9090\",\"Metadata\":null,\"PinwheelService\":\"services/shop\"}");
     }
 
     @ParameterizedTest
@@ -44,7 +46,8 @@ class EntriesTest {
 
     @Test
     void namesAnother_nestedEntryWithoutName_isFalse() {
-        assertThat(Entries.namesAnother(KeyValue.of("shop/eu/a", "{\"Addr\":\"a:7\"}"), "shop")).isFalse();
+        assertThat(Entries.namesAnother(KeyValue.of("shop/eu/a", "{\"Addr\":\"a:7\"}"), "shop"))
+                .isFalse();
     }
 
     @ParameterizedTest

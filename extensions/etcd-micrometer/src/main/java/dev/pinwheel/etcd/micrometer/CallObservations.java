@@ -1,12 +1,12 @@
 package dev.pinwheel.etcd.micrometer;
 
-import org.jspecify.annotations.Nullable;
 import static io.micrometer.observation.Observation.createNotStarted;
 
 import dev.pinwheel.etcd.CallObserver;
 import dev.pinwheel.etcd.v2.keys.KeysException;
 import io.micrometer.observation.ObservationRegistry;
 import java.io.Serial;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Records each call as a Micrometer observation, whose parent is the calling thread's current observation.
@@ -14,7 +14,10 @@ import java.io.Serial;
  * @param custom the application's convention; if null, Micrometer prefers a global convention to the default
  */
 record CallObservations(
-        ObservationRegistry registry, String clientName, @Nullable EtcdObservationConvention custom, boolean hasKeysInSpans)
+        ObservationRegistry registry,
+        String clientName,
+        @Nullable EtcdObservationConvention custom,
+        boolean hasKeysInSpans)
         implements CallObserver {
 
     @Override

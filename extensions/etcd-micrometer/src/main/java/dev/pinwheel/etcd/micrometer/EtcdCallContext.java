@@ -1,11 +1,11 @@
 package dev.pinwheel.etcd.micrometer;
 
-import io.micrometer.common.KeyValue;
-import io.micrometer.common.KeyValues;
 import dev.pinwheel.etcd.CallObserver.Call;
 import dev.pinwheel.etcd.CallObserver.Result;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.v2.keys.KeysException;
+import io.micrometer.common.KeyValue;
+import io.micrometer.common.KeyValues;
 import io.micrometer.observation.transport.Kind;
 import io.micrometer.observation.transport.SenderContext;
 import java.util.Optional;

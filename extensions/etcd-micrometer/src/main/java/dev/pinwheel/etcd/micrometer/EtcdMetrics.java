@@ -1,8 +1,7 @@
 package dev.pinwheel.etcd.micrometer;
 
-import static java.util.Objects.requireNonNullElse;
-import java.lang.System.Logger.Level;
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import dev.pinwheel.etcd.CheckReturnValue;
 import dev.pinwheel.etcd.ClientBuilder;
@@ -10,6 +9,7 @@ import dev.pinwheel.etcd.ClusterClient;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.config.MeterFilter;
 import io.micrometer.observation.ObservationRegistry;
+import java.lang.System.Logger.Level;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,8 +61,8 @@ public final class EtcdMetrics {
     }
 
     /**
-     * Returns a copy with a different {@code client} tag. The default is {@code etcd}. If an open client in the registry
-     * already has the name, the next client gets a suffix, as in {@code etcd-2}, and a warning is logged.
+     * Returns a copy with a different {@code client} tag. The default is {@code etcd}. If an open client in the
+     * registry already has the name, the next client gets a suffix, as in {@code etcd-2}, and a warning is logged.
      *
      * @throws IllegalArgumentException if the name is blank
      */
@@ -77,9 +77,9 @@ public final class EtcdMetrics {
     /**
      * Returns a copy that uses the given convention to name and tag call timers and spans.
      *
-     * <p>It takes precedence over a {@code GlobalObservationConvention} in the {@linkplain #withObservations observation
-     * registry}, which otherwise replaces the default convention. If you rename the timer or its tags, update the alerts
-     * and dashboard to match.
+     * <p>It takes precedence over a {@code GlobalObservationConvention} in the {@linkplain #withObservations
+     * observation registry}, which otherwise replaces the default convention. If you rename the timer or its tags,
+     * update the alerts and dashboard to match.
      */
     @CheckReturnValue
     public EtcdMetrics withConvention(EtcdObservationConvention convention) {
@@ -114,7 +114,8 @@ public final class EtcdMetrics {
 
     /**
      * Adds a call observer and a listener to the builder. After building the client, pass it to {@link #bind}. Do that
-     * before you configure another builder with the same client name, or the two clients share their timers and counters.
+     * before you configure another builder with the same client name, or the two clients share their timers and
+     * counters.
      */
     public void configure(ClientBuilder<?, ?> builder) {
         String name = StateGauges.freeName(meters, clientName);
@@ -139,8 +140,9 @@ public final class EtcdMetrics {
         if (!name.equals(clientName)) {
             LOG.log(
                     Level.WARNING,
-                    "another open client is named \"" + clientName + "\", so this client's metrics have the tag client=\""
-                            + name + "\". To choose the names yourself, use EtcdMetrics.withClientName");
+                    "another open client is named \"" + clientName
+                            + "\", so this client's metrics have the tag client=\"" + name
+                            + "\". To choose the names yourself, use EtcdMetrics.withClientName");
         }
         new EventCounters(meters, name).endpointsChanged(client.endpoints());
     }

@@ -8,7 +8,9 @@ import io.micrometer.observation.ObservationConvention;
 import java.util.stream.Collectors;
 
 /**
- * Names and tags the timers and spans of calls. The default tags follow OpenTelemetry's database conventions. The timer does not have OpenTelemetry's name, because Prometheus could not keep it beside an SQL library's timer with other tags.
+ * Names and tags the timers and spans of calls. The default tags follow OpenTelemetry's database conventions. The timer
+ * does not have OpenTelemetry's name, because Prometheus could not keep it beside an SQL library's timer with other
+ * tags.
  *
  * <p>Lock acquisitions get the same tags plus {@code outcome}. Their timer is always named
  * {@code etcd.client.lock.acquire}.
@@ -33,8 +35,8 @@ public interface EtcdObservationConvention extends ObservationConvention<EtcdCal
     }
 
     /**
-     * Returns the tags for both the timer and the span. Prometheus requires the same tag keys for every call. Spans omit
-     * {@code error.type=none}.
+     * Returns the tags for both the timer and the span. Prometheus requires the same tag keys for every call. Spans
+     * omit {@code error.type=none}.
      */
     @Override
     default KeyValues getLowCardinalityKeyValues(EtcdCallContext context) {

@@ -1,8 +1,8 @@
 package dev.pinwheel.etcd.micrometer;
 
-import io.micrometer.common.KeyValue;
 import dev.pinwheel.etcd.CallObserver.Call;
 import dev.pinwheel.etcd.CallObserver.Result;
+import io.micrometer.common.KeyValue;
 import io.micrometer.common.KeyValues;
 
 /** Records lock acquisitions in a separate timer, because their waits would distort the percentiles of other calls. */
@@ -25,8 +25,7 @@ record LockConvention(EtcdObservationConvention general) implements EtcdObservat
 
     @Override
     public KeyValues getLowCardinalityKeyValues(EtcdCallContext context) {
-        return general.getLowCardinalityKeyValues(context)
-                .and(outcomeTag(context));
+        return general.getLowCardinalityKeyValues(context).and(outcomeTag(context));
     }
 
     @Override
@@ -35,7 +34,8 @@ record LockConvention(EtcdObservationConvention general) implements EtcdObservat
     }
 
     static KeyValue outcomeTag(EtcdCallContext context) {
-        return KeyValue.of("outcome", context.result().map(LockConvention::outcome).orElse("none"));
+        return KeyValue.of(
+                "outcome", context.result().map(LockConvention::outcome).orElse("none"));
     }
 
     private static String outcome(Result result) {

@@ -1,14 +1,13 @@
 package dev.pinwheel.etcd.micrometer;
 
-import java.util.Set;
 import dev.pinwheel.etcd.ClientStats;
 import dev.pinwheel.etcd.ClusterClient;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.TimeGauge;
 import io.micrometer.core.instrument.search.Search;
-import java.lang.System.Logger.Level;
 import java.util.Collection;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 
@@ -17,7 +16,8 @@ record StateGauges(MeterRegistry registry, String clientName, ClusterClient clie
     private static final String PREFIX = "etcd.client.";
 
     /** The names are listed, because a registry may also have gauges for the histograms of the client's timers. */
-    private static final Set<String> NAMES = Set.of("available", "endpoints", "calls", "watches", "leases", "locks", "watch.age");
+    private static final Set<String> NAMES =
+            Set.of("available", "endpoints", "calls", "watches", "leases", "locks", "watch.age");
 
     /** Returns {@code preferred}, with a suffix if an open client has that name. */
     static String freeName(MeterRegistry registry, String preferred) {

@@ -9,9 +9,9 @@
  *       the same way, such as {@code KV/Scan}, {@code Lease/Register} and {@code Lock/Acquire}. v2 operation names look
  *       like {@code keys.get}. {@code KV/Transact} includes the time that your function takes, and the exceptions that
  *       it throws.
- *   <li>{@code error.type} is {@code none} in the timer of a call that succeeded, and is absent from its span. If etcd rejected the call, it is the reason, such
- *       as {@code LEASE_NOT_FOUND}, or {@code COMPARE_FAILED} for a failed v2 comparison. For other failures, it is the
- *       exception's simple class name.
+ *   <li>{@code error.type} is {@code none} in the timer of a call that succeeded, and is absent from its span. If etcd
+ *       rejected the call, it is the reason, such as {@code LEASE_NOT_FOUND}, or {@code COMPARE_FAILED} for a failed v2
+ *       comparison. For other failures, it is the exception's simple class name.
  * </ul>
  *
  * <p>These are not treated as calls, so they are not timed: watches, automatic lease renewals, automatic endpoint

@@ -1,36 +1,36 @@
 package dev.pinwheel.etcd.micrometer;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-import io.micrometer.prometheusmetrics.PrometheusConfig;
-import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
-import dev.pinwheel.etcd.RefusedException;
-import dev.pinwheel.etcd.WatchPosition;
-import dev.pinwheel.etcd.WatchPosition.ApiVersion;
-import dev.pinwheel.etcd.embedded.fault.Fault;
-import dev.pinwheel.etcd.embedded.request.Requests;
-import dev.pinwheel.etcd.v3.kv.KeyRange;
-import dev.pinwheel.etcd.v3.watch.Mirror;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.pinwheel.etcd.RefusedException;
+import dev.pinwheel.etcd.WatchPosition;
+import dev.pinwheel.etcd.WatchPosition.ApiVersion;
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
+import dev.pinwheel.etcd.embedded.fault.Fault;
+import dev.pinwheel.etcd.embedded.request.Requests;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v2.keys.KeysException;
 import dev.pinwheel.etcd.v2.keys.SetOptions;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Delete;
+import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.v3.lock.Lock;
+import dev.pinwheel.etcd.v3.watch.Mirror;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class EtcdMetricsTest {
     private static final String CALLS = "etcd.client.operation.duration";
@@ -127,8 +127,10 @@ class EtcdMetricsTest {
             second.setEndpoints(first.endpoints().get(0).toString());
             second.kv().put("a", "1");
 
-            assertThat(gauge("etcd.client.endpoints", "state", "good", "client", "etcd")).isEqualTo(3);
-            assertThat(gauge("etcd.client.endpoints", "state", "good", "client", "etcd-2")).isOne();
+            assertThat(gauge("etcd.client.endpoints", "state", "good", "client", "etcd"))
+                    .isEqualTo(3);
+            assertThat(gauge("etcd.client.endpoints", "state", "good", "client", "etcd-2"))
+                    .isOne();
             assertThat(meters.get(CALLS).timer().getId().getTag("client")).isEqualTo("etcd-2");
         }
     }
@@ -154,8 +156,11 @@ class EtcdMetricsTest {
 
     @Test
     void sqlTimer_coexistsWithTheCallTimerInPrometheus() {
-        PrometheusMeterRegistry prometheus = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT).throwExceptionOnRegistrationFailure();
-        prometheus.timer("db.client.operation.duration", "db.system.name", "postgresql").record(Duration.ofMillis(1));
+        PrometheusMeterRegistry prometheus =
+                new PrometheusMeterRegistry(PrometheusConfig.DEFAULT).throwExceptionOnRegistrationFailure();
+        prometheus
+                .timer("db.client.operation.duration", "db.system.name", "postgresql")
+                .record(Duration.ofMillis(1));
 
         try (EtcdClient etcd = connect(new EtcdMetrics(prometheus))) {
             etcd.kv().put("a", "1");
@@ -170,8 +175,10 @@ class EtcdMetricsTest {
                 Mirror mirror = etcd.kv().mirror(KeyRange.key("a"))) {
             mirror.onChange(entries -> assertThat(entries).isEmpty());
             etcd.kv().put("a", "1");
-            await().until(() -> meters.get("etcd.client.callbacks.failed").counter().count() == 1);
-            assertThat(meters.get("etcd.client.mirrors.ended").counter().count()).isZero();
+            await().until(() ->
+                    meters.get("etcd.client.callbacks.failed").counter().count() == 1);
+            assertThat(meters.get("etcd.client.mirrors.ended").counter().count())
+                    .isZero();
 
             cluster.faults()
                     .always()
@@ -179,7 +186,8 @@ class EtcdMetricsTest {
                     .inject(Fault.status(7, "etcdserver: permission denied"));
             assertThatThrownBy(() -> mirror.await(new WatchPosition(ApiVersion.V3, "", 1000)))
                     .isInstanceOf(RefusedException.class);
-            await().until(() -> meters.get("etcd.client.mirrors.ended").counter().count() == 1);
+            await().until(() ->
+                    meters.get("etcd.client.mirrors.ended").counter().count() == 1);
         }
     }
 

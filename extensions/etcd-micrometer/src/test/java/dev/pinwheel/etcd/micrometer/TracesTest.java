@@ -1,7 +1,5 @@
 package dev.pinwheel.etcd.micrometer;
 
-import io.micrometer.observation.GlobalObservationConvention;
-import io.micrometer.core.instrument.Timer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,8 +11,10 @@ import dev.pinwheel.etcd.v2.keys.SetOptions;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Put;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.observation.DefaultMeterObservationHandler;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.micrometer.observation.GlobalObservationConvention;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationHandler.FirstMatchingCompositeObservationHandler;
 import io.micrometer.observation.ObservationRegistry;
@@ -107,13 +107,17 @@ class TracesTest {
     void errorType_isOnlyOnFailedSpans_butOnAllTimers() {
         try (EtcdClient etcd = connect(metrics)) {
             etcd.kv().get("a");
-            assertThatThrownBy(() -> etcd.kv().put(Put.of("a", "1").keepLease())).isInstanceOf(EtcdException.class);
+            assertThatThrownBy(() -> etcd.kv().put(Put.of("a", "1").keepLease()))
+                    .isInstanceOf(EtcdException.class);
         }
 
         AttributeKey<String> errorType = AttributeKey.stringKey("error.type");
         assertThat(span("KV/Range").getAttributes().asMap()).doesNotContainKey(errorType);
         assertThat(span("KV/Put").getAttributes().asMap()).containsKey(errorType);
-        assertThat(meters.find("etcd.client.operation.duration").tag("error.type", "none").timers()).hasSize(1);
+        assertThat(meters.find("etcd.client.operation.duration")
+                        .tag("error.type", "none")
+                        .timers())
+                .hasSize(1);
     }
 
     @ParameterizedTest
@@ -130,7 +134,8 @@ class TracesTest {
                 return "shop.etcd";
             }
         });
-        try (EtcdClient etcd = connect(isGiven ? metrics.withConvention(new EtcdObservationConvention() {}) : metrics)) {
+        try (EtcdClient etcd =
+                connect(isGiven ? metrics.withConvention(new EtcdObservationConvention() {}) : metrics)) {
             etcd.kv().put("a", "1");
             etcd.locks().acquire("x").close();
         }
@@ -138,7 +143,9 @@ class TracesTest {
         assertThat(meters.getMeters())
                 .filteredOn(Timer.class::isInstance)
                 .map(timer -> timer.getId().getName() + " " + timer.getId().getTag("outcome"))
-                .containsOnly(isGiven ? "etcd.client.operation.duration null" : "shop.etcd null", "etcd.client.lock.acquire acquired");
+                .containsOnly(
+                        isGiven ? "etcd.client.operation.duration null" : "shop.etcd null",
+                        "etcd.client.lock.acquire acquired");
     }
 
     @Test

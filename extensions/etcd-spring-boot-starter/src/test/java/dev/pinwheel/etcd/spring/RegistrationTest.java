@@ -42,7 +42,9 @@ class RegistrationTest extends DiscoveryFixture {
 
         String address = key.substring(key.lastIndexOf('/') + 1);
         String service = key.substring(0, key.lastIndexOf('/'));
-        assertThat(entry.value().replace("\\/", "/")).isEqualTo("{\"Op\":0,\"Addr\":\"" + address + "\",\"Metadata\":" + metadata + ",\"PinwheelService\":\"" + service + "\"}");
+        assertThat(entry.value().replace("\\/", "/"))
+                .isEqualTo("{\"Op\":0,\"Addr\":\"" + address + "\",\"Metadata\":" + metadata + ",\"PinwheelService\":\""
+                        + service + "\"}");
         assertThat(etcd.leases().times(entry.leaseId()).granted()).hasSeconds(15);
     }
 

@@ -78,8 +78,8 @@ final class ListenerProgress {
 
     @SuppressWarnings("NullAway") // null is the only value of Void.
     private void completeIfDue(Waiter waiter) {
-        boolean isHandled =
-                listeners.stream().allMatch(listener -> listener.handled().includes(waiter.version(), waiter.revision()));
+        boolean isHandled = listeners.stream()
+                .allMatch(listener -> listener.handled().includes(waiter.version(), waiter.revision()));
         // Check for the end last, because it removes listeners that have not handled their changes.
         Optional<Supplier<RuntimeException>> reason = end.get();
         if (reason.isPresent()) {

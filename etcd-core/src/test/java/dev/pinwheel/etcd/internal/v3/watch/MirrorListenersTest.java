@@ -1,6 +1,5 @@
 package dev.pinwheel.etcd.internal.v3.watch;
 
-import static java.time.Duration.ofMillis;
 import static dev.pinwheel.etcd.internal.client.ScriptedWatches.put;
 import static dev.pinwheel.etcd.internal.client.ScriptedWatches.requested;
 import static dev.pinwheel.etcd.internal.client.VirtualTime.assertTakes;
@@ -11,6 +10,7 @@ import static dev.pinwheel.etcd.internal.client.VirtualTime.start;
 import static dev.pinwheel.etcd.internal.v3.wire.FakeWatches.FIRST;
 import static dev.pinwheel.etcd.internal.v3.wire.FakeWatches.created;
 import static dev.pinwheel.etcd.internal.v3.wire.FakeWatches.progress;
+import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -141,7 +141,8 @@ class MirrorListenersTest {
 
     @Test
     void awaitListeners_blockedListenerIsRemoved_returns() {
-        CompletableFuture<Void> listening = mirror.onKeyChanges(changes -> pass(ofSeconds(changes.isInitial() ? 0 : 9)));
+        CompletableFuture<Void> listening =
+                mirror.onKeyChanges(changes -> pass(ofSeconds(changes.isInitial() ? 0 : 9)));
         CompletableFuture<WatchPosition> waiting = awaitChange();
 
         listening.cancel(true);

@@ -19,16 +19,22 @@ final class GrpcPathsTest {
         List<String> paths = FileDescriptorSet.parseFrom(descriptors).getFileList().stream()
                 .flatMap(file -> file.getServiceList().stream()
                         .flatMap(service -> service.getMethodList().stream()
-                                .map(method -> "/" + file.getPackage() + "." + service.getName() + "/" + method.getName())))
+                                .map(method ->
+                                        "/" + file.getPackage() + "." + service.getName() + "/" + method.getName())))
                 .toList();
 
-        assertThat(paths).contains("/etcdserverpb.KV/Put").allSatisfy(path -> assertThat(Requests.path(path)).hasToString("path " + path));
+        assertThat(paths)
+                .contains("/etcdserverpb.KV/Put")
+                .allSatisfy(path -> assertThat(Requests.path(path)).hasToString("path " + path));
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"/etcdserverpb.KV/Get", "/etcdserverpb.Kv/Put", "/etcdserverpb.Kv", "/etcd.KV/Put", "/KV/Put"})
+    @ValueSource(
+            strings = {"/etcdserverpb.KV/Get", "/etcdserverpb.Kv/Put", "/etcdserverpb.Kv", "/etcd.KV/Put", "/KV/Put"})
     void unknownGrpcPath_isRejected(String path) {
-        assertThatIllegalArgumentException().isThrownBy(() -> Requests.path(path)).withMessageContaining(path);
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Requests.path(path))
+                .withMessageContaining(path);
         assertThatIllegalArgumentException().isThrownBy(() -> Requests.pathBelow(path));
     }
 

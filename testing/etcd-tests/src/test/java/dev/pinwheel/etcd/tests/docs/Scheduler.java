@@ -32,7 +32,11 @@ class Scheduler {
     private static final System.Logger LOG = System.getLogger("scheduler");
     private static final JsonMapper JSON = new JsonMapper();
 
-    enum State { WAITING, RUNNING, DONE }
+    enum State {
+        WAITING,
+        RUNNING,
+        DONE
+    }
 
     record Job(String team, State state) {
         Job {
@@ -55,7 +59,8 @@ class Scheduler {
                 Kv guarded = etcd.kv().guardedBy(leadership);
                 while (true) {
                     try {
-                        jobs.awaitListeners(etcd.kv().get(Get.key("jobs/").countOnly()).position());
+                        jobs.awaitListeners(
+                                etcd.kv().get(Get.key("jobs/").countOnly()).position());
                         startable().forEach(next -> start(guarded, next));
                     } catch (ClusterException | NoLeaderException | DeadlineExceededException outage) {
                         LOG.log(WARNING, "will try again", outage);

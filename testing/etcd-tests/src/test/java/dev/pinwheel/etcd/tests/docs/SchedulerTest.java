@@ -43,7 +43,8 @@ class SchedulerTest {
 
     @Test
     void guide_showsTheCodeThatRunsHere() throws IOException {
-        String sources = Files.readString(SOURCES.resolve("Scheduler.java")) + Files.readString(SOURCES.resolve("SchedulerTest.java"));
+        String sources = Files.readString(SOURCES.resolve("Scheduler.java"))
+                + Files.readString(SOURCES.resolve("SchedulerTest.java"));
         String guide = Files.readString(Project.file("docs/programming/controllers.md"));
 
         assertThat(Pattern.compile("(?s)```java\n(.*?)```").matcher(guide).results())
@@ -54,10 +55,12 @@ class SchedulerTest {
     @Test
     void lostResponse_startsTheJobOnce() {
         try (EmbeddedEtcd cluster = EmbeddedEtcd.start(3);
-                EtcdClient etcd = EtcdClient.builder().endpoints(cluster.endpoints()).build()) {
+                EtcdClient etcd =
+                        EtcdClient.builder().endpoints(cluster.endpoints()).build()) {
             etcd.kv().put("jobs/broken", "{");
             etcd.kv().put("jobs/a", "{\"team\":\"red\",\"state\":\"WAITING\"}");
-            Injection lost = cluster.faults().next(1).matching(Requests.write("jobs/a")).inject(Fault.resetAfterApplying());
+            Injection lost =
+                    cluster.faults().next(1).matching(Requests.write("jobs/a")).inject(Fault.resetAfterApplying());
 
             var unused = threads.submit(() -> new Scheduler().run(etcd, "test"));
             await().until(() -> lost.hits() == 1);
@@ -77,9 +80,11 @@ class SchedulerTest {
                 EtcdClient worker = connect(cluster);
                 EtcdClient first = connect(cluster);
                 EtcdClient second = connect(cluster)) {
-            worker.kv().exactlyOnce().putAll(IntStream.range(0, keys.size())
-                    .mapToObj(i -> Put.of(keys.get(i), "{\"team\":\"t" + i % 3 + "\",\"state\":\"WAITING\"}"))
-                    .toList());
+            worker.kv()
+                    .exactlyOnce()
+                    .putAll(IntStream.range(0, keys.size())
+                            .mapToObj(i -> Put.of(keys.get(i), "{\"team\":\"t" + i % 3 + "\",\"state\":\"WAITING\"}"))
+                            .toList());
             worker.kv().exactlyOnce().put("jobs/null", "null");
             Future<?> leader = threads.submit(() -> new Scheduler().run(first, "first"));
             finishJobs(worker, 10);
@@ -90,28 +95,44 @@ class SchedulerTest {
             cluster.members().get(1).pause(); // There is no quorum until the killed member is back.
             cluster.members().get(0).restart();
             finishJobs(worker, 35);
-            assertThat(leader.cancel(true)).as("the first scheduler was still running").isTrue();
+            assertThat(leader.cancel(true))
+                    .as("the first scheduler was still running")
+                    .isTrue();
             finishJobs(worker, 45);
             cluster.members().get(1).resume();
             finishJobs(worker, keys.size());
 
             assertThat(successor).isNotDone();
-            assertThat(worker.kv().scan(Get.prefix("runs/"))).map(KeyValue::value).containsExactlyInAnyOrderElementsOf(keys);
+            assertThat(worker.kv().scan(Get.prefix("runs/")))
+                    .map(KeyValue::value)
+                    .containsExactlyInAnyOrderElementsOf(keys);
         }
     }
 
     private static EtcdClient connect(RealEtcd cluster) {
-        return V3Clients.builder().endpoints(cluster.endpoints()).deadline(Duration.ofSeconds(30)).build();
+        return V3Clients.builder()
+                .endpoints(cluster.endpoints())
+                .deadline(Duration.ofSeconds(30))
+                .build();
     }
 
     /** Acts as a worker until {@code count} jobs are done, and checks that no team runs two jobs at once. */
     private static void finishJobs(EtcdClient etcd, int count) {
-        await().atMost(Duration.ofMinutes(1)).pollInterval(Duration.ofMillis(10)).until(() -> {
-            List<KeyValue> jobs = etcd.kv().scan(Get.prefix("jobs/")).stream().toList();
-            List<KeyValue> running = jobs.stream().filter(job -> job.value().contains("RUNNING")).toList();
-            assertThat(running).map(KeyValue::value).doesNotHaveDuplicates();
-            running.forEach(job -> etcd.kv().exactlyOnce().put(job.key(), job.value().replace("RUNNING", "DONE")));
-            return jobs.stream().filter(job -> job.value().contains("DONE")).count() >= count;
-        });
+        await().atMost(Duration.ofMinutes(1))
+                .pollInterval(Duration.ofMillis(10))
+                .until(() -> {
+                    List<KeyValue> jobs =
+                            etcd.kv().scan(Get.prefix("jobs/")).stream().toList();
+                    List<KeyValue> running = jobs.stream()
+                            .filter(job -> job.value().contains("RUNNING"))
+                            .toList();
+                    assertThat(running).map(KeyValue::value).doesNotHaveDuplicates();
+                    running.forEach(job ->
+                            etcd.kv().exactlyOnce().put(job.key(), job.value().replace("RUNNING", "DONE")));
+                    return jobs.stream()
+                                    .filter(job -> job.value().contains("DONE"))
+                                    .count()
+                            >= count;
+                });
     }
 }

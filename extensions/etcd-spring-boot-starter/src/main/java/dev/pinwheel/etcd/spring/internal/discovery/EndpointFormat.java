@@ -1,6 +1,5 @@
 package dev.pinwheel.etcd.spring.internal.discovery;
 
-import java.util.Optional;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.kv.Put;
 import java.net.URI;
@@ -8,6 +7,7 @@ import java.net.URISyntaxException;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -18,7 +18,8 @@ import org.springframework.boot.json.JsonWriter;
 /**
  * Reads and writes instances in the format of Go's {@code clientv3/naming/endpoints} with the target {@code PREFIX +
  * NAME}. The key is {@code PREFIX + NAME/ID}, and the value {@code {"Op":0,"Addr":"host:port","Metadata":{…}}}. An
- * additional field names the target, because the keys of {@code shop/staging} are also under the prefix of {@code shop}.
+ * additional field names the target, because the keys of {@code shop/staging} are also under the prefix of
+ * {@code shop}.
  */
 record EndpointFormat(String prefix, JsonParser json) {
     private static final String SERVICE = "PinwheelService";
@@ -74,11 +75,7 @@ record EndpointFormat(String prefix, JsonParser json) {
             throw new IllegalArgumentException("its \"Addr\" is not of the form host:port");
         }
         return Optional.of(new Instance(
-                key.substring(0, slash),
-                id,
-                address.group(1),
-                Integer.parseInt(address.group(2)),
-                metadata));
+                key.substring(0, slash), id, address.group(1), Integer.parseInt(address.group(2)), metadata));
     }
 
     /** Follows the same rule as the gRPC resolver's {@code Entries}. */

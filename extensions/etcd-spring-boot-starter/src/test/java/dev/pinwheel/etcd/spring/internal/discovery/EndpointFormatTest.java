@@ -1,7 +1,5 @@
 package dev.pinwheel.etcd.spring.internal.discovery;
 
-import java.util.List;
-import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -9,9 +7,11 @@ import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.kv.Put;
 import java.net.URI;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.json.BasicJsonParser;
 import org.springframework.boot.json.JsonParserFactory;
@@ -49,7 +49,8 @@ class EndpointFormatTest {
 
             assertThat(format.read(entry)).contains(SHOP);
             assertThat(format.read(entry).orElseThrow().getUri()).hasToString("https://10.0.0.7:8443");
-            assertThat(new EndpointFormat("services/", new BasicJsonParser()).read(entry)).contains(SHOP);
+            assertThat(new EndpointFormat("services/", new BasicJsonParser()).read(entry))
+                    .contains(SHOP);
         }
     }
 

@@ -61,7 +61,8 @@ final class MirrorWorkloads {
                         .ifPresent(position -> actor.attempt(actor.begin("awaitListeners", 1), () -> {
                             mirror.awaitListeners(position);
                             long now = actor.run.now().revision();
-                            for (List<KeyValue> seen : List.of(entries.get(), Observations.entriesAfter(keys.calls()))) {
+                            for (List<KeyValue> seen :
+                                    List.of(entries.get(), Observations.entriesAfter(keys.calls()))) {
                                 WatchWorkloads.newObservedValues(
                                                 actor, opening, (history, revision) -> history.at(revision, range))
                                         .add(new ObservedValue(seen, position.revision(), now));
