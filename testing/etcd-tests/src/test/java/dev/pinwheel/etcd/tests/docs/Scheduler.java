@@ -56,7 +56,7 @@ class Scheduler {
         try (Mirror jobs = etcd.kv().mirror(KeyRange.prefix("jobs/"))) {
             var unused = jobs.onKeyChanges(this::update);
             etcd.elections().lead("scheduler", instance, leadership -> {
-                Kv guarded = etcd.kv().guardedBy(leadership);
+                Kv guarded = etcd.kv().guardedBy(leadership).exactlyOnce();
                 while (true) {
                     try {
                         jobs.awaitListeners(
@@ -87,7 +87,7 @@ class Scheduler {
 
     private void add(KeyValue entry) {
         try {
-            Job job = requireNonNull(JSON.readValue(entry.value(), Job.class));
+            Job job = requireNonNull(JSON.readValue(entry.value(), Job.class), "job");
             Cached cached = new Cached(entry.key(), entry, job);
             byKey.put(entry.keyBytes(), cached);
             byTeam.computeIfAbsent(job.team(), team -> new HashSet<>()).add(cached);

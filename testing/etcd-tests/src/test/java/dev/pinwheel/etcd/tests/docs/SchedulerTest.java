@@ -55,8 +55,7 @@ class SchedulerTest {
     @Test
     void lostResponse_startsTheJobOnce() {
         try (EmbeddedEtcd cluster = EmbeddedEtcd.start(3);
-                EtcdClient etcd =
-                        EtcdClient.builder().endpoints(cluster.endpoints()).build()) {
+                EtcdClient etcd = connect(cluster)) {
             etcd.kv().put("jobs/broken", "{");
             etcd.kv().put("jobs/a", "{\"team\":\"red\",\"state\":\"WAITING\"}");
             Injection lost =
@@ -107,6 +106,10 @@ class SchedulerTest {
                     .map(KeyValue::value)
                     .containsExactlyInAnyOrderElementsOf(keys);
         }
+    }
+
+    private static EtcdClient connect(EmbeddedEtcd cluster) {
+        return V3Clients.builder().endpoints(cluster.endpoints()).build();
     }
 
     private static EtcdClient connect(RealEtcd cluster) {
