@@ -109,7 +109,7 @@ class Scheduler {
 
     private static void start(Kv guarded, Cached next) {
         String running = JSON.writeValueAsString(new Job(next.job().team(), State.RUNNING));
-        guarded.commit(Txn.when(Condition.unchanged(next.entry()))
+        var unused = guarded.commit(Txn.when(Condition.unchanged(next.entry()))
                 .then(Put.of(next.key(), running), Put.of("runs/" + UUID.randomUUID(), next.key())));
     }
 }
