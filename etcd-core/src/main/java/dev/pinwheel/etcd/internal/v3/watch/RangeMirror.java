@@ -108,7 +108,9 @@ final class RangeMirror implements Mirror {
             throw new IllegalStateException("a listener of " + watch + " must not call awaitListeners, because it would"
                     + " wait for itself. Call it from another thread, or use await");
         }
-        await(reaching(position)
+        Steps<Void> reaching = reaching(position);
+        await(BackgroundWork.bounded("waiting for " + watch + " to connect", watch::whenConnected)
+                .then(connected -> reaching)
                 .then(reached -> BackgroundWork.bounded(
                         "waiting for the listeners of " + watch + " to handle " + position,
                         () -> store.progress().whenHandled(store.version(), position.revision()))));
