@@ -22,7 +22,10 @@ class AwaitListenersAfterRestoreTest {
     @Test
     void awaitListeners_writeAtALowerRevision_waitsForTheReload(@TempDir Path dir) throws Exception {
         try (RealEtcd cluster = RealEtcd.startVersion(V3Clients.VERSION, 1);
-                EtcdClient etcd = V3Clients.builder().endpoints(cluster.endpoints()).deadline(Duration.ofSeconds(30)).build()) {
+                EtcdClient etcd = V3Clients.builder()
+                        .endpoints(cluster.endpoints())
+                        .deadline(Duration.ofSeconds(30))
+                        .build()) {
             etcd.kv().put("p/kept", "");
             etcd.maintenance().snapshot(dir.resolve("backup.db"));
             for (int i = 0; i < 20; i++) {
