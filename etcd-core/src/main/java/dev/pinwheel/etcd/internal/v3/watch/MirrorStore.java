@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.v3.watch;
 
 import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.WatchPosition.ApiVersion;
+import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import dev.pinwheel.etcd.internal.stream.Source;
 import dev.pinwheel.etcd.v3.watch.Mirror;
 import dev.pinwheel.etcd.v3.watch.WatchEvent;
@@ -16,8 +17,9 @@ import java.util.function.Supplier;
 final class MirrorStore implements Source.Listener<WatchEvent> {
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final Consumer<Supplier<RuntimeException>> whenEnded;
-    private volatile State state = new State(SortedEntries.NONE, new WatchPosition(ApiVersion.V3, "", 0), true);
-    private volatile Mirror.Contents contents = new Mirror.Contents(state.entries(), state.position());
+    private final ListenerProgress progress = new ListenerProgress(this::end);
+    private volatile State state;
+    private volatile Mirror.Contents contents;
     private volatile boolean isClosed;
     private volatile Optional<Supplier<RuntimeException>> end = Optional.empty();
 
@@ -33,15 +35,23 @@ final class MirrorStore implements Source.Listener<WatchEvent> {
      * @param position the position of the last revision that changed the entries
      * @param isSnapshot whether the entries come straight from a snapshot, with no changes applied since
      */
-    record State(SortedEntries entries, WatchPosition position, boolean isSnapshot) {}
+    record State(SortedEntries entries, WatchPosition position, boolean isSnapshot, MirrorVersion version) {}
 
     /**
      * Creates an empty store. The watch's first event is a snapshot, which fills the store.
      *
      * @param whenEnded receives the reason if the watch ends without being cancelled
      */
-    MirrorStore(Consumer<Supplier<RuntimeException>> whenEnded) {
+    MirrorStore(ClientRuntime runtime, Consumer<Supplier<RuntimeException>> whenEnded) {
+        WatchPosition start = new WatchPosition(ApiVersion.V3, "", 0);
         this.whenEnded = whenEnded;
+        this.state = new State(SortedEntries.NONE, start, true, new MirrorVersion(runtime));
+        this.contents = new Mirror.Contents(SortedEntries.NONE, start);
+        whenChanged(progress::completeWaiters);
+    }
+
+    ListenerProgress progress() {
+        return progress;
     }
 
     /** Returns the entries, or throws as {@link #requireOpen} does. */
@@ -62,6 +72,11 @@ final class MirrorStore implements Source.Listener<WatchEvent> {
     /** Returns the position of {@link #contents()}, even after the mirror has ended. */
     WatchPosition position() {
         return contents.position();
+    }
+
+    /** Returns the version of the entries, even after the mirror has ended. */
+    MirrorVersion version() {
+        return state.version();
     }
 
     /** Records that the entries are current up to {@code position}. Never runs concurrently with {@link #event}. */
@@ -106,7 +121,7 @@ final class MirrorStore implements Source.Listener<WatchEvent> {
     public void event(WatchEvent event) {
         if (event instanceof WatchEvent.Snapshot snapshot) {
             incomplete.clear();
-            change(new State(SortedEntries.of(snapshot.entries()), snapshot.position(), true));
+            change(SortedEntries.of(snapshot.entries()), snapshot.position(), true);
             return;
         }
         incomplete.add(event);
@@ -114,7 +129,7 @@ final class MirrorStore implements Source.Listener<WatchEvent> {
         if (event.position().revision() == revision) {
             SortedEntries changed = state.entries().after(incomplete);
             incomplete.clear();
-            change(new State(changed, event.position(), false));
+            change(changed, event.position(), false);
         }
     }
 
@@ -122,9 +137,9 @@ final class MirrorStore implements Source.Listener<WatchEvent> {
         return event instanceof WatchEvent.Put put ? put.entry().modRevision() : ((WatchEvent.Delete) event).revision();
     }
 
-    private void change(State next) {
-        state = next;
-        onProgress(next.position());
+    private void change(SortedEntries entries, WatchPosition position, boolean isSnapshot) {
+        state = new State(entries, position, isSnapshot, state.version().next(position.revision(), isSnapshot));
+        onProgress(position);
         listeners.forEach(Runnable::run);
     }
 
