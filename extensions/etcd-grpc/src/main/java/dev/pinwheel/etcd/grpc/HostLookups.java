@@ -4,6 +4,7 @@ import static java.lang.System.Logger.Level.WARNING;
 import static java.util.Objects.requireNonNull;
 
 import dev.pinwheel.etcd.spi.ServerText;
+import dev.pinwheel.etcd.spi.support.BackgroundLog;
 import io.grpc.EquivalentAddressGroup;
 import io.grpc.NameResolver;
 import io.grpc.SynchronizationContext;
@@ -23,7 +24,7 @@ import java.util.function.Consumer;
  * time. Everything else runs in the channel's synchronization context.
  */
 final class HostLookups {
-    private static final System.Logger LOG = System.getLogger("dev.pinwheel.etcd");
+    private static final System.Logger LOG = BackgroundLog.named("dev.pinwheel.etcd");
 
     interface Dns {
         InetAddress[] resolve(String host) throws UnknownHostException;

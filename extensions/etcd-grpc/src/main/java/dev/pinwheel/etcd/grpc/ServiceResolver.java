@@ -4,6 +4,7 @@ import static java.lang.System.Logger.Level.WARNING;
 import static java.util.Objects.requireNonNull;
 
 import dev.pinwheel.etcd.spi.ServerText;
+import dev.pinwheel.etcd.spi.support.BackgroundLog;
 import dev.pinwheel.etcd.v3.watch.Mirror;
 import io.grpc.EquivalentAddressGroup;
 import io.grpc.NameResolver;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * them. Runs in the channel's synchronization context, and so never blocks.
  */
 final class ServiceResolver extends NameResolver implements ServiceWatch.Listener {
-    private static final System.Logger LOG = System.getLogger("dev.pinwheel.etcd");
+    private static final System.Logger LOG = BackgroundLog.named("dev.pinwheel.etcd");
 
     /** Paces outage detection and retries. gRPC's own retries can be two minutes apart. */
     private static final long TICK_SECONDS = 1;

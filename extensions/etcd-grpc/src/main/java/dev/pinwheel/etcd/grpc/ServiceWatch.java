@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.pinwheel.etcd.InvalidResponseException;
 import dev.pinwheel.etcd.spi.ServerText;
+import dev.pinwheel.etcd.spi.support.BackgroundLog;
 import dev.pinwheel.etcd.v3.watch.Mirror;
 import io.grpc.NameResolver;
 import io.grpc.SynchronizationContext;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * context, except for opening the mirror, which blocks.
  */
 final class ServiceWatch {
-    private static final System.Logger LOG = System.getLogger("dev.pinwheel.etcd");
+    private static final System.Logger LOG = BackgroundLog.named("dev.pinwheel.etcd");
 
     interface Listener {
         void onServers(List<InetSocketAddress> unresolved);
