@@ -31,7 +31,6 @@ public final class LeaseManager implements KeyLeases {
     private static final String REVOKED = "this client revoked it";
 
     private final GrpcStreams streams;
-    private final GrpcStreams backups;
     private final Pauses pauses;
     private final Renewals renewals;
     private final Revocations revocations;
@@ -67,17 +66,11 @@ public final class LeaseManager implements KeyLeases {
      */
     private record TakeOver(long id, AtomicBoolean isRevoked) {}
 
-    /**
-     * Creates a manager without leases.
-     *
-     * @param backups opens streams on the connections for calls, which a slow watch cannot stall (L2.2)
-     */
-    public LeaseManager(GrpcStreams streams, GrpcStreams backups, Calls calls) {
+    public LeaseManager(GrpcStreams streams, Calls calls) {
         this.streams = streams;
-        this.backups = backups;
         this.pauses = new Pauses(calls.timer());
         this.firstRenewal = 0.2 + 0.8 * calls.random().nextDouble();
-        this.renewals = new Renewals(streams, backups);
+        this.renewals = new Renewals(streams);
         this.revocations = new Revocations(calls.within(Duration.ofSeconds(10)));
         this.grants = new Grants(revocations);
         this.jobs = new LeaseJobs(calls.timer());
@@ -133,7 +126,7 @@ public final class LeaseManager implements KeyLeases {
     public CompletableFuture<LeaseTiming> renewOnce(Calls calls, long id) {
         CompletableFuture<LeaseTiming> result = new CompletableFuture<>();
         Function<Calls, CompletableFuture<LeaseTiming>> round =
-                within -> unlessClosed(() -> RenewalRound.start(streams, backups, id, within.newDeadline(), result));
+                within -> unlessClosed(() -> RenewalRound.start(streams, id, result));
         new Retries("renewal of " + LeaseOperations.name(id), calls).run(result, pauses, round, renewed -> {});
         return result;
     }

@@ -45,13 +45,6 @@ public final class ManagedLease {
     /** The owner can no longer rely on the lease, although etcd may still have it. */
     private record Lost(String reason) implements State {}
 
-    /**
-     * Where to send a renewal.
-     *
-     * @param needsBackup whether to also send the renewal over the endpoint's connection for calls (L2.2)
-     */
-    record Destination(URI endpoint, boolean needsBackup) {}
-
     private final long id;
     private final Duration ttl;
     private final Renewals renewals;
@@ -71,9 +64,6 @@ public final class ManagedLease {
 
     @GuardedBy("this")
     private final List<URI> tried = new ArrayList<>(0); // The endpoints tried since the last successful renewal.
-
-    @GuardedBy("this")
-    private boolean hasTriedAll; // Whether every endpoint has been tried since the last successful renewal.
 
     @GuardedBy("this")
     private LeaseTiming timing;
@@ -313,18 +303,17 @@ public final class ManagedLease {
 
     /**
      * Chooses the endpoint for the next renewal: the best one that has not been tried since the last successful
-     * renewal. Once all have been tried, the renewal needs a backup, unless etcd is responding with rejections.
+     * renewal.
      */
-    synchronized Destination chooseDestination(List<URI> endpoints) {
+    synchronized URI chooseEndpoint(List<URI> endpoints) {
         if (tried.containsAll(endpoints)) {
             tried.clear();
-            hasTriedAll = true;
         }
         List<URI> untried = new ArrayList<>(endpoints);
         untried.removeAll(tried);
         URI chosen = untried.get(0);
         tried.add(chosen);
-        return new Destination(chosen, hasTriedAll && !isRefused());
+        return chosen;
     }
 
     /**
@@ -347,7 +336,6 @@ public final class ManagedLease {
             long now = timer.runtime().nanoTime();
             timing = timing.at(now).renewed(sentAt, answer.ttl(), now);
             tried.clear();
-            hasTriedAll = false;
             refusal = Optional.empty();
             scheduleWakeUp();
         }

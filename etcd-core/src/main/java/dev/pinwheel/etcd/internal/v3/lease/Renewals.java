@@ -39,7 +39,6 @@ final class Renewals {
     private static final Duration MAX_STREAM_TIME = Duration.ofSeconds(10);
 
     private final GrpcStreams streams;
-    private final GrpcStreams backups;
     private final Queue<Due> waiting = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isCollecting = new AtomicBoolean();
 
@@ -55,11 +54,10 @@ final class Renewals {
      *
      * @param isolatedLeaseId the ID of a lease that needs a stream of its own, or 0
      */
-    private record Target(ManagedLease.Destination destination, long isolatedLeaseId) {}
+    private record Target(URI endpoint, long isolatedLeaseId) {}
 
-    Renewals(GrpcStreams streams, GrpcStreams backups) {
+    Renewals(GrpcStreams streams) {
         this.streams = streams;
-        this.backups = backups;
     }
 
     /** Queues a renewal. The lease is called back with the response or the failure. */
@@ -88,18 +86,11 @@ final class Renewals {
         List<URI> endpoints = streams.endpoints();
         Map<Target, List<Due>> byTarget = due.stream()
                 .collect(Collectors.groupingBy(one -> new Target(
-                        one.lease().chooseDestination(endpoints),
+                        one.lease().chooseEndpoint(endpoints),
                         one.lease().isRefused() ? one.lease().id() : 0)));
         byTarget.forEach((target, leases) -> IntStream.iterate(0, i -> i < leases.size(), i -> i + MAX_BATCH_SIZE)
                 .mapToObj(i -> leases.subList(i, Math.min(leases.size(), i + MAX_BATCH_SIZE)))
-                .forEach(part -> sendBatch(part, target.destination())));
-    }
-
-    private void sendBatch(List<Due> leases, ManagedLease.Destination destination) {
-        new RenewalStream(leases, false).open(destination.endpoint());
-        if (destination.needsBackup()) {
-            new RenewalStream(leases, true).open(destination.endpoint());
-        }
+                .forEach(part -> new RenewalStream(part).open(target.endpoint())));
     }
 
     /**
@@ -111,14 +102,10 @@ final class Renewals {
         /** The unanswered renewals, by lease ID. All handles of one lease share one message and its response. */
         private final Map<Long, List<Due>> unanswered;
 
-        /** A backup reports only its responses. Its failure must not affect the original, which may still succeed. */
-        private final boolean isBackup;
-
         private @Nullable GrpcStream stream;
         private Timer.Task timeout = Timer.Task.NEVER;
 
-        RenewalStream(List<Due> leases, boolean isBackup) {
-            this.isBackup = isBackup;
+        RenewalStream(List<Due> leases) {
             unanswered = leases.stream()
                     .collect(Collectors.groupingBy(due -> due.lease().id(), LinkedHashMap::new, Collectors.toList()));
         }
@@ -130,7 +117,7 @@ final class Renewals {
                     V3Names.LEASE_RPC_KEEP_ALIVE,
                     "renewal of " + unanswered.size() + (unanswered.size() == 1 ? " lease" : " leases"));
             try {
-                GrpcStream opened = (isBackup ? backups : streams).open(endpoint, request, this);
+                GrpcStream opened = streams.open(endpoint, request, this);
                 stream = opened;
                 timeout = streams.context().timer().after(MAX_STREAM_TIME, opened::close);
                 opened.send(messages.toByteArray());
@@ -155,9 +142,7 @@ final class Renewals {
                 }
             } catch (MalformedMessageException invalid) {
                 String reason = "the renewal response was invalid: " + invalid.getMessage();
-                if (!isBackup) {
-                    unanswered.values().forEach(handles -> refuse(handles, reason));
-                }
+                unanswered.values().forEach(handles -> refuse(handles, reason));
                 unanswered.clear();
                 open.close();
             }
@@ -166,9 +151,6 @@ final class Renewals {
         @Override
         public void ended(GrpcStream.End end) {
             timeout.cancel();
-            if (isBackup) {
-                return;
-            }
             if (end.kind() == GrpcStream.End.Kind.REFUSED) {
                 refuseFirst(end);
             }

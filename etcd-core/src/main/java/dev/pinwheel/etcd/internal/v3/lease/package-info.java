@@ -31,14 +31,6 @@
  *       revoked after the next successful grant.
  * </ul>
  *
- * <p><b>Backup renewals.</b> Renewals share their connections with watches, so that a flood of calls cannot delay them.
- * But HAProxy stalls a whole connection while a slow watch is paused, and the watch's buffered data keeps that
- * connection looking healthy. Once a lease has tried every endpoint, each retry is therefore also sent over the
- * connection for calls, as a <i>backup</i>. {@link RenewalRound} does the same for the application's own renewals,
- * after a short delay. A backup never replaces the original, because the connection for calls may be congested, or may
- * have died while it was idle, and a short TTL leaves no attempt to spare. The engine for calls monitors a backup like
- * any other request, so it probes the connection only while the backup is waiting.
- *
  * <p><b>Threads.</b> The client's timer starts the renewals, and the transport's threads deliver the responses. A loss
  * is reported by the thread that detects it, which can be any caller of {@code isAlive}, so loss listeners must not
  * block. The application's {@code onLost} actions run on the threads of {@link LossNotices}, where other callbacks
@@ -50,9 +42,8 @@
  * <ol>
  *   <li>At 5 s the next renewal is due. {@code Renewals} sends it on a short-lived stream, together with others that
  *       are due.
- *   <li>At 7 s there is still no response, so another renewal goes to the next endpoint, and so on every 2 s. After the
- *       last endpoint, each one has a backup. If one of them succeeds, the TTL is measured from 5 s, because a proxy
- *       may have answered with the response to the first.
+ *   <li>At 7 s there is still no response, so another renewal goes to the next endpoint, and so on every 2 s. If one of
+ *       them succeeds, the TTL is measured from 5 s, because a proxy may have answered with the response to the first.
  *   <li>Otherwise the lease is lost at 13.5 s, and its holders are notified. A later response changes nothing.
  *   <li>At 15 s at the latest, {@code Revocations} starts revoking the lease, and retries until etcd is back. A new
  *       leader resets every lease to its full TTL, so the keys could otherwise block other clients for a long time.

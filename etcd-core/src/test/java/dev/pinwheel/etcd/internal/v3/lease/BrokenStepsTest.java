@@ -15,7 +15,7 @@ class BrokenStepsTest {
     @Test
     @SuppressWarnings("NullAway") // The test passes null on purpose, to trigger an exception.
     void renewalThatThrows_losesEachLeaseAtOnce() throws Exception {
-        Renewals broken = new Renewals(null, null); // This instance throws when it tries to schedule a renewal.
+        Renewals broken = new Renewals(null); // This instance throws when it tries to schedule a renewal.
         try (Timer timer = new Timer(new SystemRuntime())) {
             for (long id = 1; id <= 2; id++) {
                 LeaseTiming timing = LeaseTiming.startingAt(System.nanoTime(), Duration.ofHours(1));

@@ -14,7 +14,7 @@ class RenewalsTest {
     private final ScriptedEtcd etcd = new ScriptedEtcd();
     private final EtcdClient client = etcd.client();
     private final GrpcStreams streams = ScriptedClients.streamsOf(client);
-    private final Renewals renewals = new Renewals(streams, streams);
+    private final Renewals renewals = new Renewals(streams);
 
     @Test // C12
     void leaseThatJoinsABatchAfterSetEndpoints_isRenewedAtTheNewEndpoint() throws InterruptedException {

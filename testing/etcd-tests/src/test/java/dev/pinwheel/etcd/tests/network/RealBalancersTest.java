@@ -112,7 +112,7 @@ class RealBalancersTest {
      * While one stream's window is full, HAProxy's HTTP/2 mode stops reading the whole connection. Keep the default
      * windows: a range has to overflow the usual 1 MiB, and OkHttp's 16 MiB takes longer to drain than the lock's TTL.
      */
-    @ParameterizedTest // L2.2, L2.3, T8.9
+    @ParameterizedTest // T8.9
     @MethodSource("balancersAndTransports")
     @Tag("full")
     void largeCallsAndSlowWatch_failNoCallAndKeepTheLock(Balancer.Kind kind, String transport, @TempDir Path dir)
