@@ -56,6 +56,6 @@ public enum WaiterKind {
 
     /** Whether the waiter could move to a new connection to the same target. */
     public boolean mayReconnect() {
-        return this != POLL && this != LOCAL_READS;
+        return this != POLL;
     }
 }
