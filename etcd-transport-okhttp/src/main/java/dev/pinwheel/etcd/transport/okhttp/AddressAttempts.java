@@ -6,7 +6,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.SocketException;
-import java.net.SocketTimeoutException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -20,6 +19,11 @@ import org.jspecify.annotations.Nullable;
  * gives up after the first address, and OkHttp 5 always reports the first address's failure. Thread-safe.
  */
 final class AddressAttempts {
+    private static final int MAX_SHARE_MILLIS = 1_500; // Allows for one lost SYN, which Linux resends after 1 s.
+
+    // OkHttp connects on the interceptor's thread, but does not pass the call to the socket.
+    private static final ThreadLocal<@Nullable AddressAttempts> CURRENT = new ThreadLocal<>();
+
     private final List<InetAddress> resolved = new ArrayList<>();
     private final Set<InetAddress> tried = new HashSet<>();
     private final List<IOException> failures = new ArrayList<>();
@@ -43,6 +47,7 @@ final class AddressAttempts {
         progress.reportAddressesTo(attempts);
         while (true) {
             int triedBefore = attempts.triedCount();
+            CURRENT.set(attempts);
             try {
                 return chain.proceed(chain.request());
             } catch (IOException failure) {
@@ -50,16 +55,27 @@ final class AddressAttempts {
                 if (explanation == null) {
                     throw failure;
                 }
-                // After a timeout, the next address would be cut off at once.
                 if (!attempts.canTryAnother(triedBefore)
-                        || failure instanceof SocketTimeoutException
                         || chain.call().isCanceled()
                         || Thread.currentThread().isInterrupted()) {
                     throw explanation;
                 }
                 attempts.isRetrying = true;
+            } finally {
+                CURRENT.remove();
             }
         }
+    }
+
+    /** Shortens the timeout of a TCP connect if this thread's call has another address to try afterwards. */
+    static int shareOf(int millis) {
+        AddressAttempts attempts = CURRENT.get();
+        boolean hasAnother = attempts != null && attempts.untriedCount() > 1;
+        return hasAnother && millis > 0 ? Math.min(MAX_SHARE_MILLIS, (millis + 1) / 2) : millis;
+    }
+
+    private synchronized int untriedCount() {
+        return resolved.size() - tried.size();
     }
 
     /** Whether OkHttp has given up once, and this class has made it try another address. */
@@ -76,15 +92,13 @@ final class AddressAttempts {
         return untried.isEmpty() ? addresses : untried;
     }
 
-    /** Leaves the choice among a proxy's failures to OkHttp, because no event says whether a proxy has accepted. */
     synchronized void onFailed(InetSocketAddress address, Proxy proxy, IOException failure, boolean isHandshaking) {
         tried.add(address.getAddress());
-        if (proxy.type() == Proxy.Type.DIRECT) {
-            failures.add(failure);
-            // TcpSocket.connect throws only subclasses, so a plain SocketException comes from the HTTP/2 preface.
-            boolean isPrefaceFailure = hasOwnSockets && failure.getClass() == SocketException.class;
-            toReport = ranking.add(failure, isHandshaking || isPrefaceFailure);
-        }
+        failures.add(failure);
+        // TcpSocket.connect throws only subclasses, so a plain SocketException comes from the HTTP/2 preface.
+        boolean isPrefaceFailure = hasOwnSockets && failure.getClass() == SocketException.class;
+        boolean isTunnelFailure = proxy.type() == Proxy.Type.HTTP && failure.getClass() == IOException.class;
+        toReport = ranking.add(failure, isHandshaking || isPrefaceFailure || isTunnelFailure);
     }
 
     private synchronized int triedCount() {

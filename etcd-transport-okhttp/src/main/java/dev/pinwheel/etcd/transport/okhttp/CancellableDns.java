@@ -74,7 +74,9 @@ final class CancellableDns extends EventListener implements Dns {
             if (call.isCanceled()) {
                 throw new UnknownHostException(host + ": DNS lookup was cancelled");
             }
-            return ExchangeProgress.of(call).onResolved(afterTheFailed(host, addresses.get()));
+            // With a proxy, "host" is the proxy's, but failures are recorded under the server's host.
+            String server = call.request().url().host();
+            return ExchangeProgress.of(call).onResolved(afterTheFailed(server, addresses.get()));
         } catch (ExecutionException failed) {
             Throwable cause = requireNonNullElse(failed.getCause(), failed);
             throw unknown(host + ": " + cause.getMessage(), cause);

@@ -125,7 +125,7 @@ final class TcpSocket extends Socket {
                 ? new InetSocketAddress(address, asked.getPort())
                 : endpoint;
         try {
-            socket.connect(chosen, millis);
+            socket.connect(chosen, AddressAttempts.shareOf(millis));
         } catch (SocketException failure) {
             throw failure.getClass() == SocketException.class ? new NotConnectedException(failure) : failure;
         }

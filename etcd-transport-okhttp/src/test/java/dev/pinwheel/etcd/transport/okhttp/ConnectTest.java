@@ -28,6 +28,7 @@ import java.net.SocketAddress;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.UnknownHostException;
+import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -45,6 +46,8 @@ import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -111,6 +114,45 @@ class ConnectTest {
             RawServer server = fixture.plain(answering(ok("x")));
             URI uri = URI.create("http://two.test:" + server.uri("/").getPort() + "/");
             assertThat(fixture.execute(fixture.transport(), get(uri)).awaitBody())
+                    .isEqualTo("x");
+        }
+    }
+
+    @Test
+    void proxy_firstAddressRefuses_nextOneIsUsed() throws Exception {
+        assumeLoopback("127.0.0.2");
+        try (Fixture servers = OkHttpFixtures.fixture()) {
+            assertSecondAddressOfProxyIsUsed(
+                    servers.plain(answering(ok("x"))).uri("/").getPort());
+        }
+    }
+
+    /** Only Linux drops connection attempts that do not fit in the accept queue. */
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void proxy_firstAddressIsSilent_nextOneIsUsed() throws Exception {
+        try (Fixture servers = OkHttpFixtures.fixture()) {
+            int port = servers.plain(answering(ok("x"))).uri("/").getPort();
+            ServerSocket full = servers.closing(new ServerSocket(port, 1, InetAddress.getByName("127.0.0.2")));
+            for (int i = 0; i < 4; i++) {
+                SocketChannel filler = servers.closing(SocketChannel.open());
+                filler.configureBlocking(false);
+                filler.connect(full.getLocalSocketAddress());
+            }
+
+            assertSecondAddressOfProxyIsUsed(port);
+        }
+    }
+
+    private static void assertSecondAddressOfProxyIsUsed(int port) throws Exception {
+        List<InetAddress> addresses = List.of(InetAddress.getByName("127.0.0.2"), InetAddress.getLoopbackAddress());
+        Proxy proxy = new Proxy(Proxy.Type.HTTP, InetSocketAddress.createUnresolved("proxy.test", port));
+        try (Fixture fixture =
+                OkHttpFixtures.fixture(builder -> builder.dns(host -> addresses).proxy(proxy))) {
+            Transport transport = fixture.transport(options -> options.connectTimeout(Duration.ofSeconds(5)));
+
+            assertThat(fixture.execute(transport, get(URI.create("http://etcd.test/")))
+                            .awaitBody())
                     .isEqualTo("x");
         }
     }
