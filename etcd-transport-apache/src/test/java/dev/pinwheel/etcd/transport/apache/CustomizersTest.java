@@ -159,6 +159,15 @@ class CustomizersTest {
     }
 
     @Test
+    void onlyAsynchronousCustomizer_appliesToBlockingCalls() throws Exception {
+        RawServer proxy = fixture.plain(answering(ok("proxied")));
+        RawServer direct = fixture.plain(answering(ok("direct")));
+        ApacheTransportFactory factory = PLAIN.customize(builder -> builder.setProxy(HttpHost.create(proxy.uri(""))));
+
+        send(factory, Client.CLASSIC, put(direct.uri("/"), "x")).awaitBody("proxied");
+    }
+
+    @Test
     void defaultRequestConfig_decodesNoBody() throws Exception {
         // T3.7
         RawServer server =
