@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.transport.apache;
 
 import dev.pinwheel.etcd.spi.TransportException;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
+import dev.pinwheel.etcd.spi.support.HandshakeClosedException;
 import dev.pinwheel.etcd.spi.support.TransportFailures;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param asked the request URI
  */
 record Failures(URI asked) {
+    private static final String HANDSHAKE_CLOSED = "TLS handshake failed";
 
     /** Returns the exception that keeps HttpClient from sending the request of an exchange that has ended. */
     static IOException endedBeforeSending() {
@@ -63,7 +65,13 @@ record Failures(URI asked) {
             return refused(failure, false); // A pooled connection had ended before it could take the request.
         }
         Kind kind = maybeSent ? afterSending(failure) : beforeSending(failure);
-        return TransportFailures.failed(asked, kind, maybeSent, failure);
+        return TransportFailures.failed(asked, kind, maybeSent, withTypeIfHandshakeClosed(failure));
+    }
+
+    /** Only its message tells HttpCore's exception for a handshake that the server has closed from other failures. */
+    private static Throwable withTypeIfHandshakeClosed(Throwable failure) {
+        boolean isClosed = failure instanceof SSLHandshakeException && HANDSHAKE_CLOSED.equals(failure.getMessage());
+        return isClosed ? new HandshakeClosedException().initCause(failure) : failure;
     }
 
     /** Adds the proxy to a connect failure, if HttpClient chose one for the request. */

@@ -7,6 +7,7 @@ import dev.pinwheel.etcd.spi.support.CertificateNames;
 import dev.pinwheel.etcd.spi.support.ConnectFailures;
 import dev.pinwheel.etcd.spi.support.DefaultTls;
 import dev.pinwheel.etcd.spi.support.HttpUris;
+import dev.pinwheel.etcd.spi.support.NoHttp2Exception;
 import dev.pinwheel.etcd.spi.support.ServerNames;
 import dev.pinwheel.etcd.spi.support.Timeouts;
 import dev.pinwheel.etcd.spi.support.TransportFailures;
@@ -159,8 +160,7 @@ final class Connector {
             long deadline = System.nanoTime() + left().toNanos();
             wire.handshake(operation -> await(channel, operation, deadline));
             if (!HTTP2.equals(engine.getApplicationProtocol())) {
-                // Do not reword: etcd-core's TlsFailures matches this message to add advice on ALPN.
-                throw new SSLException("the server does not offer HTTP/2 on this port");
+                throw new NoHttp2Exception();
             }
             if (verifiesHost) {
                 CertificateNames.verify(name, engine.getSession());

@@ -1,12 +1,12 @@
 package dev.pinwheel.etcd.transport.jetty;
 
+import dev.pinwheel.etcd.spi.support.HandshakeClosedException;
 import dev.pinwheel.etcd.spi.support.TransportFailures;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.nio.channels.ClosedChannelException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import javax.net.ssl.SSLHandshakeException;
 import org.eclipse.jetty.io.AbstractConnection;
 import org.eclipse.jetty.io.ClientConnector;
 import org.eclipse.jetty.io.Connection;
@@ -68,8 +68,7 @@ final class HandshakeConnection extends AbstractConnection implements SslHandsha
                 filled = getEndPoint().fill(BufferUtil.EMPTY_BUFFER);
             } while (filled > 0 && !succeeded);
             if (filled < 0 && !succeeded) {
-                // Do not reword: etcd-core's TlsFailures matches this exact message, so that waitForReady retries.
-                throw new SSLHandshakeException("the server closed the connection during the TLS handshake");
+                throw new HandshakeClosedException();
             }
             proceed();
         } catch (IOException broken) {

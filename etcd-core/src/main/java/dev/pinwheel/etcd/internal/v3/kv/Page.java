@@ -90,7 +90,7 @@ record Page(List<KeyValue> entries, WatchPosition position, Optional<Request> ne
                             return read(operations, ScanGets.withQuorum(get, get.range()), end);
                         }
                         if (!isRevisionGiven && Refusals.is(failure, Reason.COMPACTED)) {
-                            throw Refusals.ofCompactedScan(failure);
+                            throw Refusals.ofCompactedScan(whole.request());
                         }
                         throw failure;
                     });

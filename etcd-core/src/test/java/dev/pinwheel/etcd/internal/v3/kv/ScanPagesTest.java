@@ -99,7 +99,8 @@ class ScanPagesTest {
         etcd.then(request -> grpcError(11, "etcdserver: mvcc: required revision has been compacted"));
 
         assertThatThrownBy(() -> scan.forEach(entry -> {}))
-                .hasMessageEndingWith("required revision has been compacted (code 11). " + advice)
+                .hasMessageContaining("revision has been compacted")
+                .hasMessageEndingWith(". " + advice)
                 .isInstanceOfSatisfying(
                         RefusedException.class,
                         refused -> assertThat(refused.reason()).isEqualTo(RefusedException.Reason.COMPACTED));

@@ -9,9 +9,6 @@ final class OptionNames {
                 .replace("with tls(...)", "with --cert and --key (for v3, --to-cert and --to-key)")
                 .replaceAll(", or pass [a-z ]+ to Tls\\.withServerName\\(\\.{3}\\)", "") // There is no such option.
                 .replace(
-                        "make an SSLContext from it, and pass Tls.of(context)",
-                        "export its contents as PEM files, and pass those")
-                .replace(
                         "call credentials(user, password)",
                         "pass --user and --password-file (for v3, --to-user and --to-password-file)")
                 .replace("credentials(user, password) in the builder", "--to-user and --to-password-file")

@@ -21,8 +21,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 
 /**
  * A load balancer with no members closes connections during the TLS handshake. Each transport reports this differently,
- * and for some the core has to recognize the message. {@link AddressMistakesTest} covers the other TLS messages that
- * the core matches.
+ * and the core recognizes the failure by the types of its causes. {@link AddressMistakesTest} covers other TLS
+ * failures.
  */
 class ClosedHandshakeTest {
     private static final CertificateAuthority AUTHORITY = CertificateAuthority.create();
@@ -60,10 +60,7 @@ class ClosedHandshakeTest {
         }
     }
 
-    /**
-     * Closes with FIN rather than RST. The core recognizes a reset by its exception type, which would bypass the
-     * message matching under test.
-     */
+    /** Closes with FIN rather than RST, because every stack reports a reset as a plain socket error. */
     private static void closeWithoutReset(ServerConnection connection) throws IOException {
         connection.readByte();
         connection.shutdownOutput();
