@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.platform.testkit.engine.EngineTestKit;
+import org.junit.platform.testkit.engine.Events;
 
 /** Tests the socket leak check that runs after every TCK test, whichever rule that test covers. */
 @Tag("slow")
@@ -60,6 +61,19 @@ class LeakedSocketsTest {
                 assertThatCode(fixture::closeAndCheckLeaks).doesNotThrowAnyException();
             }
         }
+    }
+
+    @Test
+    void leakInEveryCell_failsOneCellAndRunsTheOthers() {
+        Events cells = SuiteTests.select(
+                        FlawedTransportTck.class, Set.of("eventInState_keepsInvariants"), "MatrixSample")
+                .configurationParameter(FlawParameters.FLAW, Flaw.KEEPS_CONNECTIONS_AFTER_CLOSE.name())
+                .configurationParameter(FlawParameters.TIME_FACTOR, "0.4")
+                .execute()
+                .testEvents();
+
+        assertThat(cells.failed().count()).isOne();
+        assertThat(cells.succeeded().count()).isGreaterThan(5);
     }
 
     @Test
