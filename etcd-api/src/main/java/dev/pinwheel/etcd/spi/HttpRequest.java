@@ -99,7 +99,7 @@ public final class HttpRequest {
         /** Changes the URI, for example to follow a redirect. Clears the route's address if the host changes. */
         public Builder uri(URI uri) {
             if (!HttpUris.host(requireNonNull(uri, "uri")).equalsIgnoreCase(HttpUris.host(this.uri))) {
-                route = new Route(Optional.empty(), route.generation());
+                route = new Route(Optional.empty(), route.generation(), route.lane());
             }
             this.uri = uri;
             return this;

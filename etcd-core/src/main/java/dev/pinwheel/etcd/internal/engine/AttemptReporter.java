@@ -70,6 +70,9 @@ record AttemptReporter(CallContext context, Connection connection, Request reque
      * client may need that token for the probes that ask the member for its cluster ID.
      */
     Optional<String> onOrigin(Origin origin) {
+        if (connection.isLane()) {
+            return onOriginOfLane(origin);
+        }
         if (context.shared().clusterIdentity().isForgotten(origin) && !connection.isCurrent()) {
             // Accept the response without adopting its cluster ID. The user has set new endpoints, but this replaced
             // connection still reaches the previous cluster, whereas new connections may reach a different one.
@@ -80,6 +83,17 @@ record AttemptReporter(CallContext context, Connection connection, Request reque
         Optional<String> exclusionReason =
                 isChecked ? context.health().membership().check(connection.target(), origin) : Optional.empty();
         return purpose.needsOwnCluster() ? exclusionReason : Optional.empty();
+    }
+
+    /** Gives up a lane that has reached another cluster. The client neither adopts that ID nor blames the target. */
+    private Optional<String> onOriginOfLane(Origin origin) {
+        ClusterIdentity identity = context.shared().clusterIdentity();
+        ClusterIdentity.Known known = identity.known();
+        if (origin.cluster() == 0 || (origin.cluster() == known.id() && identity.accepts(origin, known))) {
+            return Optional.empty();
+        }
+        context.connections().replace(connection);
+        return Optional.of("an extra connection for a download reached cluster " + Long.toHexString(origin.cluster()));
     }
 
     void onResponse(Evidence evidence, boolean hadToken) {
@@ -99,7 +113,7 @@ record AttemptReporter(CallContext context, Connection connection, Request reque
     }
 
     private void reportToMonitor(Evidence evidence) {
-        if (context.purpose().isForCluster()) {
+        if (context.purpose().isForCluster() && !connection.isLane()) {
             CallKind servedAs = evidence == Evidence.LOCAL_DATA ? CallKind.LOCAL_READ : request.kind();
             context.health().monitor().answered(connection, servedAs, timeout.progressedAt());
         }
@@ -121,7 +135,7 @@ record AttemptReporter(CallContext context, Connection connection, Request reque
 
     /** Records that the exchange was cancelled before any response arrived. */
     void onAbandoned(boolean wasSent) {
-        if (!context.purpose().isMonitorProbe()) {
+        if (!context.purpose().isMonitorProbe() && !connection.isLane()) {
             context.health().monitor().unanswered(connection, timeout.probe());
             if (request.kind().isWrite() && wasSent) {
                 context.health().monitor().writeAbandoned(connection);

@@ -278,6 +278,18 @@ public record CallContext(
         return engine.connections();
     }
 
+    /**
+     * Returns an extra connection for a download, which must never carry a write (F24). Returns empty if one has failed
+     * recently, or if the client could not tell that it hangs or reaches another cluster.
+     *
+     * @param slot below {@link Lanes#SLOTS}. Downloads with the same slot share a connection
+     */
+    public Optional<Connection> lane(URI target, int slot) {
+        boolean canCheck = settings().replacesSilentConnections()
+                && shared().clusterIdentity().known().id() != 0;
+        return canCheck ? connections().lane(target, slot) : Optional.empty();
+    }
+
     public StreamTargets streamTargets() {
         return engine.streamTargets();
     }

@@ -17,12 +17,12 @@ import java.util.Optional;
  * @param stats the measurements of this connection. Each connection has its own object, so no two connections are equal
  */
 public record Connection(Connections owner, URI target, URI endpoint, Route route, ConnectionStats stats) {
-    Connection(Connections owner, URI target, long generation, ConnectionStats stats) {
-        this(owner, target, Targets.endpointOf(target), routeTo(target, generation), stats);
+    Connection(Connections owner, URI target, long generation, int lane, ConnectionStats stats) {
+        this(owner, target, Targets.endpointOf(target), routeTo(target, generation, lane), stats);
     }
 
-    private static Route routeTo(URI target, long generation) {
-        return new Route(Targets.addressOf(target).flatMap(Connection::parse), generation);
+    private static Route routeTo(URI target, long generation, int lane) {
+        return new Route(Targets.addressOf(target).flatMap(Connection::parse), generation, lane);
     }
 
     /** Parses an IP address literal without a DNS lookup. */
@@ -51,6 +51,14 @@ public record Connection(Connections owner, URI target, URI endpoint, Route rout
                 .route(route)
                 .headers(markAsProbe ? http.headers().with("pinwheel-probe", "1") : http.headers())
                 .build();
+    }
+
+    /**
+     * Returns whether this is an extra connection for a download; see {@link Lanes}. What happens on a lane says
+     * nothing about the target, because a load balancer may have routed it to another member than the main connection.
+     */
+    public boolean isLane() {
+        return route.lane() != 0;
     }
 
     /** Returns whether new requests to the target still use this connection, meaning that it has not been replaced. */

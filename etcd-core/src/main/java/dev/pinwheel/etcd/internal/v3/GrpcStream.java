@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.v3;
 
 import dev.pinwheel.etcd.internal.engine.CallContext;
+import dev.pinwheel.etcd.internal.engine.Connection;
 import dev.pinwheel.etcd.internal.engine.MessageStream;
 import dev.pinwheel.etcd.internal.engine.StreamTargets;
 import dev.pinwheel.etcd.internal.protocol.AttemptResult;
@@ -73,17 +74,23 @@ public final class GrpcStream {
     private volatile boolean isClosed;
 
     /** Opens a stream. No message arrives before {@link #fetch}. */
-    GrpcStream(CallContext context, URI endpoint, Request request, GrpcMessageReader reader, Listener listener) {
+    GrpcStream(
+            CallContext context, Connection connection, Request request, GrpcMessageReader reader, Listener listener) {
         this.targets = context.streamTargets();
         this.reader = reader;
         this.listener = listener;
-        this.stream = new MessageStream(context, endpoint, request, new Parts());
+        this.stream = new MessageStream(context, connection, request, new Parts());
         stream.open();
     }
 
     /** Returns the stream's target, which is one of {@link GrpcStreams#endpoints()}. */
     public URI endpoint() {
         return stream.target();
+    }
+
+    /** Returns the connection that carries the stream. */
+    public Connection connection() {
+        return stream.connection();
     }
 
     /** Sends a message, which begins with gRPC's prefix. Does not block. Does nothing after the end. */
@@ -132,10 +139,22 @@ public final class GrpcStream {
 
     /** Marks the endpoint as failed after a malformed message, and returns the corresponding {@link End}. */
     public End invalid(MalformedMessageException malformed) {
-        targets.failed(endpoint());
+        reportFailedTarget();
         InvalidResponse response = new InvalidResponse(
                 stream.endpoint(), 0, "a malformed etcd message: " + malformed.getMessage(), "", false, malformed);
         return new End(End.Kind.INVALID, () -> stream.exception(response));
+    }
+
+    private void reportFailedTarget() {
+        if (!connection().isLane()) {
+            targets.failed(endpoint());
+        }
+    }
+
+    private void reportWorkingTarget() {
+        if (!connection().isLane()) {
+            targets.served(endpoint());
+        }
     }
 
     private void end(End how) {
@@ -176,7 +195,7 @@ public final class GrpcStream {
                         return true;
                     }
                     if (!isClosed) {
-                        targets.served(endpoint());
+                        reportWorkingTarget();
                         listener.received(message);
                     }
                 }
@@ -204,7 +223,7 @@ public final class GrpcStream {
                 end(new End(End.Kind.REFUSED, () -> stream.exception(result)));
             } else {
                 if (!isFinished) {
-                    targets.failed(endpoint());
+                    reportFailedTarget();
                 }
                 End.Kind kind = result instanceof InvalidResponse ? End.Kind.INVALID : End.Kind.LOST;
                 end(new End(kind, () -> stream.exception(result)));

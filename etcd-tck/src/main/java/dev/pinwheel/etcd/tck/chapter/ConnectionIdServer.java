@@ -113,10 +113,13 @@ final class ConnectionIdServer {
     }
 
     void awaitOpenConnections(int count) throws InterruptedException {
+        awaitOpenConnections(count, "the transport has closed the idle connections of older route generations");
+    }
+
+    void awaitOpenConnections(int count, String because) throws InterruptedException {
         fixture.timeouts()
                 .await(
                         () -> server.openConnections() == count,
-                        "the transport has closed the idle connections of older route generations, leaving "
-                                + Plural.of(count, "open connection"));
+                        because + ", leaving " + Plural.of(count, "open connection"));
     }
 }

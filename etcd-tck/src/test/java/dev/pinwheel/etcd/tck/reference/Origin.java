@@ -20,8 +20,10 @@ record Origin(boolean secure, String host, int port, Route route) {
     /** Returns the request's origin. Rejects schemes other than http and https (T6.4). */
     static Origin of(HttpRequest request, Flaws flaws) {
         URI uri = request.uri();
-        Route route =
-                flaws.has(Flaw.IGNORES_GENERATIONS) ? new Route(request.route().address(), 0) : request.route();
+        Route route = new Route(
+                request.route().address(),
+                flaws.has(Flaw.IGNORES_GENERATIONS) ? 0 : request.route().generation(),
+                flaws.has(Flaw.IGNORES_LANES) ? 0 : request.route().lane());
         boolean secure = "https".equalsIgnoreCase(uri.getScheme());
         if (uri.getHost() == null || !(secure || "http".equalsIgnoreCase(uri.getScheme()))) {
             throw new IllegalArgumentException("not an absolute http or https URI with a host: " + uri);
@@ -44,9 +46,9 @@ record Origin(boolean secure, String host, int port, Route route) {
                 .orElse(host);
     }
 
-    /** Returns whether this origin equals {@code other} except for a higher route generation number. */
+    /** Returns whether this origin equals {@code other} except for a higher generation, in any lane. */
     boolean replaces(Origin other, Flaws flaws) {
-        Route same = new Route(route.address(), other.route.generation());
+        Route same = new Route(route.address(), other.route.generation(), other.route.lane());
         return !flaws.has(Flaw.KEEPS_OLD_GENERATIONS)
                 && route.generation() > same.generation()
                 && other.equals(new Origin(secure, host, port, same));

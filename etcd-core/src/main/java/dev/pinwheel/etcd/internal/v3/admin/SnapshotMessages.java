@@ -1,11 +1,11 @@
 package dev.pinwheel.etcd.internal.v3.admin;
 
+import dev.pinwheel.etcd.internal.engine.Connection;
 import dev.pinwheel.etcd.internal.protocol.Request;
 import dev.pinwheel.etcd.internal.runtime.ClientRuntime;
 import dev.pinwheel.etcd.internal.runtime.WaitingThreads;
 import dev.pinwheel.etcd.internal.v3.GrpcStream;
 import dev.pinwheel.etcd.internal.v3.GrpcStreams;
-import java.net.URI;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -39,10 +39,10 @@ final class SnapshotMessages implements GrpcStream.Listener, AutoCloseable {
     private final WaitingThreads reader;
     private final GrpcStream stream;
 
-    SnapshotMessages(GrpcStreams streams, URI endpoint, Request request) {
+    SnapshotMessages(GrpcStreams streams, Connection connection, Request request) {
         runtime = streams.context().runtime();
         reader = new WaitingThreads(runtime);
-        stream = streams.open(endpoint, request, this);
+        stream = streams.open(connection, request, this);
         stream.fetch(PREFETCH_CHUNKS);
     }
 

@@ -4,6 +4,7 @@ import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Call;
 import dev.pinwheel.etcd.internal.engine.CallContext;
+import dev.pinwheel.etcd.internal.engine.Connection;
 import dev.pinwheel.etcd.internal.failover.CallKind;
 import dev.pinwheel.etcd.internal.protocol.CallResult;
 import dev.pinwheel.etcd.internal.protocol.Response;
@@ -13,6 +14,7 @@ import dev.pinwheel.etcd.internal.v3.GrpcCalls;
 import dev.pinwheel.etcd.internal.v3.MemberCalls;
 import java.net.URI;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -64,10 +66,13 @@ record MemberVersion(boolean losesDeletions, boolean defersNotifications) {
     /**
      * Asks an endpoint for its version, without credentials. Calls {@code then} with {@link #UNKNOWN} if the endpoint
      * does not report a version.
+     *
+     * @param lane the watch's lane, if any. Behind a load balancer, the main connection may lead to another member
      */
-    static void ask(CallContext context, URI endpoint, Consumer<MemberVersion> then) {
+    static void ask(CallContext context, URI endpoint, Optional<Connection> lane, Consumer<MemberVersion> then) {
         Futures.onSuccess(
-                new Call(context.probing(endpoint), STATUS.request()).start(), result -> then.accept(read(result)));
+                new Call(context.probing(endpoint), STATUS.request(), lane).start(),
+                result -> then.accept(read(result)));
     }
 
     private static MemberVersion read(CallResult result) {

@@ -112,11 +112,11 @@ class RealBalancersTest {
      * While one stream's window is full, HAProxy's HTTP/2 mode stops reading the whole connection. Keep the default
      * windows: a range has to overflow the usual 1 MiB, and OkHttp's 16 MiB takes longer to drain than the lock's TTL.
      */
-    @ParameterizedTest // T8.9
+    @ParameterizedTest // F24, T8.9
     @MethodSource("balancersAndTransports")
     @Tag("full")
-    void largeCallsAndSlowWatch_failNoCallAndKeepTheLock(Balancer.Kind kind, String transport, @TempDir Path dir)
-            throws Exception {
+    void largeCallsSnapshotAndSlowWatch_failNoCallAndKeepTheLock(
+            Balancer.Kind kind, String transport, @TempDir Path dir) throws Exception {
         try (RealEtcd etcd = RealEtcd.startVersion(V3Clients.VERSION, 1, "--unsafe-no-fsync");
                 Balancer balancer = Balancer.start(kind, etcd, dir);
                 EtcdClient direct =
@@ -131,6 +131,7 @@ class RealBalancersTest {
             long lease = direct.leases().grantOnce(Duration.ofHours(1));
             writeEvents(direct);
             List<Future<?>> callers = startLargeCalls(client);
+            Future<?> snapshot = threads.submit(() -> client.maintenance().snapshot(dir.resolve("backup")));
 
             // Read slowly for twice the lock's TTL. The first events are already buffered, so skip through them.
             int read = 0;
@@ -153,6 +154,7 @@ class RealBalancersTest {
 
             assertThat(lock.isHeld()).as("the lock is held").isTrue();
             assertThat(renewals).as("explicit renewals").succeedsWithin(Application.TIMEOUT);
+            assertThat(snapshot).as("the snapshot").succeedsWithin(Application.TIMEOUT);
             for (Future<?> caller : callers) {
                 assertThat(caller).as("large calls").succeedsWithin(Application.TIMEOUT);
             }
