@@ -88,13 +88,24 @@ class SnapshotTest {
         assertNextMemberSendsSnapshot(RealEtcd.Member::pause, RealEtcd.Member::resume);
     }
 
+    /** Leaves out the leader, because this cluster's election can take longer than a snapshot waits for a quorum. */
+    private static List<URI> followers() {
+        try (EtcdClient etcd = AdministrationTest.client(cluster.endpoints()).build()) {
+            List<URI> leader = etcd.members().leader().clientUrls();
+            return cluster.members().stream()
+                    .map(RealEtcd.Member::endpoint)
+                    .filter(endpoint -> !leader.contains(endpoint))
+                    .toList();
+        }
+    }
+
     private void assertNextMemberSendsSnapshot(Consumer<RealEtcd.Member> fail, Consumer<RealEtcd.Member> recover)
             throws IOException {
         Path file = dir.resolve("etcd.db");
         Set<URI> senders = new LinkedHashSet<>();
         try (EtcdClient etcd = Timeouts.lengthen(EtcdClient.builder())
                 .transport(V3Clients.TRANSPORT)
-                .endpoints(cluster.endpoints())
+                .endpoints(followers())
                 .build()) {
             etcd.kv().get("color");
             etcd.maintenance().snapshot(file, progress -> {
