@@ -29,10 +29,12 @@ import java.util.regex.Pattern;
  *     3.4.25 to 3.4.30 and 3.5.8 to 3.5.12 postpone a progress request that they cannot answer immediately (fixed by
  *     etcd pull requests 17567 and 17566). The flag is also set for earlier releases, whose notifications are never
  *     trusted
+ * @param stopsAfterDenial whether the member stops reading a stream's requests once it has denied a watch, without
+ *     ending the stream. Releases 3.4.0 to 3.4.7 do (etcd issue 11708)
  */
-record MemberVersion(boolean losesDeletions, boolean defersNotifications) {
-    static final MemberVersion UNKNOWN = new MemberVersion(true, true);
-    static final MemberVersion RECENT = new MemberVersion(false, false);
+record MemberVersion(boolean losesDeletions, boolean defersNotifications, boolean stopsAfterDenial) {
+    static final MemberVersion UNKNOWN = new MemberVersion(true, true, false);
+    static final MemberVersion RECENT = new MemberVersion(false, false, false);
 
     private static final Pattern NUMBERS = Pattern.compile("([0-9]{1,9})\\.([0-9]{1,9})\\.([0-9]{1,9})");
     private static final ApiCall<MemberVersion> STATUS =
@@ -55,7 +57,8 @@ record MemberVersion(boolean losesDeletions, boolean defersNotifications) {
         }
         int[] version = new int[3];
         Arrays.setAll(version, i -> Integer.parseInt(numbers.group(i + 1)));
-        return new MemberVersion(isBefore(version, 36, 18), isBefore(version, 31, 13));
+        boolean stopsAfterDenial = version[0] == 3 && version[1] == 4 && version[2] < 8;
+        return new MemberVersion(isBefore(version, 36, 18), isBefore(version, 31, 13), stopsAfterDenial);
     }
 
     private static boolean isBefore(int[] version, int patchOf34, int patchOf35) {

@@ -40,7 +40,7 @@ final class ServerWatches {
     @GuardedBy("this")
     private boolean isPingPending;
 
-    private volatile boolean hasAnsweredPing;
+    private volatile boolean hasAnsweredRequest;
 
     private enum Server {
         UNKNOWN,
@@ -112,16 +112,16 @@ final class ServerWatches {
             return false;
         }
         isPingPending = false;
-        hasAnsweredPing = true;
+        hasAnsweredRequest = true;
         if (response.isCanceled() && response.header().clusterId().equals("0")) {
             onProxyFound();
         }
         return true;
     }
 
-    /** Returns whether the server has answered the ping with which the stream starts. */
-    boolean hasAnsweredPing() {
-        return hasAnsweredPing;
+    /** Returns whether the server has answered a ping or a create request. */
+    boolean hasAnsweredRequest() {
+        return hasAnsweredRequest;
     }
 
     @GuardedBy("this")
@@ -135,6 +135,7 @@ final class ServerWatches {
      * oldest request.
      */
     synchronized ServerWatch onCreated(WatchResponse response) throws MalformedMessageException {
+        hasAnsweredRequest = true;
         long id = response.id();
         boolean isRefused = response.isCanceled();
         ServerWatch one = requested.remove(id);

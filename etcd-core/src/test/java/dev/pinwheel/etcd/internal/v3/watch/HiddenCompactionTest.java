@@ -27,6 +27,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests watches that resume after revision 4, on a member that may skip compacted revisions without saying so. */
 class HiddenCompactionTest {
@@ -80,6 +81,36 @@ class HiddenCompactionTest {
             requested(etcd).send(created(FIRST, 5));
 
             assertGapAfterRevision4(watcher);
+        }
+    }
+
+    @Test // V1.4: A compaction at revision 5 keeps that revision's put, but drops its deletions.
+    void compactedStart_isAGap_evenIfAPutOfTheFirstRevisionArrives() throws InterruptedException {
+        respondLate(COMPACTED);
+        try (Watcher watcher = watch("3.4.23")) {
+            requested(etcd).send(created(FIRST, 9), put(FIRST, 5));
+
+            assertGapAfterRevision4(watcher);
+        }
+    }
+
+    @ParameterizedTest // V1.4
+    @ValueSource(strings = {"one key", "only puts", "change at the early start"})
+    void compaction_afterAChangeThatRulesOutALoss_isNoGap(String proof) throws InterruptedException {
+        respondLate(COMPACTED);
+        etcd.version("3.4.23");
+        KeyRange range = proof.equals("one key") ? KeyRange.key("a") : KeyRange.all();
+        WatchOptions options = WatchOptions.after(4);
+        try (Watcher watcher =
+                client.kv().watch(range, proof.equals("only puts") ? options.withoutDeletes() : options)) {
+            ScriptedStream member = requested(etcd).send(created(FIRST, 9));
+            if (proof.equals("change at the early start")) {
+                member.send(put(FIRST, 4));
+            }
+            member.send(put(FIRST, 5));
+
+            assertThat(nextRevision(watcher)).isEqualTo(5);
+            assertThat(watcher.next(READ_TIME.multipliedBy(2))).isEmpty();
         }
     }
 
@@ -140,8 +171,6 @@ class HiddenCompactionTest {
     @ParameterizedTest // V1.4
     @CsvSource(textBlock = """
             # version, member's revision, first change
-            # The first revision that the watch needs has arrived.
-            3.4.23, 9, 5
             # The watch needs nothing from the past.
             3.4.23, 4, 7
             # These releases report the compaction themselves.

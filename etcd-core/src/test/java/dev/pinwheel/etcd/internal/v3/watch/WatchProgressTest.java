@@ -186,7 +186,7 @@ class WatchProgressTest {
                 Watcher watcher = usual.kv().watch(KeyRange.all(), WatchOptions.after(4))) {
             ScriptedStream server = etcd.transport().stream();
             assertThat(next(server)).isEqualTo(new Request(Kind.CREATE, 4));
-            server.send(created(FIRST, 9), put(FIRST, 5));
+            server.send(created(FIRST, 9), put(FIRST, 4), put(FIRST, 5));
             assertThat(nextRevision(watcher)).isEqualTo(5);
         }
     }
