@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.spi.support;
 
 import static java.util.Objects.requireNonNull;
 
+import java.text.MessageFormat;
 import java.util.ResourceBundle;
 import org.jspecify.annotations.Nullable;
 
@@ -60,7 +61,10 @@ public final class BackgroundLog implements System.Logger {
             return;
         }
         if (jul == null) {
-            QUEUE.add(() -> target.log(level, bundle, message, thrown));
+            QUEUE.add(() -> {
+                target.log(level, bundle, message, thrown);
+                printIfStopped(level, thrown == null ? message : message + ": " + thrown);
+            });
         } else {
             jul.prepare(level, bundle, message, null, thrown).ifPresent(QUEUE::add);
         }
@@ -72,9 +76,19 @@ public final class BackgroundLog implements System.Logger {
             return;
         }
         if (jul == null) {
-            QUEUE.add(() -> target.log(level, bundle, format, parameters));
+            QUEUE.add(() -> {
+                target.log(level, bundle, format, parameters);
+                printIfStopped(level, parameters == null ? format : MessageFormat.format(format, parameters));
+            });
         } else {
             jul.prepare(level, bundle, format, parameters, null).ifPresent(QUEUE::add);
+        }
+    }
+
+    /** Prints a warning to standard error if a shutdown hook, such as Log4j's, has turned the logger off meanwhile. */
+    private void printIfStopped(Level level, String text) {
+        if (level.getSeverity() >= Level.WARNING.getSeverity() && !isLoggable(level) && LogQueue.isExiting()) {
+            System.err.println(level + " " + getName() + ": " + text);
         }
     }
 }

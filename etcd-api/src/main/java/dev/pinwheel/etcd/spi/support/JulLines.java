@@ -5,11 +5,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.ResourceBundle;
 import java.util.Set;
+import java.util.logging.ConsoleHandler;
 import java.util.logging.Filter;
 import java.util.logging.Handler;
 import java.util.logging.Level;
+import java.util.logging.LogManager;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
+import java.util.logging.StreamHandler;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +29,11 @@ final class JulLines {
 
     private JulLines(Logger logger) {
         this.logger = logger;
+        // The configured handlers are created on first use, which can block: SocketHandler connects then. Do it while
+        // the first client is built. The default can wait, so that it sees a later System.setErr.
+        if (!ConsoleHandler.class.getName().equals(LogManager.getLogManager().getProperty("handlers"))) {
+            var unused = handlers();
+        }
     }
 
     /** Returns null if a custom {@code LogManager} supplies its own kind of logger, which may not use handlers. */
@@ -53,7 +61,21 @@ final class JulLines {
         if (handlers.isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of(() -> handlers.forEach(handler -> handler.publish(line)));
+        return Optional.of(() -> publish(line, handlers));
+    }
+
+    /** Also prints a warning to standard error if the shutdown hook may have closed all its handlers. */
+    private static void publish(LogRecord line, List<Handler> handlers) {
+        handlers.forEach(handler -> handler.publish(line));
+        if (line.getLevel().intValue() >= Level.WARNING.intValue()
+                && handlers.stream().allMatch(JulLines::stopsWhenClosed)
+                && LogQueue.isExiting()) {
+            new ConsoleHandler().publish(line);
+        }
+    }
+
+    private static boolean stopsWhenClosed(Handler handler) {
+        return handler instanceof StreamHandler && !(handler instanceof ConsoleHandler);
     }
 
     private static void setSource(LogRecord line) {

@@ -54,6 +54,16 @@ final class LogQueue {
         }
     }
 
+    /** Returns whether the shutdown hooks have started. Call this only while writing a line. */
+    static boolean isExiting() {
+        try {
+            Runtime.getRuntime().removeShutdownHook(Thread.currentThread()); // The writer is not a hook.
+            return false;
+        } catch (IllegalStateException exiting) {
+            return true;
+        }
+    }
+
     private void startWriter() {
         try {
             Thread hook = daemon("etcd-log-flush", this::flush);
@@ -75,13 +85,8 @@ final class LogQueue {
     }
 
     private void writeAll(Thread hook) {
-        boolean hasMore = true;
-        while (hasMore) {
-            try {
-                hasMore = writeNext();
-            } catch (Throwable ofLogger) {
-                // A logger's failure cannot be logged. The remaining lines may still succeed.
-            }
+        for (Runnable line = next(); line != null; line = next()) {
+            write(line);
         }
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
@@ -90,25 +95,38 @@ final class LogQueue {
         }
     }
 
-    /** Returns false if nothing is left, in which case the writer must end. */
-    private boolean writeNext() {
-        Runnable line;
-        long droppedBefore;
-        synchronized (this) {
-            line = lines.poll();
-            if (line == null) {
-                writer = null;
-                return false;
-            }
-            droppedBefore = dropped;
-            dropped = 0;
+    private static void write(Runnable line) {
+        try {
+            line.run();
+        } catch (Throwable ofLogger) {
+            report(ofLogger);
         }
-        if (droppedBefore > 0) {
-            dropWarnings.log(
-                    Level.WARNING,
-                    "dropped " + droppedBefore + " log lines, because the logger was blocked or too slow");
+    }
+
+    private static void report(Throwable ofLogger) {
+        Thread thread = Thread.currentThread();
+        try {
+            thread.getUncaughtExceptionHandler().uncaughtException(thread, ofLogger);
+        } catch (Throwable ofHandler) {
+            // The JVM ignores this too. The handler may use the same logger, and the remaining lines may still succeed.
         }
-        line.run();
-        return true;
+    }
+
+    /** Returns null if nothing is left, in which case the writer must end. */
+    private synchronized @Nullable Runnable next() {
+        Runnable line = lines.poll();
+        if (line == null) {
+            writer = null;
+            return null;
+        }
+        if (dropped == 0) {
+            return line;
+        }
+        String warning = "dropped " + dropped + " log lines, because the logger was blocked or too slow";
+        dropped = 0;
+        return () -> {
+            write(() -> dropWarnings.log(Level.WARNING, warning));
+            line.run();
+        };
     }
 }

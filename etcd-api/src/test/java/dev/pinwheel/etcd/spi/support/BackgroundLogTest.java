@@ -50,13 +50,32 @@ class BackgroundLogTest {
         log.log(WARNING, "second", cause);
         parent.removeHandler(failing);
 
-        await().until(() -> written.size() == 2);
+        await().dontCatchUncaughtExceptions().until(() -> written.size() == 2);
+        BackgroundLog.flush(); // Report the second exception during this test.
         LogRecord line = written.get(1);
         assertThat(line.getLevel()).isEqualTo(Level.WARNING);
         assertThat(line.getLoggerName()).isEqualTo("dev.pinwheel.etcd.child");
         assertThat(line.getSourceClassName()).isEqualTo(BackgroundLogTest.class.getName());
         assertThat(line.getSourceMethodName()).isEqualTo("log_afterHandlerThrew_keepsLoggerSourceAndException");
         assertThat(line.getThrown()).isSameAs(cause);
+    }
+
+    @Test
+    void submit_whenLoggerAndUncaughtHandlerThrow_reportsExceptionAndGoesOn() {
+        RuntimeException broken = new IllegalStateException("on purpose");
+        List<Object> seen = new CopyOnWriteArrayList<>();
+
+        BackgroundLog.submit(() -> {
+            Thread.currentThread().setUncaughtExceptionHandler((thread, thrown) -> {
+                seen.add(thrown);
+                throw new IllegalStateException("on purpose, too");
+            });
+            BackgroundLog.submit(() -> seen.add("next line"));
+            throw broken;
+        });
+
+        await().until(() -> seen.contains("next line"));
+        assertThat(seen).containsExactly(broken, "next line");
     }
 
     @Test
