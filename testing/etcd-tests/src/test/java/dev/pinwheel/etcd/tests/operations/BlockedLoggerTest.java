@@ -24,10 +24,12 @@ import java.util.logging.StreamHandler;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that a blocked logger delays no loss, and that a slow one loses no line (E13.6). */
+@Isolated("the tests block the log of all clients, which delays every close()")
 @Tag("real-time")
 class BlockedLoggerTest {
     private static final Duration PATIENCE = Duration.ofSeconds(15);
@@ -123,7 +125,10 @@ class BlockedLoggerTest {
         }
 
         private static EtcdV2Client v2(String endpoint) {
-            return EtcdV2Client.builder().endpoints(endpoint).transport("apache").build();
+            return EtcdV2Client.builder()
+                    .endpoints(endpoint)
+                    .transport("apache")
+                    .build();
         }
 
         static EtcdClient v3(String endpoint) {
