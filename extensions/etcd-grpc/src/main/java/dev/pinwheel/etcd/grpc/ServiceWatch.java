@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.pinwheel.etcd.InvalidResponseException;
 import dev.pinwheel.etcd.spi.ServerText;
+import dev.pinwheel.etcd.spi.support.BackgroundLog;
 import dev.pinwheel.etcd.v3.watch.Mirror;
 import io.grpc.NameResolver;
 import io.grpc.SynchronizationContext;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * context, except for opening the mirror, which blocks.
  */
 final class ServiceWatch {
-    private static final System.Logger LOG = System.getLogger("dev.pinwheel.etcd");
+    private static final System.Logger LOG = BackgroundLog.named("dev.pinwheel.etcd");
 
     interface Listener {
         void onServers(List<InetSocketAddress> unresolved);
@@ -44,19 +45,23 @@ final class ServiceWatch {
     private final SynchronizationContext context;
     private final Executor executor;
     private final Listener listener;
-    private final KnownServers servers = new KnownServers(key -> LOG.log(
-            WARNING,
-            "the gRPC resolver is ignoring " + ServerText.printable(key.toString())
-                    + ", because its value is not of the form {\"Addr\":\"host:port\"}"));
+    private final KnownServers servers;
     private State state = State.WAITING;
     private @Nullable Mirror mirror;
 
-    ServiceWatch(Supplier<Mirror> mirrors, LongSupplier clock, NameResolver.Args args, Listener listener) {
+    ServiceWatch(
+            String service, Supplier<Mirror> mirrors, LongSupplier clock, NameResolver.Args args, Listener listener) {
         this.mirrors = mirrors;
         this.clock = clock;
         this.context = args.getSynchronizationContext();
         this.executor = requireNonNull(args.getOffloadExecutor(), "offloadExecutor");
         this.listener = listener;
+        this.servers = new KnownServers(
+                service,
+                key -> LOG.log(
+                        WARNING,
+                        "the gRPC resolver is ignoring " + ServerText.printable(key.toString())
+                                + ", because its value is not of the form {\"Addr\":\"host:port\"}"));
     }
 
     /** Opens a mirror if there is none. Otherwise checks the mirror's age, which needs no request. */

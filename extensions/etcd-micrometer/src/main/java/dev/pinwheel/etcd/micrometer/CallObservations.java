@@ -6,16 +6,28 @@ import dev.pinwheel.etcd.CallObserver;
 import dev.pinwheel.etcd.v2.keys.KeysException;
 import io.micrometer.observation.ObservationRegistry;
 import java.io.Serial;
+import org.jspecify.annotations.Nullable;
 
-/** Records each call as a Micrometer observation, whose parent is the calling thread's current observation. */
+/**
+ * Records each call as a Micrometer observation, whose parent is the calling thread's current observation.
+ *
+ * @param custom the application's convention; if null, Micrometer prefers a global convention to the default
+ */
 record CallObservations(
-        ObservationRegistry registry, String clientName, EtcdObservationConvention general, boolean hasKeysInSpans)
+        ObservationRegistry registry,
+        String clientName,
+        @Nullable EtcdObservationConvention custom,
+        boolean hasKeysInSpans)
         implements CallObserver {
 
     @Override
     public Observation started(Call call) {
         EtcdCallContext context = new EtcdCallContext(call, clientName);
-        var observation = createNotStarted(LockConvention.choose(call, general), () -> context, registry);
+        var observation = createNotStarted(
+                custom == null ? null : LockConvention.choose(call, custom),
+                LockConvention.choose(call, EtcdMetrics.DEFAULT_CONVENTION),
+                () -> context,
+                registry);
         if (observation.isNoop()) {
             return Observation.NONE;
         }
@@ -26,6 +38,9 @@ record CallObservations(
         return result -> {
             context.ended(result);
             try {
+                if (call.waitsForLock()) { // A global convention does not add this tag.
+                    observation.lowCardinalityKeyValue(LockConvention.outcomeTag(context));
+                }
                 result.failure()
                         .map(failure -> hasKeysInSpans
                                 ? withoutValues(call, failure)

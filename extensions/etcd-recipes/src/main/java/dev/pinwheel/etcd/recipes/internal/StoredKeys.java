@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.recipes.internal;
 
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.RefusedException;
+import dev.pinwheel.etcd.provider.LockKeys;
 import dev.pinwheel.etcd.v3.kv.Condition;
 import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
@@ -82,7 +83,7 @@ final class StoredKeys {
     static RefusedException foreign(Object recipe, KeyValue entry) {
         return new RefusedException(
                 RefusedException.Reason.ALREADY_EXISTS,
-                "key " + entry.keyBytes() + " is under the prefix used by " + recipe
-                        + ", but does not belong to it. Use a different name, or delete the key");
+                "key " + entry.keyBytes() + " is under the prefix used by " + recipe + ", but does not belong to it. "
+                        + LockKeys.remedyFor(entry));
     }
 }
