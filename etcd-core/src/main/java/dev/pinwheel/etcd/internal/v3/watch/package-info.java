@@ -47,8 +47,9 @@
  *
  * <p><b>Slow listeners.</b> A shared stream never waits for a listener. A watch whose backlog is full leaves the
  * stream, and resumes at {@code next} when the backlog is empty. It then gets a dedicated stream, which the client
- * reads only as fast as the listener, over a connection of its own. If eight watches already have one, any additional
- * slow watches share a second stream that never waits.
+ * reads only as fast as the listener, over a connection of its own. Without such a connection, the stream never waits
+ * either. If eight watches already have a dedicated stream, any additional slow watches share a second stream that
+ * never waits.
  *
  * <p><b>Threads.</b> The transport's threads read the responses. Each watch handles its responses in order on the
  * thread that delivers them. Its listener is part of the client, and never blocks: it requests events as the

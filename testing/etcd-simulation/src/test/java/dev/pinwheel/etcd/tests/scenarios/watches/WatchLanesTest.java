@@ -28,6 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the extra connection of a slow watch (F24). */
 class WatchLanesTest {
@@ -80,14 +81,40 @@ class WatchLanesTest {
             world.network().breakNewLanes(LaneFault.NONE);
             putLargeValues(world, OVERFLOW);
             take(watcher, OVERFLOW, ofSeconds(1));
-            putLargeValues(world, 4);
-            world.sleep(ofSeconds(50));
+            world.sleep(ofSeconds(45));
+            putLargeValues(world, OVERFLOW);
+            take(watcher, OVERFLOW, ofSeconds(1));
             assertThat(isOnLane(world)).as("on a lane within a minute").isFalse();
 
             world.sleep(ofSeconds(20));
-            take(watcher, 4, ofSeconds(1));
+            putLargeValues(world, OVERFLOW);
+            take(watcher, OVERFLOW, ofSeconds(1));
 
             assertThat(isOnLane(world)).as("on a lane after a minute").isTrue();
+        });
+    }
+
+    /** Behind HAProxy, a paused stream would block the lease renewals on its connection. */
+    @ParameterizedTest // V2.7
+    @ValueSource(booleans = {true, false})
+    void noLane_fullBufferCancelsTheWatchInsteadOfPausingItsStream(boolean hasProbes) {
+        World.run(BALANCED, world -> {
+            EtcdClient client = hasProbes
+                    ? world.client("a")
+                    : world.client("a", builder -> builder.livenessProbeAfter(Duration.ZERO));
+            Watcher watcher = overflowing(world, client);
+            world.network().breakNewLanes(LaneFault.REFUSED);
+            take(watcher, OVERFLOW, ofSeconds(3));
+            if (hasProbes) {
+                putLargeValues(world, OVERFLOW); // The failed lane has returned the watch to the shared stream.
+                take(watcher, OVERFLOW, ofSeconds(1));
+            }
+            Request dedicated = lastWatchRequest(world);
+
+            putLargeValues(world, OVERFLOW);
+            take(watcher, OVERFLOW, ofSeconds(1));
+
+            assertThat(lastWatchRequest(world)).isNotSameAs(dedicated);
         });
     }
 
