@@ -92,8 +92,14 @@ class RangeWatchTest {
 
     @Test // V2, W8
     void slowConsumer_goesOnWithAStreamThatWaits() throws InterruptedException {
-        try (Watcher slow = watch(1);
-                Watcher other = client.kv().watch(KeyRange.key("a"), WatchOptions.after(1))) {
+        // Only a stream on a lane waits, and lanes need routes and liveness probes.
+        etcd.transport().withRoutes();
+        try (EtcdClient withLanes = etcd.builder()
+                        .endpoints("http://a:1")
+                        .livenessProbeAfter(Duration.ofHours(1))
+                        .build();
+                Watcher slow = withLanes.kv().watch(ALL, WatchOptions.after(1));
+                Watcher other = withLanes.kv().watch(KeyRange.key("a"), WatchOptions.after(1))) {
             ScriptedStream shared = etcd.transport().stream();
             next(shared);
             shared.send(FakeWatches.created(FIRST, 1));
