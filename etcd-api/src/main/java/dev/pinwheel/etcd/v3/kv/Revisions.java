@@ -17,6 +17,10 @@ record Revisions(long min, long max) {
         return new Revisions(min, max);
     }
 
+    boolean isLimited() {
+        return max != 0;
+    }
+
     static long require(String name, long revision) {
         if (revision < 0) {
             throw new IllegalArgumentException(name + " must not be negative: " + revision);
