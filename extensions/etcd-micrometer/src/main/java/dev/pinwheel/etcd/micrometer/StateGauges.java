@@ -28,8 +28,12 @@ record StateGauges(MeterRegistry registry, String clientName, ClusterClient clie
         return name;
     }
 
+    /**
+     * An open client has a positive gauge, because it is available or has suspect endpoints. Testing for NaN would not
+     * do: a composite registry without children reports 0 even for closed clients, whose gauges would pile up.
+     */
     private static boolean isInUse(MeterRegistry registry, String clientName) {
-        return find(registry, clientName).stream().anyMatch(gauge -> !Double.isNaN(gauge.value()));
+        return find(registry, clientName).stream().anyMatch(gauge -> gauge.value() > 0);
     }
 
     private static Collection<Gauge> find(MeterRegistry registry, String clientName) {

@@ -20,6 +20,7 @@ import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.v3.lock.Lock;
 import dev.pinwheel.etcd.v3.watch.Mirror;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -152,6 +153,16 @@ class EtcdMetricsTest {
         connect(metrics).close();
 
         assertThat(meters.find("etcd.client.available").gauges()).hasSize(1);
+    }
+
+    @Test
+    void closedClientInARegistryThatRecordsNothing_freesItsName() {
+        MeterRegistry empty = new CompositeMeterRegistry();
+
+        connect(new EtcdMetrics(empty)).close();
+        connect(new EtcdMetrics(empty)).close();
+
+        assertThat(empty.find("etcd.client.available").gauges()).hasSize(1);
     }
 
     @Test
