@@ -1,5 +1,7 @@
 package dev.pinwheel.etcd.micrometer;
 
+import static java.util.Objects.requireNonNullElse;
+
 import dev.pinwheel.etcd.CallObserver.Call;
 import dev.pinwheel.etcd.CallObserver.Result;
 import dev.pinwheel.etcd.RefusedException;
@@ -60,10 +62,15 @@ public final class EtcdCallContext extends SenderContext<Call> {
         return failure == null ? NO_ERROR.getValue() : failure.getClass().getSimpleName();
     }
 
-    /** Returns the name of the timer. Lock acquisitions keep their own timer, even under a global convention. */
+    /**
+     * Returns the name of the timer. Lock acquisitions keep their own timer, even under a global convention. Other
+     * calls get the default name if the convention has none.
+     */
     @Override
-    public @Nullable String getName() {
-        return call.waitsForLock() ? LockConvention.NAME : super.getName();
+    public String getName() {
+        return call.waitsForLock()
+                ? LockConvention.NAME
+                : requireNonNullElse(super.getName(), EtcdMetrics.DEFAULT_CONVENTION.getName());
     }
 
     /**

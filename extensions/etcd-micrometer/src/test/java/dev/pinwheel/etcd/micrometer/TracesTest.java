@@ -149,6 +149,18 @@ class TracesTest {
     }
 
     @Test
+    void globalConventionWithoutAName_keepsTheDefaultTimer() {
+        GlobalObservationConvention<Observation.Context> nameless = context -> true;
+        observations.observationConfig().observationConvention(nameless);
+
+        try (EtcdClient etcd = connect(metrics)) {
+            etcd.kv().put("a", "1");
+        }
+
+        assertThat(meters.get("etcd.client.operation.duration").timer().count()).isOne();
+    }
+
+    @Test
     void blockingCallAndFuture_areChildrenOfTheCurrentSpan() {
         try (EtcdClient etcd = connect(metrics)) {
             Observation.createNotStarted("checkout", observations)
