@@ -65,6 +65,11 @@ final class RestoreDetector {
         return losses;
     }
 
+    /** Returns whether a watch's history is not in doubt: no check is pending, and none has found a restore. */
+    synchronized boolean isIntact(int lossesAtStart) {
+        return pendingCheck == null && losses == lossesAtStart;
+    }
+
     /**
      * Remembers the newest entry among a watch's events, for later checks.
      *
