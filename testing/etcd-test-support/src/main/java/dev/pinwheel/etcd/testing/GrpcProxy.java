@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -42,9 +44,13 @@ public record GrpcProxy(Process process, URI endpoint, Path dir) implements Auto
             GrpcProxy proxy = new GrpcProxy(process, URI.create("http://" + address), dir);
             HttpClient http =
                     HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+            // Any response will do. With authentication, the proxy reports itself as unhealthy because it has no user.
+            HttpRequest health = HttpRequest.newBuilder(proxy.endpoint().resolve("/health"))
+                    .timeout(Duration.ofSeconds(2))
+                    .build();
             await().atMost(Duration.ofMinutes(1))
                     .ignoreExceptions()
-                    .until(() -> RealEtcd.isHealthy(http, proxy.endpoint()));
+                    .untilAsserted(() -> http.send(health, BodyHandlers.discarding()));
             return proxy;
         } catch (IOException e) {
             throw new UncheckedIOException(e);

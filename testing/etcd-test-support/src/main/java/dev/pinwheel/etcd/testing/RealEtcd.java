@@ -348,12 +348,12 @@ public final class RealEtcd implements AutoCloseable {
                     .pollInterval(Duration.ofMillis(20))
                     .failFast("etcd has ended", () -> !member.isAlive())
                     .ignoreExceptions()
-                    .until(() -> isHealthy(http, member.endpoint()));
+                    .until(() -> isHealthy(http, member));
         }
     }
 
-    static boolean isHealthy(HttpClient http, URI endpoint) throws IOException, InterruptedException {
-        HttpRequest health = HttpRequest.newBuilder(endpoint.resolve("/health"))
+    private static boolean isHealthy(HttpClient http, Member member) throws IOException, InterruptedException {
+        HttpRequest health = HttpRequest.newBuilder(member.endpoint().resolve("/health"))
                 .timeout(Duration.ofSeconds(2))
                 .build();
         return http.send(health, HttpResponse.BodyHandlers.ofString()).body().contains("true");
