@@ -74,7 +74,7 @@ final class LogQueue {
         } catch (IllegalStateException exiting) {
             // It is too late for a hook, but closing the client still flushes the queue.
         } catch (OutOfMemoryError noThread) {
-            // The caller may be about to report a loss, so it must go on. The next line tries again.
+            // The caller may be about to report a loss, so don't throw. The next line tries again.
         }
     }
 

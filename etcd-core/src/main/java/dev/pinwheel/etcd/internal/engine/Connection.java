@@ -55,7 +55,7 @@ public record Connection(Connections owner, URI target, URI endpoint, Route rout
 
     /**
      * Returns whether this is an extra connection for a download; see {@link Lanes}. What happens on a lane says
-     * nothing about the target, because a load balancer may have routed it to another member than the main connection.
+     * nothing about the target, because a load balancer may route it and the main connection to different members.
      */
     public boolean isLane() {
         return route.lane() != 0;

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 
-/** Tracks how far the listeners of one mirror have got, so that callers can wait for them (V5.12). Thread-safe. */
+/** Tracks the progress of one mirror's listeners, so that callers can wait for them (V5.12). Thread-safe. */
 final class ListenerProgress {
     private final Supplier<Optional<Supplier<RuntimeException>>> end;
     private final List<Tracked> listeners = new CopyOnWriteArrayList<>();
