@@ -68,10 +68,15 @@ final class Entries {
         if (named == null || named.equals(service)) {
             return false;
         }
-        // If the writer and the reader have different namespaces, one of their names for the service has a prefix.
         String key = new String(entry.keyBytes().toByteArray(), UTF_8);
-        boolean isNested = key.indexOf('/', prefix(service).length()) >= 0;
-        return isNested || !(named.endsWith(service) || service.endsWith(named));
+        int slash = key.lastIndexOf('/');
+        boolean isNested = slash >= prefix(service).length() && mayBeSame(named, key.substring(0, slash));
+        return isNested || !mayBeSame(named, service);
+    }
+
+    /** If the writer and the reader have different namespaces, one of their names for a service has a prefix. */
+    private static boolean mayBeSame(String one, String other) {
+        return one.endsWith(other) || other.endsWith(one);
     }
 
     /** Returns the unresolved address, or empty if the entry is malformed. Like Go, ignores {@code Op} and case. */

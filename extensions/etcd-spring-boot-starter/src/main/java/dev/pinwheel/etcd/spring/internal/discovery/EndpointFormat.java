@@ -80,8 +80,14 @@ record EndpointFormat(String prefix, JsonParser json) {
 
     /** Follows the same rule as the gRPC resolver's {@code Entries}. */
     private static boolean isAnother(String named, String target, String id) {
-        // If the writer and the reader have different namespaces, one of their names for the service has a prefix.
-        return !named.equals(target) && (id.contains("/") || !(named.endsWith(target) || target.endsWith(named)));
+        int slash = id.lastIndexOf('/');
+        boolean isNested = slash >= 0 && mayBeSame(named, target + "/" + id.substring(0, slash));
+        return !named.equals(target) && (isNested || !mayBeSame(named, target));
+    }
+
+    /** If the writer and the reader have different namespaces, one of their names for a service has a prefix. */
+    private static boolean mayBeSame(String one, String other) {
+        return one.endsWith(other) || other.endsWith(one);
     }
 
     /** Converts the stored metadata, which Go allows to be any JSON value, to the string map that Spring requires. */

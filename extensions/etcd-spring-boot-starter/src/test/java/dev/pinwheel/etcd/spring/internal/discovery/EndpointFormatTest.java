@@ -59,6 +59,7 @@ class EndpointFormatTest {
         "services/shop/staging/a:1, services/shop/staging, false",
         "services/shop/services/shop/a:1, services/shop/services/shop, false",
         "services/shop/a:1, services/mail, false",
+        "services/shop/zone/a:1, team/services/shop, true", // The ID has a slash, and the namespaces differ.
         "services/shop/a:1, shop, true", // Only the writer has a namespace.
         "services/shop/a:1, team/services/shop, true" // Only the reader has one.
     })
