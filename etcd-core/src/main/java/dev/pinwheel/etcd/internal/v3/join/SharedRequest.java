@@ -128,16 +128,17 @@ final class SharedRequest {
                 transaction.request(),
                 (request, response) -> requireNonNull(sent.get()).reader().read(request, response));
         UnaryOperator<Request> beforeAttempt = request -> {
-            if (check().isPresent() && !check().get().hasPassed()) {
-                throw new Unbatchable(); // For example, the endpoints may now belong to another cluster.
+            if (check().isPresent() && check().get().hasClusterChanged()) {
+                throw new Unbatchable();
             }
             hasAttempted = true; // Must be set before the deadlines are checked; see isNeverSent.
             Optional<ApiCall<Results>> smaller = withoutLatePuts();
             smaller.ifPresent(sent::set);
             return smaller.map(ApiCall::request).orElse(request);
         };
-        CompletableFuture<Results> response = new Calls(calls.get(0).context, () -> deadline, false)
-                .withoutWaiting() // Skip waitForReady: a caller cannot withdraw its put from a transaction.
+        Calls shared = new Calls(calls.get(0).context, () -> deadline, false);
+        // Joined calls skip waitForReady: a caller cannot withdraw its put from a transaction.
+        CompletableFuture<Results> response = (check().isPresent() ? shared : shared.withoutWaiting())
                 .withDirectExecutor()
                 .observedAs(observed)
                 .start(context -> call.start(context, beforeAttempt));
@@ -179,6 +180,11 @@ final class SharedRequest {
     /** Counts a caller that has given up. Returns whether all callers have. */
     boolean leave() {
         return ++left == calls.size();
+    }
+
+    /** Returns whether the request was cancelled, because all its callers have given up. */
+    boolean isAbandoned() {
+        return abandoned.isDone();
     }
 
     void cancel() {

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.CallObserver;
+import dev.pinwheel.etcd.Credentials;
 import dev.pinwheel.etcd.embedded.version.EtcdVersion;
+import dev.pinwheel.etcd.provider.BackgroundView;
 import dev.pinwheel.etcd.tests.simulation.world.EndpointLayout;
 import dev.pinwheel.etcd.tests.simulation.world.Request;
 import dev.pinwheel.etcd.tests.simulation.world.RequestFault;
@@ -12,6 +14,7 @@ import dev.pinwheel.etcd.tests.simulation.world.World;
 import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Get;
+import dev.pinwheel.etcd.v3.lease.Lease;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,6 +22,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
@@ -29,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.FieldSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks when gets are batched without {@code joined()}, and that they are as safe as single gets (K8.3). */
 class DefaultBatchingTest {
@@ -49,7 +54,11 @@ class DefaultBatchingTest {
             Named.of("all hang", world -> IntStream.range(0, 3).forEach(world.cluster()::freeze)),
             Named.of("all stop", world -> IntStream.range(0, 3).forEach(world.cluster()::stop)),
             Named.of("no leader", world -> world.requestFaults(request -> RequestFault.NO_LEADER)),
-            Named.of("etcd times out", world -> world.requestFaults(request -> RequestFault.TIMEOUT_NOT_APPLIED)));
+            Named.of("etcd times out", world -> world.requestFaults(request -> RequestFault.TIMEOUT_NOT_APPLIED)),
+            Named.of(
+                    "no leader, and one is down behind a proxy",
+                    world -> world.requestFaults(request ->
+                            request.member() == 0 ? RequestFault.BAD_GATEWAY_APPLIED : RequestFault.NO_LEADER)));
 
     @ParameterizedTest
     @EnumSource(EtcdVersion.class)
@@ -57,6 +66,7 @@ class DefaultBatchingTest {
         World.run(WorldOptions.of(1).withVersion(version), world -> {
             EtcdClient client = world.client("client");
             IntStream.range(0, MANY).forEach(i -> world.cluster().put("k" + i, "v" + i));
+            client.kv().get("first");
             for (int round = 0; round < 3; round++) {
                 assertThat(results(world, gets(client)))
                         .map(result -> result.first().orElseThrow().value())
@@ -156,6 +166,93 @@ class DefaultBatchingTest {
         });
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"REQUEST_SWALLOWED", "REQUEST_LOST"})
+    void gatewayThatStartsDroppingTransactions_failsNoLaterGet(RequestFault fault) {
+        run((world, client) -> {
+            world.requestFaults(request -> request.method().equals("KV/Txn") ? fault : RequestFault.NONE);
+            gets(client).forEach(get -> failure(world, get));
+
+            results(world, gets(client));
+        });
+    }
+
+    @Test
+    void gatewayThatResetsTheCheck_isCheckedLessAndLessOften() {
+        World.run(WorldOptions.of(1).withEndpointLayout(EndpointLayout.BALANCER), world -> {
+            EtcdClient client = world.client("client");
+            client.kv().get("first");
+            world.requestFaults(request ->
+                    request.method().equals("Maintenance/Status") ? RequestFault.REQUEST_LOST : RequestFault.NONE);
+            for (int round = 0; round < 20; round++) {
+                results(world, gets(client));
+                world.sleep(Duration.ofSeconds(6));
+            }
+
+            assertThat(versionChecks(world)).isEqualTo(5);
+        });
+    }
+
+    @ParameterizedTest // C10
+    @ValueSource(ints = {0, 1, 2})
+    void check_withAMemberOfAnotherCluster_doesNotPreemptTheVote(int stray) {
+        run((world, client) -> {
+            Lease lease = world.keep(client.leases().grant(Duration.ofMinutes(5)));
+            world.network().replaceByOtherCluster(stray);
+            world.sleep(Duration.ofMillis(5));
+            IntStream.range(0, 3).filter(member -> member != stray).forEach(world.cluster()::freeze);
+            world.after(
+                    Duration.ofMillis(50),
+                    () -> IntStream.range(0, 3)
+                            .filter(member -> member != stray)
+                            .forEach(world.cluster()::thaw));
+
+            client.setEndpoints(client.endpoints().stream().map(URI::toString).toArray(String[]::new));
+            results(world, gets(client));
+            world.sleep(Duration.ofSeconds(1));
+
+            assertThat(lease.isAlive()).isTrue();
+        });
+    }
+
+    @Test
+    void failedBatch_doesNotRestartTheOtherBatches() {
+        run((world, client) -> {
+            world.requestFaults(request -> RequestFault.NO_LEADER);
+            gets(client);
+            world.sleep(Duration.ofSeconds(1));
+            Duration start = world.now();
+
+            gets(client).forEach(get -> assertThat(failure(world, get)).isPresent());
+
+            assertThat(world.now().minus(start)).isLessThan(Duration.ofMillis(2_500));
+        });
+    }
+
+    @Test
+    void credentialsSupplierThatThrows_isTheCauseOfEachFailure() {
+        RuntimeException broken = new IllegalStateException("the vault is sealed");
+        AtomicBoolean isBroken = new AtomicBoolean();
+        World.run(WorldOptions.of(1).withLogin(true), world -> {
+            EtcdClient client = busyClient(
+                    world,
+                    builder -> builder.credentialsFrom(() -> {
+                        if (isBroken.get()) {
+                            throw broken;
+                        }
+                        return new Credentials("root", "simulated");
+                    }));
+            assertThat(batches(world)).isPositive();
+            isBroken.set(true);
+            world.cluster().expireTokens();
+
+            gets(client)
+                    .forEach(get -> assertThat(failure(world, get).orElseThrow())
+                            .cause()
+                            .isSameAs(broken));
+        });
+    }
+
     @Test
     void largeValuesAfterSmallOnes_areReadIndividually() {
         run(builder -> builder.bodyLimit(300_000), (world, client) -> {
@@ -185,9 +282,34 @@ class DefaultBatchingTest {
     @ParameterizedTest
     @FieldSource("MEMBER_FAULTS")
     void batchedGets_endLikeSingleGetsAndNoLater(Consumer<World> fault) {
+        assertEndsLikeSingleGets(builder -> {}, fault);
+    }
+
+    @ParameterizedTest
+    @FieldSource("MEMBER_FAULTS")
+    void batchedGets_withWaitForReady_endLikeSingleGetsAndNoLater(Consumer<World> fault) {
+        assertEndsLikeSingleGets(EtcdClient.Builder::waitForReady, fault);
+    }
+
+    @Test // F21
+    void batchedGets_inAnOutage_waitForEtcdOnlyIfTheirViewDoes() {
+        run(EtcdClient.Builder::waitForReady, (world, client) -> {
+            IntStream.range(0, 3).forEach(world.cluster()::stop);
+            List<CompletableFuture<Get.Result>> waiting = gets(client);
+            List<CompletableFuture<Get.Result>> failingFast = gets(BackgroundView.of(client));
+
+            world.sleep(Duration.ofSeconds(4));
+            assertThat(failingFast).allMatch(CompletableFuture::isCompletedExceptionally);
+
+            IntStream.range(0, 3).forEach(world.cluster()::start);
+            results(world, waiting);
+        });
+    }
+
+    private static void assertEndsLikeSingleGets(Consumer<EtcdClient.Builder> settings, Consumer<World> fault) {
         for (EndpointLayout layout : List.of(EndpointLayout.MEMBERS, EndpointLayout.BALANCER)) {
-            Ending single = earliestEnding(layout, false, fault);
-            Ending batched = earliestEnding(layout, true, fault);
+            Ending single = earliestEnding(layout, settings, false, fault);
+            Ending batched = earliestEnding(layout, settings, true, fault);
 
             assertThat(batched.failures()).as("%s", layout).isEqualTo(single.failures());
             assertThat(batched.after())
@@ -197,19 +319,25 @@ class DefaultBatchingTest {
     }
 
     /** Tries several seeds, because a balancer sends each new connection to a random member. */
-    private static Ending earliestEnding(EndpointLayout layout, boolean isBatched, Consumer<World> fault) {
+    private static Ending earliestEnding(
+            EndpointLayout layout, Consumer<EtcdClient.Builder> settings, boolean isBatched, Consumer<World> fault) {
         return IntStream.range(0, 3)
-                .mapToObj(seed -> ending(seed, layout, isBatched, fault))
+                .mapToObj(seed -> ending(seed, layout, settings, isBatched, fault))
                 .min(Comparator.comparing(Ending::after))
                 .orElseThrow();
     }
 
     private record Ending(Duration after, List<Class<?>> failures) {}
 
-    private static Ending ending(long seed, EndpointLayout layout, boolean isBatched, Consumer<World> fault) {
+    private static Ending ending(
+            long seed,
+            EndpointLayout layout,
+            Consumer<EtcdClient.Builder> settings,
+            boolean isBatched,
+            Consumer<World> fault) {
         List<Ending> ending = new ArrayList<>();
         World.run(WorldOptions.of(seed).withEndpointLayout(layout), world -> {
-            EtcdClient client = busyClient(world, builder -> builder.batchGets(isBatched));
+            EtcdClient client = busyClient(world, settings.andThen(builder -> builder.batchGets(isBatched)));
             assertThat(batches(world) > 0).isEqualTo(isBatched);
             fault.accept(world);
             Duration start = world.now();
