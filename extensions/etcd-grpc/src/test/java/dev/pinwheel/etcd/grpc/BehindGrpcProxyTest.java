@@ -7,8 +7,6 @@ import dev.pinwheel.etcd.testing.EtcdVersions;
 import dev.pinwheel.etcd.testing.GrpcProxy;
 import dev.pinwheel.etcd.testing.RealEtcd;
 import dev.pinwheel.etcd.v3.EtcdClient;
-import io.grpc.Grpc;
-import io.grpc.InsecureChannelCredentials;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.ManagedChannel;
 import java.io.IOException;
@@ -21,7 +19,6 @@ import org.junit.jupiter.api.Test;
 class BehindGrpcProxyTest extends ChannelFixture {
 
     @Test // V1.5
-    @SuppressWarnings("deprecation") // Uses nameResolverFactory to bypass the fixture's global provider.
     void channel_followsItsServers() throws IOException {
         try (ClientLog log = new ClientLog();
                 RealEtcd real = RealEtcd.startVersion(EtcdVersions.V3, 1);
@@ -31,8 +28,8 @@ class BehindGrpcProxyTest extends ChannelFixture {
                         .deadline(PATIENCE)
                         .responseTimeout(PATIENCE)
                         .build()) {
-            ManagedChannel channel = open(Grpc.newChannelBuilder("etcd:///" + SHOP, InsecureChannelCredentials.create())
-                    .nameResolverFactory(new EtcdNameResolverProvider(client)));
+            resolveThrough(client);
+            ManagedChannel channel = channel("pick_first");
 
             for (String name : List.of("first", "second")) {
                 int port = serve(name, InsecureServerCredentials.create());

@@ -52,7 +52,7 @@ abstract class ChannelFixture {
 
     final EmbeddedEtcd cluster = EmbeddedEtcd.start(1);
     final EtcdClient etcd = EtcdClient.builder().endpoints(cluster.endpoints()).build();
-    private final EtcdNameResolverProvider provider = new EtcdNameResolverProvider(etcd);
+    private EtcdNameResolverProvider provider = new EtcdNameResolverProvider(etcd);
     private final List<ManagedChannel> channels = new ArrayList<>();
     private final List<Server> servers = new ArrayList<>();
 
@@ -68,6 +68,13 @@ abstract class ChannelFixture {
         NameResolverRegistry.getDefaultRegistry().deregister(provider);
         etcd.close();
         cluster.close();
+    }
+
+    /** Makes new channels find their servers through this client, instead of in the embedded cluster. */
+    void resolveThrough(EtcdClient client) {
+        NameResolverRegistry.getDefaultRegistry().deregister(provider);
+        provider = new EtcdNameResolverProvider(client);
+        registerProvider();
     }
 
     /** Starts a server, and returns its port. */

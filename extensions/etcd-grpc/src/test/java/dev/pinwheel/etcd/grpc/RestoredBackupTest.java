@@ -8,8 +8,6 @@ import dev.pinwheel.etcd.spi.TransportConfig;
 import dev.pinwheel.etcd.spi.TransportFactory;
 import dev.pinwheel.etcd.testing.RealEtcd;
 import dev.pinwheel.etcd.v3.EtcdClient;
-import io.grpc.Grpc;
-import io.grpc.InsecureChannelCredentials;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.ManagedChannel;
 import java.io.IOException;
@@ -27,7 +25,6 @@ class RestoredBackupTest extends ChannelFixture {
     private static final String VERSION = "3.6"; // Debian's etcd 3.4 doesn't support --bump-revision.
 
     @Test // V5.11
-    @SuppressWarnings("deprecation") // Uses nameResolverFactory to bypass the fixture's global provider.
     void channel_beforeItsWatchConnects_returnsToTheRestoredServer(@TempDir Path dir) throws Exception {
         try (RealEtcd real = RealEtcd.startVersion(VERSION, 1);
                 EtcdClient client = EtcdClient.builder()
@@ -40,8 +37,8 @@ class RestoredBackupTest extends ChannelFixture {
             pointEntryAtNewServer(client, "good");
             client.maintenance().snapshot(backup);
             pointEntryAtNewServer(client, "bad");
-            ManagedChannel channel = open(Grpc.newChannelBuilder("etcd:///" + SHOP, InsecureChannelCredentials.create())
-                    .nameResolverFactory(new EtcdNameResolverProvider(client)));
+            resolveThrough(client);
+            ManagedChannel channel = channel("pick_first");
             awaitResponses(channel, "bad");
 
             real.restartFrom(VERSION, backup, "--bump-revision=1000000000", "--mark-compacted");
