@@ -37,6 +37,10 @@ import java.util.Optional;
  * it watches a single key that is not a directory and has not changed. Typical causes are an old stored position, a
  * sudden burst of changes, or a slow consumer. A slow consumer delays only its own watch.
  *
+ * <p>If an event or a resync's snapshot exceeds {@code bodyLimit}, the watch logs one warning and keeps retrying. It
+ * delivers nothing until that change has left etcd's history, or the tree fits. An event contains both the old and the
+ * new value.
+ *
  * <p>Not thread-safe, except for {@link #close()}.
  *
  * <h2>What a watch costs</h2>

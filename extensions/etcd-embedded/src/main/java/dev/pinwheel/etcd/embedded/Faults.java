@@ -79,7 +79,11 @@ public final class Faults {
      *
      * <p>About one in twenty requests and one in twenty responses are dropped by resetting the connection. About once a
      * second, a member is killed for up to 0.2 s, unless the cluster has no leader. Cancelling restarts that member
-     * immediately, but the cluster may still need to elect a leader.
+     * immediately, but the cluster may still need to elect a leader, so call the client's {@code awaitAvailable} before
+     * you check the data.
+     *
+     * <p>Several faults in a row can make even an exactly-once write fail. Include the injection in assertion messages,
+     * as the example does. To reproduce a failure, recreate the listed faults with {@link #next} in a separate test.
      *
      * @param seed the random seed. Threads and timers are real, so the same seed does not reproduce a run
      * @return an injection whose {@code toString()} lists the faults so far, and whose {@code hits()} counts them

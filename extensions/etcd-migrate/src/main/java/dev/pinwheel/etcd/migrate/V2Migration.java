@@ -21,6 +21,7 @@ import java.util.concurrent.TimeoutException;
  * <pre>{@code
  * MigrationPlan plan = V2Migration.from(v2Client, "/app").to(v3Client);
  * try (V2Migration copy = plan.start()) {
+ *     copy.awaitCaughtUp(Duration.ofMinutes(10));
  *     stopWriters();
  *     copy.awaitCaughtUp(Duration.ofMinutes(1));
  *     Comparison comparison = copy.verify();
