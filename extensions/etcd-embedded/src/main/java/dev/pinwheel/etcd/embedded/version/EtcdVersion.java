@@ -3,9 +3,9 @@ package dev.pinwheel.etcd.embedded.version;
 /** An etcd version that the cluster can emulate. */
 public enum EtcdVersion {
     V3_4("3.4", "3.4.23"),
-    V3_5("3.5", "3.5.36"),
-    V3_6("3.6", "3.6.17"),
-    V3_7("3.7", "3.7.4");
+    V3_5("3.5", "3.5.37"),
+    V3_6("3.6", "3.6.18"),
+    V3_7("3.7", "3.7.5");
 
     private final String minor;
     private final String release;
