@@ -7,7 +7,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
-import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.discovery.simple.SimpleDiscoveryClient;
 import org.springframework.cloud.client.discovery.simple.SimpleDiscoveryProperties;
@@ -21,9 +20,6 @@ import org.springframework.context.annotation.Bean;
  */
 @Tag("slow")
 class AnotherRegistryTest extends DiscoveryFixture {
-    private static final String NO_LOOKUP = "does not look up services in etcd";
-    private static final String NO_REGISTRATION = "does not register in etcd";
-
     @AutoConfiguration
     static class Registry {
         @Bean
@@ -37,42 +33,16 @@ class AnotherRegistryTest extends DiscoveryFixture {
         }
     }
 
-    @AutoConfiguration(after = EtcdDiscoveryAutoConfiguration.class, before = Registry.class)
-    static class UseEtcdFirst {}
-
     @ImportAutoConfiguration(Registry.class)
     static class DefaultOrder {}
 
-    @ImportAutoConfiguration({Registry.class, UseEtcdFirst.class})
-    static class EnforcedOrder {}
-
     @Test
-    void registrySortsFirst_disablesDiscovery_withOneWarning(CapturedOutput output) {
+    void registrySortsFirst_usesBothRegistries() {
         sources.add(DefaultOrder.class);
-
-        ApplicationContext context = startShop(HOST, PORT, "spring.main.lazy-initialization=true");
-
-        assertThat(context.getBeanDefinitionNames()).doesNotContain("etcdRegistrar", "etcdDiscoveryClient");
-        assertThat(output.getAll()).containsOnlyOnce(NO_LOOKUP).containsOnlyOnce(NO_REGISTRATION);
-    }
-
-    @Test
-    void registrationIsDisabled_warnsOnlyAboutLookups(CapturedOutput output) {
-        sources.add(DefaultOrder.class);
-
-        startShop(DISCOVERY + "register=false");
-
-        assertThat(output).contains(NO_LOOKUP).doesNotContain(NO_REGISTRATION);
-    }
-
-    @Test
-    void orderIsEnforced_usesBothRegistries(CapturedOutput output) {
-        sources.add(EnforcedOrder.class);
 
         ApplicationContext context = startShop(HOST, PORT);
 
         await().until(() -> etcd.kv().get(KEY).isPresent());
         assertThat(context.getBeanNamesForType(DiscoveryClient.class)).contains("etcdDiscoveryClient", "otherClient");
-        assertThat(output).doesNotContain(NO_LOOKUP, NO_REGISTRATION);
     }
 }
