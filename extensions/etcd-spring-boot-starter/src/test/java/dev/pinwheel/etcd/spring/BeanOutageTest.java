@@ -9,10 +9,8 @@ import jakarta.annotation.PostConstruct;
 import jakarta.annotation.PreDestroy;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,7 +25,6 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.cloud.context.config.annotation.RefreshScope;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.cloud.context.properties.ConfigurationPropertiesRebinder;
-import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.cloud.context.scope.GenericScope;
 import org.springframework.cloud.endpoint.RefreshEndpoint;
 import org.springframework.context.ApplicationContext;
@@ -39,7 +36,7 @@ import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.util.Assert;
 
-/** Checks that a change is applied in the end if a refresh-scoped bean only failed because its server was down. */
+/** Checks that a bean whose server is down only holds up changes to the properties that it uses. */
 @Tag("slow")
 class BeanOutageTest extends ApplicationFixture {
     private static final String NOT_THE_CAUSE = "also fails with the previous values";
@@ -51,16 +48,12 @@ class BeanOutageTest extends ApplicationFixture {
         /** The name of each other bean that was created. */
         final List<String> created = new CopyOnWriteArrayList<>();
 
-        /** Runs once, at the start of the next connection attempt. */
-        final AtomicReference<Runnable> onNextConnect = new AtomicReference<>(() -> {});
-
         volatile String down = "";
     }
 
     @RefreshScope
     static class Cache {
         Cache(Servers servers, @Value("${host:first}") String host) {
-            servers.onNextConnect.getAndSet(() -> {}).run();
             boolean isDown = servers.down.equals(host);
             servers.connects.incrementAndGet();
             Assert.state(!isDown && !host.equals("unknown"), SECRET);
@@ -98,25 +91,23 @@ class BeanOutageTest extends ApplicationFixture {
 
     @ParameterizedTest
     @ValueSource(classes = {Cache.class, CacheWithJob.class})
-    void changeDuringAnOutage_retriesOnlyThatBeanAndIsAppliedAfterwards(Class<?> cache, CapturedOutput output) {
+    void unrelatedChange_isAppliedAndOnlyTheFailingBeanIsRetried(Class<?> cache, CapturedOutput output) {
         ApplicationContext context = startInOutage(cache);
         Servers servers = context.getBean(Servers.class);
         etcd.kv().put("app/all.yaml", "banner.color: red");
-        awaitLog(output, "configuration refused");
+        awaitLog(output, "configuration changed");
         List<String> created = List.copyOf(servers.created);
 
         int connects = servers.connects.get();
         await().until(() -> servers.connects.get() >= connects + 2);
 
         assertThat(servers.created).isEqualTo(created);
-        assertThat(states(context)).containsExactly("refused");
-        assertThat(output).containsOnlyOnce(NOT_THE_CAUSE).doesNotContain("Correct the value", "failed to restore");
+        assertThat(states(context)).containsExactly("current");
+        assertThat(context.getEnvironment().getProperty("banner.color")).isEqualTo("red");
 
         servers.down = "";
 
-        await().until(() -> states(context), List.of("current")::equals);
-        assertThat(context.getEnvironment().getProperty("banner.color")).isEqualTo("red");
-        assertThat(context.getBean(GenericScope.class).getErrors()).isEmpty();
+        await().until(context.getBean(GenericScope.class).getErrors()::isEmpty);
     }
 
     @Test
@@ -124,18 +115,18 @@ class BeanOutageTest extends ApplicationFixture {
         Servers servers = startInOutage(Cache.class).getBean(Servers.class);
         servers.created.clear();
 
-        etcd.kv().put("app/shop/limit", "2");
+        etcd.kv().put("app/host", "unknown");
 
         awaitLog(output, "configuration refused");
-        // The greeter is created first with the new values, and then with the previous ones.
-        assertThat(servers.created).containsExactly("greeter", "greeter", "report");
+        // The beans are created first with the new values, and then with the previous ones.
+        assertThat(servers.created).containsExactly("greeter", "report", "greeter", "report");
     }
 
     @Test
-    void requestDuringAnOutage_isAppliedAfterwardsWithoutLaterChanges() {
+    void requestDuringAnOutage_isAppliedWithoutLaterChanges() {
         ApplicationContext context = startInOutage(Cache.class, "pinwheel.etcd.config.watch=false");
         etcd.kv().put("app/shop/limit", "2");
-        assertThat(context.getBean(WaitingRefresh.class).refresh().getStatus()).isEqualTo(409);
+        assertThat(context.getBean(WaitingRefresh.class).refresh().getStatus()).isEqualTo(200);
         etcd.kv().put("app/shop/limit", "3");
 
         context.getBean(Servers.class).down = "";
@@ -161,67 +152,34 @@ class BeanOutageTest extends ApplicationFixture {
     void laterChangeThatAvoidsTheOutage_isAppliedAndEndsTheRetries(CapturedOutput output) {
         ApplicationContext context = startInOutage(Cache.class);
         etcd.kv().put("app/shop/limit", "2");
-        awaitLog(output, NOT_THE_CAUSE);
+        awaitLog(output, "configuration changed");
 
         etcd.kv().put("app/host", "second");
 
-        await().until(() -> states(context), List.of("current")::equals);
+        awaitLog(output, "recreated bean");
         assertThat(context.getBean(Shop.class).getLimit()).isEqualTo(2);
         assertNothingIsRetried(context);
     }
 
     @Test
-    void badValueDuringAnOutage_isTriedOnceAfterwardsAndNeverAgain(CapturedOutput output) {
+    void badValueDuringAnOutage_staysRefused(CapturedOutput output) {
         ApplicationContext context = startInOutage(Cache.class);
         etcd.kv().put("app/host", "unknown");
         awaitLog(output, NOT_THE_CAUSE);
 
         context.getBean(Servers.class).down = "";
 
-        awaitLog(output, "Correct the value");
+        awaitLog(output, "recreated bean");
         assertNothingIsRetried(context);
         assertThat(states(context)).containsExactly("refused");
     }
 
     @Test
-    void beanRecoversWhileEtcdIsDown_changeWaitsForARead(CapturedOutput output) {
-        ApplicationContext context = startInOutage(Cache.class);
-        etcd.kv().put("app/shop/limit", "2");
-        awaitLog(output, NOT_THE_CAUSE);
-
-        member.kill(); // The starter cannot know whether the change is still in etcd.
-        context.getBean(Servers.class).down = "";
-
-        awaitLog(output, "cannot watch");
-        assertThat(context.getBean(Shop.class).getLimit()).isEqualTo(1);
-        member.restart();
-        await().until(() -> context.getBean(Shop.class).getLimit() == 2);
-    }
-
-    @Test
-    void revertAndRefreshDuringARetry_changeIsNeverApplied(CapturedOutput output) {
-        ApplicationContext context = startInOutage(Cache.class, "pinwheel.etcd.config.watch=false");
-        Servers servers = context.getBean(Servers.class);
-        etcd.kv().put("app/shop/limit", "2");
-        context.getBean(WaitingRefresh.class).refresh();
-
-        servers.onNextConnect.set(() -> {
-            etcd.kv().put("app/shop/limit", "1");
-            CompletableFuture.runAsync(context.getBean(ContextRefresher.class)::refresh)
-                    .join();
-            servers.down = "";
-        });
-
-        await().until(() -> states(context), List.of("current")::equals);
-        assertThat(output).doesNotContain("configuration changed");
-    }
-
-    @Test
     void revertDuringAnOutage_healthRecoversAfterwards(CapturedOutput output) {
         ApplicationContext context = startInOutage(Cache.class);
-        etcd.kv().put("app/shop/limit", "2");
+        etcd.kv().put("app/host", "unknown");
         awaitLog(output, NOT_THE_CAUSE);
-        etcd.kv().put("app/shop/limit", "1");
+        etcd.kv().delete("app/host");
         await().until(() -> states(context), List.of("current")::equals);
         assertThat(context.getBean(GenericScope.class).getErrors()).isNotEmpty();
 
@@ -238,7 +196,7 @@ class BeanOutageTest extends ApplicationFixture {
 
         awaitLog(output, NOT_THE_CAUSE);
         assertThat(output)
-                .contains("Retrying the bean with the previous values", "write a key again or send a refresh request")
+                .contains("write a key again or send a refresh request")
                 .doesNotContain("is not the cause");
         etcd.kv().put("app/host", "second");
         await().until(() -> states(context), List.of("current")::equals);
@@ -266,25 +224,18 @@ class BeanOutageTest extends ApplicationFixture {
     }
 
     @Test
-    void beanThatOnlyFailsInReloads_getsTwoMoreReloadsAndRecovers(CapturedOutput output) {
+    void beanThatOnlyFailsInReloads_getsTheChangeAndRecovers() {
         ApplicationContext context = startInOutage(SlowToClose.class, "pinwheel.etcd.config.watch=false");
-        List<String> created = context.getBean(Servers.class).created;
-        created.clear();
         etcd.kv().put("app/shop/limit", "2");
 
-        context.getBean(WaitingRefresh.class).refresh();
+        assertThat(context.getBean(WaitingRefresh.class).refresh().getStatus()).isEqualTo(200);
 
-        awaitLog(output, "no longer retried");
         await().until(context.getBean(GenericScope.class).getErrors()::isEmpty);
-        await().during(Duration.ofSeconds(1))
-                .untilAsserted(
-                        () -> assertThat(created).filteredOn("report"::equals).hasSize(3));
-        assertThat(states(context)).containsExactly("refused");
+        assertThat(context.getBean(Shop.class).getLimit()).isEqualTo(2);
     }
 
     static class Evictor {
         private final Cache cache;
-        volatile Runnable afterCall = () -> {};
 
         Evictor(Cache cache) {
             this.cache = cache;
@@ -293,11 +244,7 @@ class BeanOutageTest extends ApplicationFixture {
         @Order(0)
         @EventListener(EnvironmentChangeEvent.class)
         void onChange() {
-            try {
-                cache.clear();
-            } finally {
-                afterCall.run();
-            }
+            cache.clear();
         }
     }
 
@@ -319,99 +266,21 @@ class BeanOutageTest extends ApplicationFixture {
 
     @ParameterizedTest
     @ValueSource(classes = {Evictor.class, Warmer.class})
-    void failureInTheRollback_otherBeansAreRestoredAndHealthRecovers(Class<?> needsCache, CapturedOutput output) {
+    void listenerNeedsTheFailingBean_changeIsAppliedAndHealthRecovers(Class<?> needsCache, CapturedOutput output) {
         sources.add(0, needsCache);
         ApplicationContext context = startInOutage(Cache.class);
 
         etcd.kv().put("app/shop/limit", "2");
 
-        awaitLog(output, NOT_THE_CAUSE);
+        awaitLog(output, "configuration changed");
         assertThat(context.getBeansOfType(Shop.class).values())
                 .extracting(Shop::getLimit)
-                .containsOnly(1);
+                .containsOnly(2);
 
-        long revision = etcd.kv().put("app/shop/limit", "1").position().revision();
-        awaitLog(output, " at revision " + revision);
         context.getBean(Servers.class).down = "";
 
-        await().until(() -> states(context), List.of("current")::equals);
-        assertThat(context.getBean(GenericScope.class).getErrors()).isEmpty();
-        assertThat(context.getBean(ConfigurationPropertiesRebinder.class).getErrors())
-                .isEmpty();
-    }
-
-    @Test
-    void outageEndsAfterAListenerFailedTheRollback_changeIsApplied() {
-        sources.add(0, Evictor.class);
-        ApplicationContext context = startInOutage(Cache.class);
-        Evictor evictor = context.getBean(Evictor.class);
-        // The first call is the reload's, which still reaches the old instance of the cache.
-        evictor.afterCall = () -> evictor.afterCall = () -> context.getBean(Servers.class).down = "";
-
-        etcd.kv().put("app/shop/limit", "2");
-
-        await().until(() -> context.getBean(Servers.class).down.isEmpty());
-        await().until(() -> states(context).equals(List.of("current"))
-                && context.getBean(Shop.class).getLimit() == 2);
-    }
-
-    @Test
-    void outageEndsWhileAListenerFailsTheRevert_stateBecomesCurrent(CapturedOutput output) {
-        sources.add(0, Evictor.class);
-        ApplicationContext context = startInOutage(Cache.class);
-        etcd.kv().put("app/shop/limit", "2");
-        awaitLog(output, NOT_THE_CAUSE);
-        context.getBean(Evictor.class).afterCall = () -> context.getBean(Servers.class).down = "";
-
-        etcd.kv().put("app/shop/limit", "1");
-
-        await().until(() -> states(context), List.of("current")::equals);
-        assertThat(context.getBean(Shop.class).getLimit()).isEqualTo(1);
-    }
-
-    @RefreshScope
-    static class SecondCache extends Cache {
-        SecondCache(Servers servers) {
-            super(servers, "first");
-        }
-    }
-
-    @RefreshScope
-    static class ThirdCache extends Cache {
-        ThirdCache(Servers servers) {
-            super(servers, "first");
-        }
-    }
-
-    @RefreshScope
-    static class CountingJob {
-        CountingJob(Servers servers) {
-            servers.created.add("job after " + servers.connects.get() + " attempts");
-        }
-
-        @Scheduled(initialDelayString = "PT1H", fixedDelayString = "PT1H")
-        void run() {}
-    }
-
-    /** Each attempt could take as long as a connect timeout. */
-    @Test
-    void manyBeansNeedTheServer_jobsDoNotWaitForAllOfThem(CapturedOutput output) {
-        sources.addAll(List.of(SecondCache.class, ThirdCache.class, CountingJob.class));
-        ApplicationContext context = startInOutage(Cache.class);
-        Servers servers = context.getBean(Servers.class);
-        servers.connects.set(0);
-        servers.created.clear();
-
-        etcd.kv().put("app/shop/limit", "2");
-
-        awaitLog(output, NOT_THE_CAUSE);
-        assertThat(servers.created).contains("job after 3 attempts"); // One in the reload, and two in the rollback.
-
-        etcd.kv().put("app/shop/limit", "1");
-        await().until(() -> states(context), List.of("current")::equals);
-        servers.down = "";
-
-        awaitLog(output, "recreated bean scopedTarget.beanOutageTest.Cache");
+        await().until(context.getBean(GenericScope.class).getErrors()::isEmpty);
+        await().until(context.getBean(ConfigurationPropertiesRebinder.class).getErrors()::isEmpty);
     }
 
     @RefreshScope
@@ -485,10 +354,10 @@ class BeanOutageTest extends ApplicationFixture {
         }
     }
 
-    /** If a rollback cannot remove a new property from a singleton, as on Boot 3.5, the bean fails again. */
+    /** The rollback must remove the new property from the singleton, or the bean would fail again. */
     @ParameterizedTest
     @ValueSource(classes = {Painter.class, PainterWithPalette.class, PainterWithPaint.class, PainterWithProvider.class})
-    void badValueThatSurvivesTheRollback_isBlamed(Class<?> painter, CapturedOutput output) {
+    void badValueInAnAddedKey_isBlamed(Class<?> painter, CapturedOutput output) {
         startInOutage(painter);
 
         etcd.kv().put("app/shop/color", "plaid");

@@ -104,29 +104,6 @@ class BlockedReloadTest extends ApplicationFixture {
         assertThat(firstStatus).succeedsWithin(LIMIT).isEqualTo(200);
     }
 
-    @Test
-    void refreshFailsAfterItsRequestTimedOut_logsAWarning(CapturedOutput output) {
-        sources.add(RefreshEndpoint.class);
-        ConfigurableApplicationContext context = startAndAwaitFirstReload(output);
-        Lifecycle watch = context.getBean("etcdConfigWatch", Lifecycle.class);
-        ReflectionTestUtils.setField(watch, "requestTimeout", Duration.ofMillis(200));
-        WaitingRefresh endpoint = context.getBean(WaitingRefresh.class);
-        context.addApplicationListener(event -> {
-            // Fail only Spring Cloud's own refresh. The starter's reload publishes a subclass of this event.
-            if (event.getClass() == EnvironmentChangeEvent.class) {
-                throw new IllegalStateException("no current request");
-            }
-        });
-
-        context.getBean(Busy.class).during(() -> {
-            etcd.kv().put("app/shop/limit", "2");
-            await().until(() -> context.getBean(Shop.class).getLimit() == 2);
-            assertThat(endpoint.refresh().getStatus()).isEqualTo(503);
-        });
-
-        awaitLog(output, "refresh failed for a request that timed out");
-    }
-
     private ConfigurableApplicationContext startAndAwaitFirstReload(CapturedOutput output) {
         sources.addAll(List.of(Busy.class, SimpleMeterRegistry.class));
         ConfigurableApplicationContext context = start(OPTIONAL_IMPORT);

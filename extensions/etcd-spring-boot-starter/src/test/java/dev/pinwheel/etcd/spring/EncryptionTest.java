@@ -13,6 +13,8 @@ import org.jasypt.encryption.pbe.StandardPBEStringEncryptor;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.autoconfigure.context.PropertyPlaceholderAutoConfiguration;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.context.ApplicationContext;
@@ -48,27 +50,39 @@ class EncryptionTest extends ApplicationFixture {
     }
 
     @Test
-    void wrongCipher_warnsAtStartAndIsRefusedLater(CapturedOutput output) {
+    void wrongCipher_failsTheStart(CapturedOutput output) {
         etcd.kv().put("app/old", "{cipher}00ff");
-        Environment environment = start(IMPORT, KEY).getEnvironment();
-        assertThat(output).contains("Failed to decrypt these properties: old");
+        assertStartFails(output, List.of("Failed to decrypt these properties: old"), IMPORT, KEY);
+    }
+
+    @Test
+    void undefinedPlaceholder_failsTheStartWithoutShowingTheValue(CapturedOutput output) {
+        etcd.kv().put("app/url", "//${db.host}/?password=" + SECRET);
+        sources.addAll(List.of(PropertyPlaceholderAutoConfiguration.class, WithUrl.class));
+        assertStartFails(output, List.of("app/url", "placeholder db.host"), IMPORT);
+    }
+
+    static class WithUrl {
+        @Value("${url}")
+        String url = "";
+    }
+
+    @Test
+    void wrongCipherInAChange_isRefused(CapturedOutput output) {
+        Environment environment = start(OPTIONAL_IMPORT, KEY).getEnvironment();
 
         etcd.kv().put("app/new", cipher(SECRET));
         awaitLog(output, "configuration changed");
         etcd.kv().put("app/new", "{cipher}00ff");
 
         awaitLog(output, "configuration refused");
-        assertThat(environment.resolvePlaceholders("${old} ${new}")).isEqualTo("{cipher}00ff " + SECRET);
+        assertThat(environment.getProperty("new")).isEqualTo(SECRET);
     }
 
     @Test
-    void cipherWithoutKey_failsTheStartOnRequest(CapturedOutput output) {
+    void cipherWithoutKey_failsTheStart(CapturedOutput output) {
         etcd.kv().put("app/a", cipher("1"));
-        assertStartFails(
-                output,
-                List.of("Failed to decrypt these" + " properties: a", "encrypt.key"),
-                IMPORT,
-                "encrypt.fail-on-error=true");
+        assertStartFails(output, List.of("Failed to decrypt these properties: a", "encrypt.key"), IMPORT);
     }
 
     @Test

@@ -36,6 +36,7 @@ import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.config.FixedDelayTask;
 import org.springframework.scheduling.config.IntervalTask;
 import org.springframework.scheduling.config.ScheduledTask;
 import org.springframework.scheduling.config.ScheduledTaskHolder;
@@ -63,6 +64,7 @@ class JobApplication {
 
     final Server databaseServer = new Server();
     final Server cacheServer = new Server();
+    final AtomicInteger dailyRuns = new AtomicInteger();
     final AtomicInteger scopeRefreshes = new AtomicInteger();
     final Set<Integer> daysOfAllJobs = ConcurrentHashMap.newKeySet();
     final List<Orders> consumers = new CopyOnWriteArrayList<>();
@@ -82,14 +84,17 @@ class JobApplication {
 
     private final AtomicReference<String> lastRun = new AtomicReference<>("");
 
-    /** Runs each scheduled job once, and returns a line per job with its name, injected values and delay. */
+    /** Runs each fixed-delay job once, and returns a line per job with its name, injected values and delay. */
     List<String> scheduledJobs(ApplicationContext context) {
         List<String> jobs = new ArrayList<>();
         for (ScheduledTask scheduled :
                 context.getBean(ScheduledTaskHolder.class).getScheduledTasks()) {
             IntervalTask task = (IntervalTask) scheduled.getTask();
-            task.getRunnable().run();
-            jobs.add(lastRun.getAndSet("") + " " + task.getIntervalDuration().toMillis());
+            if (task instanceof FixedDelayTask) {
+                task.getRunnable().run();
+                jobs.add(lastRun.getAndSet("") + " "
+                        + task.getIntervalDuration().toMillis());
+            }
         }
         return jobs;
     }
@@ -175,6 +180,14 @@ class JobApplication {
         @Scheduled(initialDelay = NEVER, fixedDelayString = "${two.second}")
         public void second() {
             report(".second");
+        }
+    }
+
+    /** Its job is due once, at startup. No reload may run it again. */
+    class DailyJob {
+        @Scheduled(fixedRate = NEVER)
+        public void run() {
+            dailyRuns.incrementAndGet();
         }
     }
 
@@ -301,6 +314,12 @@ class JobApplication {
     @RefreshScope(proxyMode = ScopedProxyMode.INTERFACES)
     Runnable jdkProxied() {
         return new JdkProxiedJob();
+    }
+
+    @Bean
+    @RefreshScope
+    DailyJob daily() {
+        return new DailyJob();
     }
 
     @Bean

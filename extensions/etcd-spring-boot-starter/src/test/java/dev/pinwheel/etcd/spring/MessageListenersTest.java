@@ -352,13 +352,13 @@ class MessageListenersTest extends ManualReloadFixture {
     @Test
     void listenerWithAJob_warnsAtStartupAndKeepsTheJob(CapturedOutput output) {
         ApplicationContext context = startWith(WithJob.class);
-        assertThat(output).contains("bean handler has", "Split the bean");
+        assertThat(output).contains("bean handler has");
 
         reload(context, List.of("other=1"));
 
         assertThat(context.getBean(ScheduledTaskHolder.class).getScheduledTasks())
                 .hasSize(1);
-        assertThat(output).containsOnlyOnce("Split the bean");
+        assertThat(output).containsOnlyOnce("bean handler has");
     }
 
     private ConfigurableApplicationContext startWith(Class<?> source) {

@@ -174,7 +174,6 @@ class RefusalTest extends ApplicationFixture {
                 .contains(
                         "injected into a bean without @RefreshScope: delay, field",
                         "never rebinds their bean: pool.size",
-                        "when the property is deleted: logging.level.noisy",
                         "overrides them: hosts[0] (commandLineArgs), shop.color (commandLineArgs), shop.limit (etcd:app/)");
         assertThat(logOf(output, () -> etcd.kv().put("app/shop/limit", "3"))).doesNotContain("WARN");
     }
@@ -268,7 +267,7 @@ class RefusalTest extends ApplicationFixture {
     }
 
     @Test
-    void rollback_namesWhatItCannotTakeBack(CapturedOutput output) {
+    void rollback_removesTheAddedKeys(CapturedOutput output) {
         etcd.kv().put("app/shop/color", "blue");
         ApplicationContext context = startBeans();
 
@@ -279,12 +278,9 @@ class RefusalTest extends ApplicationFixture {
                                 .put("app/all.yaml", "{shop.limit: 5, logging.level.added: trace, scoped: 0}")));
 
         assertThat(context.getBean(Shop.class).getColor()).isEqualTo("blue");
-        assertThat(LogFactory.getLog("added").isTraceEnabled()).isTrue();
-        assertThat(log)
-                .containsPattern("cannot roll back .* restarts: logging\\.level\\.added")
-                .doesNotContain("shop.color");
-        assertThat(log.contains("shop.limit"))
-                .isEqualTo(context.getBean(Shop.class).getLimit() == 5);
+        assertThat(LogFactory.getLog("added").isTraceEnabled()).isFalse();
+        assertThat(context.getBean(Shop.class).getLimit()).isZero();
+        assertThat(log).contains("configuration refused").doesNotContain("cannot roll back");
     }
 
     @Test

@@ -15,12 +15,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.cloud.context.config.annotation.RefreshScope;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
 
 /** Tests which beans and loggers a reload updates, and which it must leave alone. */
@@ -102,6 +104,44 @@ class ReloadEffectsTest extends ManualReloadFixture {
         Map<String, Integer> weights() {
             return new LinkedHashMap<>();
         }
+    }
+
+    @Configuration
+    static class WithOutlet {
+        @Bean
+        @ConfigurationProperties("outlet")
+        Shop outlet(@Value("${outlet-color:green}") String color) {
+            Shop outlet = new Shop();
+            outlet.setColor(color);
+            return outlet;
+        }
+    }
+
+    @Test
+    void valueFromABeanMethod_survivesAChangeAndReturnsAfterADeletion() {
+        sources.add(WithOutlet.class);
+        ApplicationContext context = startWith(List.of("outlet.color=red", "outlet.limit=1"));
+        Shop outlet = context.getBean("outlet", Shop.class);
+
+        reload(context, List.of("outlet.limit=1"));
+        assertThat(outlet.getColor()).isEqualTo("green");
+
+        reload(context, List.of("outlet.limit=2"));
+        assertThat(outlet.getColor() + outlet.getLimit()).isEqualTo("green2");
+    }
+
+    @Test
+    void levelIsAddedAndDeleted_loggerGetsItsEarlierLevel() {
+        ApplicationContext context = startWith(List.of("other=1"));
+        LoggingSystem logging = context.getBean(LoggingSystem.class);
+        logging.setLogLevel("test.wire", LogLevel.ERROR);
+
+        reload(context, List.of("logging.level.test.wire=debug"));
+        reload(context, List.of("other=1"));
+
+        assertThat(logging.getLoggerConfiguration("test.wire"))
+                .extracting("configuredLevel")
+                .isEqualTo(LogLevel.ERROR);
     }
 
     @Test

@@ -27,9 +27,7 @@ import org.springframework.context.ConfigurableApplicationContext;
  * Makes random configuration edits, and checks after each reload that the running application matches a freshly started
  * one. Use {@code -Dseed} and {@code -Dedits} to try other sequences.
  *
- * <p>The test allows for the documented limitations. A logger keeps its level when the property is deleted. A singleton
- * bean keeps its map order and may keep deleted values. The test never sets a logger's level both directly and through
- * a group.
+ * <p>A singleton bean keeps its map order. The test never sets a logger's level both directly and through a group.
  */
 @Tag("slow")
 class SameAsAfterRestartTest extends ManualReloadFixture {
@@ -91,10 +89,9 @@ class SameAsAfterRestartTest extends ManualReloadFixture {
             reload(running, file);
 
             assertThat(states(running)).as(description).containsExactly("current");
-            // Allow extra entries in the running application, because it may keep deleted values.
             assertThat(configuration(running))
                     .as("%s: %s", description, file)
-                    .containsAllEntriesOf(afterRestart(running.getBean(LoggingSystem.class), file));
+                    .isEqualTo(afterRestart(running.getBean(LoggingSystem.class), file));
         }
     }
 
