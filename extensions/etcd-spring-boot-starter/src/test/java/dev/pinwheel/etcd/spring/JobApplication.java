@@ -4,6 +4,7 @@ import jakarta.annotation.PostConstruct;
 import jakarta.annotation.PreDestroy;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -13,6 +14,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.annotation.Value;
@@ -46,7 +48,7 @@ import org.springframework.util.Assert;
 
 /**
  * An application with every kind of refresh-scoped job bean, and with beans and listeners that depend on servers. Its
- * jobs run only when a test calls {@link #scheduledJobs}.
+ * fixed-delay jobs run only when a test calls {@link #scheduledJobs}.
  */
 @EnableAsync
 @EnableScheduling
@@ -65,6 +67,8 @@ class JobApplication {
     final Server databaseServer = new Server();
     final Server cacheServer = new Server();
     final AtomicInteger dailyRuns = new AtomicInteger();
+    final AtomicInteger mostPollsAtOnce = new AtomicInteger();
+    private final AtomicInteger runningPolls = new AtomicInteger();
     final AtomicInteger scopeRefreshes = new AtomicInteger();
     final Set<Integer> daysOfAllJobs = ConcurrentHashMap.newKeySet();
     final List<Orders> consumers = new CopyOnWriteArrayList<>();
@@ -183,11 +187,19 @@ class JobApplication {
         }
     }
 
-    /** Its job is due once, at startup. No reload may run it again. */
+    /** Its first job is due once, at startup. No reload may run it again. */
     class DailyJob {
         @Scheduled(fixedRate = NEVER)
         public void run() {
             dailyRuns.incrementAndGet();
+        }
+
+        /** Runs nearly all the time, so that a second copy or a late run would overlap it. */
+        @Scheduled(fixedRate = 25)
+        public void poll() {
+            mostPollsAtOnce.accumulateAndGet(runningPolls.incrementAndGet(), Math::max);
+            LockSupport.parkNanos(Duration.ofMillis(15).toNanos());
+            runningPolls.decrementAndGet();
         }
     }
 
