@@ -96,8 +96,8 @@ class JobApplication {
             IntervalTask task = (IntervalTask) scheduled.getTask();
             if (task instanceof FixedDelayTask) {
                 task.getRunnable().run();
-                jobs.add(lastRun.getAndSet("") + " "
-                        + task.getIntervalDuration().toMillis());
+                jobs.add(
+                        lastRun.getAndSet("") + " " + task.getIntervalDuration().toMillis());
             }
         }
         return jobs;
