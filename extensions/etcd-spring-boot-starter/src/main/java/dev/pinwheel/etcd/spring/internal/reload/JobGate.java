@@ -85,7 +85,8 @@ final class JobGate {
         }
 
         Runnable lateRun() {
-            return new ScheduledMethodRunnable(getTarget(), getMethod(), getQualifier(), () -> ObservationRegistry.NOOP) {
+            return new ScheduledMethodRunnable(
+                    getTarget(), getMethod(), getQualifier(), () -> ObservationRegistry.NOOP) {
                 @Override
                 public void run() {
                     runIfDue(true);
