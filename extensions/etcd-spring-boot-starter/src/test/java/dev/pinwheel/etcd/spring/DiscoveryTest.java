@@ -158,7 +158,7 @@ class DiscoveryTest extends DiscoveryFixture {
     }
 
     @Test
-    void switchesAndOwnBeans_leaveOutTheirParts() {
+    void switches_leaveOutTheirParts_butOwnBeansDoNot() {
         ApplicationContextRunner off = new ApplicationContextRunner()
                 .withConfiguration(AutoConfigurations.of(EtcdDiscoveryAutoConfiguration.class))
                 .withBean(EtcdClient.class, () -> etcd.withNamespace("view/"))
@@ -171,7 +171,8 @@ class DiscoveryTest extends DiscoveryFixture {
         assertBeans(off);
         assertBeans(on.withPropertyValues("pinwheel.etcd.enabled=false"));
         assertBeans(on.withPropertyValues("spring.cloud.discovery.enabled=false"));
-        assertBeans(on.withUserConfiguration(OwnBeans.class));
+        on.withUserConfiguration(OwnBeans.class)
+                .run(context -> assertThat(context).hasBean("etcdDiscoveryClient").hasBean("etcdRegistrar"));
         assertBeans(on.withPropertyValues(DISCOVERY + "register=false"), lookup);
         assertBeans(on.withPropertyValues("spring.cloud.service-registry.auto-registration.enabled=false"), lookup);
         assertBeans(
