@@ -172,7 +172,8 @@ class DiscoveryTest extends DiscoveryFixture {
         assertBeans(on.withPropertyValues("pinwheel.etcd.enabled=false"));
         assertBeans(on.withPropertyValues("spring.cloud.discovery.enabled=false"));
         on.withUserConfiguration(OwnBeans.class)
-                .run(context -> assertThat(context).hasBean("etcdDiscoveryClient").hasBean("etcdRegistrar"));
+                .run(context ->
+                        assertThat(context).hasBean("etcdDiscoveryClient").hasBean("etcdRegistrar"));
         assertBeans(on.withPropertyValues(DISCOVERY + "register=false"), lookup);
         assertBeans(on.withPropertyValues("spring.cloud.service-registry.auto-registration.enabled=false"), lookup);
         assertBeans(
