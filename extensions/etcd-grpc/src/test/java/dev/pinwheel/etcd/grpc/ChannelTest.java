@@ -10,6 +10,7 @@ import dev.pinwheel.etcd.embedded.tls.CertificateSpec;
 import dev.pinwheel.etcd.embedded.tls.Identity;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
+import io.grpc.InsecureServerCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.NameResolverRegistry;
@@ -41,6 +42,18 @@ class ChannelTest extends ChannelFixture {
 
         register("b");
         awaitResponses(channel, "b");
+    }
+
+    @Test
+    void nestedService_getsNoCalls() throws IOException {
+        int port = serve("staging", InsecureServerCredentials.create());
+        etcd.kv().put(EtcdNameResolverProvider.entry(SHOP + "/staging", "127.0.0.1:" + port));
+        ManagedChannel channel = channel("round_robin");
+        awaitResponses(channel, NO_SERVERS);
+
+        register("a");
+
+        awaitResponses(channel, "a");
     }
 
     @Test

@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.micrometer;
 
 import dev.pinwheel.etcd.CallObserver.Call;
 import dev.pinwheel.etcd.CallObserver.Result;
+import io.micrometer.common.KeyValue;
 import io.micrometer.common.KeyValues;
 
 /** Records lock acquisitions in a separate timer, because their waits would distort the percentiles of other calls. */
@@ -24,13 +25,17 @@ record LockConvention(EtcdObservationConvention general) implements EtcdObservat
 
     @Override
     public KeyValues getLowCardinalityKeyValues(EtcdCallContext context) {
-        return general.getLowCardinalityKeyValues(context)
-                .and("outcome", context.result().map(LockConvention::outcome).orElse("none"));
+        return general.getLowCardinalityKeyValues(context).and(outcomeTag(context));
     }
 
     @Override
     public KeyValues getHighCardinalityKeyValues(EtcdCallContext context) {
         return general.getHighCardinalityKeyValues(context);
+    }
+
+    static KeyValue outcomeTag(EtcdCallContext context) {
+        return KeyValue.of(
+                "outcome", context.result().map(LockConvention::outcome).orElse("none"));
     }
 
     private static String outcome(Result result) {

@@ -4,6 +4,7 @@ import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Call;
 import dev.pinwheel.etcd.internal.engine.CallContext;
+import dev.pinwheel.etcd.internal.engine.Connection;
 import dev.pinwheel.etcd.internal.failover.CallKind;
 import dev.pinwheel.etcd.internal.protocol.CallResult;
 import dev.pinwheel.etcd.internal.protocol.Response;
@@ -13,6 +14,7 @@ import dev.pinwheel.etcd.internal.v3.GrpcCalls;
 import dev.pinwheel.etcd.internal.v3.MemberCalls;
 import java.net.URI;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -27,10 +29,12 @@ import java.util.regex.Pattern;
  *     3.4.25 to 3.4.30 and 3.5.8 to 3.5.12 postpone a progress request that they cannot answer immediately (fixed by
  *     etcd pull requests 17567 and 17566). The flag is also set for earlier releases, whose notifications are never
  *     trusted
+ * @param stopsAfterDenial whether the member stops reading a stream's requests once it has denied a watch, without
+ *     ending the stream. Releases 3.4.0 to 3.4.7 do (etcd issue 11708)
  */
-record MemberVersion(boolean losesDeletions, boolean defersNotifications) {
-    static final MemberVersion UNKNOWN = new MemberVersion(true, true);
-    static final MemberVersion RECENT = new MemberVersion(false, false);
+record MemberVersion(boolean losesDeletions, boolean defersNotifications, boolean stopsAfterDenial) {
+    static final MemberVersion UNKNOWN = new MemberVersion(true, true, false);
+    static final MemberVersion RECENT = new MemberVersion(false, false, false);
 
     private static final Pattern NUMBERS = Pattern.compile("([0-9]{1,9})\\.([0-9]{1,9})\\.([0-9]{1,9})");
     private static final ApiCall<MemberVersion> STATUS =
@@ -53,7 +57,8 @@ record MemberVersion(boolean losesDeletions, boolean defersNotifications) {
         }
         int[] version = new int[3];
         Arrays.setAll(version, i -> Integer.parseInt(numbers.group(i + 1)));
-        return new MemberVersion(isBefore(version, 36, 18), isBefore(version, 31, 13));
+        boolean stopsAfterDenial = version[0] == 3 && version[1] == 4 && version[2] < 8;
+        return new MemberVersion(isBefore(version, 36, 18), isBefore(version, 31, 13), stopsAfterDenial);
     }
 
     private static boolean isBefore(int[] version, int patchOf34, int patchOf35) {
@@ -64,10 +69,13 @@ record MemberVersion(boolean losesDeletions, boolean defersNotifications) {
     /**
      * Asks an endpoint for its version, without credentials. Calls {@code then} with {@link #UNKNOWN} if the endpoint
      * does not report a version.
+     *
+     * @param lane the watch's lane, if any. Behind a load balancer, the main connection may lead to another member
      */
-    static void ask(CallContext context, URI endpoint, Consumer<MemberVersion> then) {
+    static void ask(CallContext context, URI endpoint, Optional<Connection> lane, Consumer<MemberVersion> then) {
         Futures.onSuccess(
-                new Call(context.probing(endpoint), STATUS.request()).start(), result -> then.accept(read(result)));
+                new Call(context.probing(endpoint), STATUS.request(), lane).start(),
+                result -> then.accept(read(result)));
     }
 
     private static MemberVersion read(CallResult result) {
