@@ -236,6 +236,7 @@ class BeanOutageTest extends ApplicationFixture {
 
     static class Evictor {
         private final Cache cache;
+        volatile Runnable afterCall = () -> {};
 
         Evictor(Cache cache) {
             this.cache = cache;
@@ -244,7 +245,11 @@ class BeanOutageTest extends ApplicationFixture {
         @Order(0)
         @EventListener(EnvironmentChangeEvent.class)
         void onChange() {
-            cache.clear();
+            try {
+                cache.clear();
+            } finally {
+                afterCall.run();
+            }
         }
     }
 
@@ -281,6 +286,36 @@ class BeanOutageTest extends ApplicationFixture {
 
         await().until(context.getBean(GenericScope.class).getErrors()::isEmpty);
         await().until(context.getBean(ConfigurationPropertiesRebinder.class).getErrors()::isEmpty);
+    }
+
+    @Test
+    void outageEndsAfterAListenerFailedTheRollback_changeIsApplied() {
+        sources.add(0, Evictor.class);
+        ApplicationContext context = startInOutage(Cache.class);
+        Evictor evictor = context.getBean(Evictor.class);
+        // The first call is the reload's, which still reaches the old instance of the cache.
+        evictor.afterCall = () -> evictor.afterCall = () -> context.getBean(Servers.class).down = "";
+
+        etcd.kv().put("app/shop/limit", "2");
+
+        await().until(() -> context.getBean(Servers.class).down.isEmpty());
+        await().until(() -> states(context).equals(List.of("current"))
+                && context.getBean(Shop.class).getLimit() == 2);
+    }
+
+    @Test
+    void outageEndsWhileAListenerFailsTheRevert_stateBecomesCurrent(CapturedOutput output) {
+        sources.add(0, Evictor.class);
+        ApplicationContext context = startInOutage(Cache.class);
+        etcd.kv().put("app/shop/limit", "2");
+        awaitLog(output, "configuration changed");
+        context.getBean(Evictor.class).afterCall = () -> context.getBean(Servers.class).down = "";
+
+        long revision = etcd.kv().put("app/shop/limit", "1").position().revision();
+
+        awaitLog(output, "configuration changed at revision " + revision);
+        await().until(() -> states(context), List.of("current")::equals);
+        assertThat(context.getBean(Shop.class).getLimit()).isEqualTo(1);
     }
 
     @RefreshScope

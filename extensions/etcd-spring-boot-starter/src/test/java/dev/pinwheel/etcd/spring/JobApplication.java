@@ -7,6 +7,7 @@ import java.lang.annotation.RetentionPolicy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -241,6 +242,11 @@ class JobApplication {
     @ConfigurationProperties("archive")
     static class Archive {
         volatile String days = "";
+        private final Map<String, String> keys = new ConcurrentHashMap<>();
+
+        public Map<String, String> getKeys() {
+            return keys;
+        }
 
         public void setDays(String days) {
             this.days = days;

@@ -10,6 +10,7 @@ import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -89,6 +90,37 @@ class LocksTest extends ApplicationFixture {
                 .containsExactlyInAnyOrder("locks/shop/a%2Fb/LEASE", "locks/shop/a/LEASE", "locks/shop/a%252Fb/LEASE");
         assertThat(entries("shedlock/")).extracting(KeyValue::key).containsExactly("shedlock/shop/report");
         assertThatThrownBy(() -> locks.obtain(new Object())).hasMessageContaining("must be a String");
+    }
+
+    @Test
+    void shedLockJobRunsRepeatedly_revokesTheReplacedLeases() {
+        List<Long> leases = new ArrayList<>();
+        LockProvider provider = new EtcdLockProvider(etcd, "jobs/");
+
+        for (int run = 0; run < 5; run++) {
+            await().until(() -> provider.lock(report(Duration.ofHours(1))), Optional::isPresent)
+                    .orElseThrow()
+                    .unlock();
+            leases.add(entries("jobs/").get(0).leaseId());
+        }
+
+        await().untilAsserted(() -> assertThat(etcd.leases().list())
+                .contains(leases.get(4))
+                .doesNotContainAnyElementsOf(leases.subList(0, 4)));
+        assertThat(entries("jobs/")).hasSize(1);
+    }
+
+    @Test
+    void shedLockExpiresBeforeEtcdResponds_logsWhyTheJobIsSkipped(CapturedOutput output) {
+        LockProvider provider = new EtcdLockProvider(etcd, "jobs/");
+
+        assertThat(provider.lock(report(Duration.ofNanos(1)))).isEmpty();
+
+        awaitLog(output, "skipping the job of lock jobs/report, because its lockAtMostFor");
+    }
+
+    private static LockConfiguration report(Duration atMost) {
+        return new LockConfiguration(Instant.now(), "report", atMost, Duration.ZERO);
     }
 
     @Test

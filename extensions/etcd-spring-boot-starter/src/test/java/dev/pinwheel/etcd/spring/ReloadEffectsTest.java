@@ -2,6 +2,10 @@ package dev.pinwheel.etcd.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -11,23 +15,38 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.apache.commons.logging.LogFactory;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggingSystem;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.cloud.context.config.annotation.RefreshScope;
+import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.Ordered;
 import org.springframework.core.env.Environment;
+import org.springframework.core.env.MapPropertySource;
 
 /** Tests which beans and loggers a reload updates, and which it must leave alone. */
 @Tag("slow")
 class ReloadEffectsTest extends ManualReloadFixture {
+    @BeforeEach
+    void addMeters() {
+        sources.add(SimpleMeterRegistry.class);
+    }
+
     @Test
     void swappedLines_recreateABeanOnlyIfTheyReorderItsMap() {
         sources.addAll(List.of(Access.class, Singleton.class, WithMapBean.class));
@@ -128,6 +147,122 @@ class ReloadEffectsTest extends ManualReloadFixture {
 
         reload(context, List.of("outlet.limit=2"));
         assertThat(outlet.getColor() + outlet.getLimit()).isEqualTo("green2");
+    }
+
+    static class Gateway implements AutoCloseable {
+        private final Map<String, String> keys = new LinkedHashMap<>();
+
+        public Map<String, String> getKeys() {
+            return keys;
+        }
+
+        public void setWriteOnly(String value) {}
+
+        @Override
+        public void close() {}
+    }
+
+    static class WithGateway {
+        @Bean
+        @ConfigurationProperties("gateway")
+        Gateway gateway() {
+            Gateway gateway = new Gateway();
+            gateway.getKeys().put("own", "1");
+            return gateway;
+        }
+    }
+
+    @Test
+    void keyIsDeletedFromACloseableBean_isGone() {
+        sources.add(WithGateway.class);
+        ApplicationContext context = startWith(List.of("gateway.keys.partner=2"));
+
+        reload(context, List.of("other=1"));
+
+        assertThat(context.getBean(Gateway.class).getKeys()).containsOnlyKeys("own");
+        assertThat(states(context)).containsExactly("current");
+    }
+
+    @Test
+    void keyWithoutAGetterIsDeleted_isStaleUntilItIsSetAgain(CapturedOutput output) {
+        sources.add(WithGateway.class);
+        ApplicationContext context = startWith(List.of("gateway.write-only=1"));
+
+        reload(context, List.of("other=1"));
+        reload(context, List.of("other=2"));
+        assertThat(states(context)).containsExactly("stale");
+        assertThat(output).containsOnlyOnce("the application restarts: gateway.write-only");
+
+        reload(context, List.of("gateway.write-only=2"));
+        assertThat(states(context)).containsExactly("current");
+    }
+
+    @Test
+    void refreshRequest_keepsValuesFromABeanMethodAndRemovesDeletedOnes(@TempDir Path dir) throws IOException {
+        sources.add(WithGateway.class);
+        Path file = Files.writeString(dir.resolve("local.properties"), "gateway.keys.partner=2");
+        ApplicationContext context = start(OPTIONAL_IMPORT, "spring.config.location=" + file.toUri());
+        Files.writeString(file, "gateway.keys.other=3");
+
+        context.getBean(ContextRefresher.class).refresh();
+
+        assertThat(context.getBean(Gateway.class).getKeys()).containsOnlyKeys("own", "other");
+    }
+
+    @Test
+    void startupLevelIsDeleted_isStaleOnlyIfTheLoggingFileNamesTheLogger(@TempDir Path dir) throws IOException {
+        ConfigurableApplicationContext context =
+                startWith(List.of("logging.level.test.named=debug", "logging.level.test.unnamed=debug"));
+        // Name the file only now, because loading it would reconfigure the logging of other tests.
+        Path file = Files.writeString(dir.resolve("logback.xml"), "<logger name='test.named' level='ERROR'/>");
+        TestPropertyValues.of("logging.config=" + file).applyTo(context);
+
+        reload(context, List.of("logging.level.test.named=debug"));
+        assertThat(states(context)).containsExactly("current");
+
+        reload(context, List.of("other=1"));
+        assertThat(states(context)).containsExactly("stale");
+    }
+
+    @Test
+    void libraryOverridesAnImportedValue_isStaleUntilTheKeyIsDeleted(CapturedOutput output) {
+        listeners.add(new Library());
+        ApplicationContext context = startWith(List.of("shop.limit=1", "shop.color=red"));
+        assertThat(states(context)).containsExactly("stale");
+        assertThat(output).contains("before the import overrides shop.limit. Set");
+
+        reload(context, List.of("shop.color=red"));
+
+        assertThat(states(context)).containsExactly("current");
+    }
+
+    /** Stands in for a post-processor, whose interface differs between Boot versions. */
+    static class Library implements ApplicationListener<ApplicationEnvironmentPreparedEvent>, Ordered {
+        @Override
+        public void onApplicationEvent(ApplicationEnvironmentPreparedEvent event) {
+            Map<String, Object> defaults = Map.of("shop.limit", 5, "shop.color", "red");
+            event.getEnvironment().getPropertySources().addFirst(new MapPropertySource("library", defaults));
+        }
+
+        @Override
+        public int getOrder() {
+            return HIGHEST_PRECEDENCE;
+        }
+    }
+
+    @Test
+    void groupLevelIsAddedAndDeleted_memberGetsItsEarlierLevel() {
+        String group = "logging.group.wires=test.cable";
+        ApplicationContext context = startWith(List.of(group));
+        LoggingSystem logging = context.getBean(LoggingSystem.class);
+        logging.setLogLevel("test.cable", LogLevel.ERROR);
+
+        reload(context, List.of(group, "logging.level.wires=debug"));
+        reload(context, List.of(group));
+
+        assertThat(logging.getLoggerConfiguration("test.cable"))
+                .extracting("configuredLevel")
+                .isEqualTo(LogLevel.ERROR);
     }
 
     @Test

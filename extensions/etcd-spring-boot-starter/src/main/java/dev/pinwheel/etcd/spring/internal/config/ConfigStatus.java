@@ -1,12 +1,15 @@
 package dev.pinwheel.etcd.spring.internal.config;
 
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** Tells the health indicator and the gauge whether the application has the configuration that is in etcd. */
 public final class ConfigStatus {
     private volatile @Nullable Report report;
     private volatile boolean hasNothing;
+    private final Set<String> keptProperties = ConcurrentHashMap.newKeySet();
 
     /** The lower-case names are the values of the gauge's tag. */
     public enum State {
@@ -14,7 +17,7 @@ public final class ConfigStatus {
         REFUSED,
         /** An import, or a part of one, has never been read. */
         NEVER_READ,
-        /** Reads are failing or a reload is blocked, so the application may have outdated values. */
+        /** Reads are failing, a reload is blocked or a deletion had no effect, so values may be outdated. */
         STALE
     }
 
@@ -44,9 +47,16 @@ public final class ConfigStatus {
                 && report().filter(now -> now.state() == State.NEVER_READ).isPresent();
     }
 
+    /** Returns the modifiable set of properties that no source defines, but whose defaults were not restored. */
+    public Set<String> keptProperties() {
+        return keptProperties;
+    }
+
     public void applied(Report next) {
         hasNothing = false;
-        report = next;
+        report = next.state() == State.CURRENT && !keptProperties.isEmpty()
+                ? new Report(State.STALE, next.detail() + ", but deleted properties need a restart; see the log")
+                : next;
     }
 
     public void refused(String reason) {

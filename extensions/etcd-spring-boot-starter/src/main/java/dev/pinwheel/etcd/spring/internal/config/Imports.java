@@ -22,8 +22,10 @@ public final class Imports {
 
     private final EtcdProperties properties;
     private final List<ImportedKeys> imports;
+    private final Overrides overrides;
 
-    Imports(EtcdProperties properties, List<ImportedKeys> imports) {
+    Imports(EtcdProperties properties, List<ImportedKeys> imports, Overrides overrides) {
+        this.overrides = overrides;
         this.properties = properties;
         this.imports = List.copyOf(imports);
     }
@@ -80,7 +82,12 @@ public final class Imports {
         }
     }
 
-    /** Returns the status of an application that has applied the snapshot. */
+    /** Returns the status of an application that has applied the snapshot to these sources. */
+    public ConfigStatus.Report report(Snapshot snapshot, PropertySources sources) {
+        return overrides.check(report(snapshot), in(sources));
+    }
+
+    /** Returns whether the snapshot is complete, as a status. */
     public ConfigStatus.Report report(Snapshot snapshot) {
         List<Part> denied =
                 imports.stream().flatMap(keys -> keys.denied(snapshot)).toList();

@@ -184,7 +184,8 @@ class SameAsOnDiskTest {
         environment.getPropertySources().addLast(new MapPropertySource("etcd:" + prefix, Map.of()));
         Imports imports = new Imports(
                 Binder.get(environment).bindOrCreate(EtcdProperties.PREFIX, EtcdProperties.class),
-                List.of(ImportedKeys.of(Objects.requireNonNull(ConfigDataLocation.of("etcd:" + prefix)), environment)));
+                List.of(ImportedKeys.of(Objects.requireNonNull(ConfigDataLocation.of("etcd:" + prefix)), environment)),
+                new Overrides(List.of()));
         imports.parse(imports.read(etcd, null), environment)
                 .forEach(sources -> sources.group().install(environment.getPropertySources()));
         return environment;
