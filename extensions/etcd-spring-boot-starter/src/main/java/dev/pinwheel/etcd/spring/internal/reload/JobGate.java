@@ -20,18 +20,17 @@ final class JobGate {
     private final Set<Guarded> due = ConcurrentHashMap.newKeySet();
     private final Executor scheduler;
 
-    JobGate(Executor scheduler) {
-        this.scheduler = scheduler;
+    /** A scheduler takes a late run or a rescheduled job for another job, so it would let them overlap. */
+    private enum State {
+        ON_TIME,
+        /** The run in progress also counts for those that become due meanwhile. */
+        RUNNING_LATE,
+        /** The next run waits for the one in progress. */
+        RESCHEDULED
     }
 
-    /** Returns the task to schedule. It calls {@code lookup} only while the gate is open and {@code isReady}. */
-    Runnable guard(
-            Object target,
-            Method method,
-            @Nullable String qualifier,
-            BooleanSupplier isReady,
-            Supplier<Runnable> lookup) {
-        return new Guarded(target, method, qualifier, isReady, lookup);
+    JobGate(Executor scheduler) {
+        this.scheduler = scheduler;
     }
 
     /** Call {@link #resume} afterwards. */
@@ -49,18 +48,19 @@ final class JobGate {
     }
 
     void resume() {
-        for (Guarded job : due) {
-            if (!isClosed() && job.isReady.getAsBoolean()) {
-                scheduler.execute(job.lateRun());
-            }
-        }
+        due.forEach(Guarded::submitIfDue);
     }
 
-    /** Extends Spring's type, because schedulers read its qualifier, and ShedLock its method's annotations. */
-    private final class Guarded extends ScheduledMethodRunnable {
+    /**
+     * The task to schedule. It calls {@code lookup} only while the gate is open and {@code isReady}. It extends Spring's
+     * type, because schedulers read its qualifier, and ShedLock its method's annotations.
+     */
+    final class Guarded extends ScheduledMethodRunnable {
         private final BooleanSupplier isReady;
         private final Supplier<Runnable> lookup;
-        private boolean isRunningLate;
+        private State state = State.ON_TIME;
+        private int running;
+        private volatile boolean hasFired;
 
         Guarded(
                 Object target,
@@ -73,25 +73,38 @@ final class JobGate {
             this.lookup = lookup;
         }
 
+        /** Returns whether a run has become due under the current schedule. */
+        boolean hasFired() {
+            return hasFired;
+        }
+
+        synchronized void onRescheduled() {
+            state = State.RESCHEDULED;
+            hasFired = false;
+        }
+
         @Override
         public void run() {
             synchronized (this) {
-                if (isRunningLate) {
-                    return; // The scheduler doesn't know that the late run is the same job, and would overlap them.
+                hasFired = true;
+                if (state == State.RUNNING_LATE) {
+                    return;
                 }
                 due.add(this);
             }
             runIfDue(false);
         }
 
-        Runnable lateRun() {
-            return new ScheduledMethodRunnable(
-                    getTarget(), getMethod(), getQualifier(), () -> ObservationRegistry.NOOP) {
-                @Override
-                public void run() {
-                    runIfDue(true);
-                }
-            };
+        private void submitIfDue() {
+            if (due.contains(this) && !isClosed() && isReady.getAsBoolean()) {
+                scheduler.execute(new ScheduledMethodRunnable(
+                        getTarget(), getMethod(), getQualifier(), () -> ObservationRegistry.NOOP) {
+                    @Override
+                    public void run() {
+                        runIfDue(true);
+                    }
+                });
+            }
         }
 
         private void runIfDue(boolean isLate) {
@@ -105,17 +118,19 @@ final class JobGate {
                 trial.readLock().unlock();
             }
             synchronized (this) {
-                if (!due.remove(this)) {
+                if ((state != State.ON_TIME && running > 0) || !due.remove(this)) {
                     return;
                 }
-                isRunningLate = isLate;
+                state = isLate ? State.RUNNING_LATE : state;
+                running++;
             }
             try {
                 run.run();
             } finally {
                 synchronized (this) {
-                    isRunningLate &= !isLate;
+                    state = --running == 0 ? State.ON_TIME : state;
                 }
+                submitIfDue();
             }
         }
     }

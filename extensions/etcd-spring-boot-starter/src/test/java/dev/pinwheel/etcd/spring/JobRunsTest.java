@@ -1,0 +1,335 @@
+package dev.pinwheel.etcd.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.pinwheel.etcd.spring.internal.reload.WaitingRefresh;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.cloud.context.config.annotation.RefreshScope;
+import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
+import org.springframework.cloud.context.scope.refresh.RefreshScopeRefreshedEvent;
+import org.springframework.cloud.endpoint.RefreshEndpoint;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.context.event.EventListener;
+import org.springframework.core.env.Environment;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
+import org.springframework.scheduling.config.ScheduledTask;
+import org.springframework.scheduling.config.ScheduledTaskHolder;
+import org.springframework.util.Assert;
+import reactor.core.publisher.Mono;
+
+/** Checks that a reload neither loses nor repeats a job's run, for reactive jobs and unusual schedules too. */
+@Tag("slow")
+@SuppressWarnings("NullAway.Init") // Spring injects the fields of the beans, and each test starts the context.
+class JobRunsTest extends ApplicationFixture {
+    private static final String YEARLY = "0 0 0 29 2 *";
+    private static final Duration QUIET = Duration.ofMillis(200);
+
+    private ConfigurableApplicationContext context;
+    private Runs runs;
+
+    @EnableScheduling
+    static class Runs {
+        final List<String> seen = new CopyOnWriteArrayList<>();
+        final AtomicReference<Runnable> duringReload = new AtomicReference<>(() -> {});
+
+        @Autowired
+        Environment environment;
+
+        void record() {
+            seen.add(environment.getProperty("days"));
+        }
+
+        @EventListener(RefreshScopeRefreshedEvent.class)
+        void onRefresh() {
+            CompletableFuture.runAsync(duringReload.getAndSet(() -> {})).join();
+        }
+
+        @Bean
+        @RefreshScope
+        Settings validator(@Value("${days}") int days) {
+            Assert.state(days > 0, "days must be positive");
+            return new Settings();
+        }
+    }
+
+    static class Job {
+        @Autowired
+        Runs runs;
+    }
+
+    static class Reactive extends Job {
+        @Scheduled(cron = YEARLY)
+        Mono<Void> run() {
+            Assert.state(!"13".equals(runs.environment.getProperty("days")), "cannot build the publisher");
+            return Mono.fromRunnable(runs::record);
+        }
+    }
+
+    @RefreshScope
+    static class RefreshedReactive extends Reactive {}
+
+    @ConfigurationProperties("job")
+    static class ReboundReactive extends Reactive {}
+
+    @ParameterizedTest
+    @ValueSource(classes = {Reactive.class, RefreshedReactive.class})
+    void reactiveRunIsDueDuringARefusedChange_followsWithTheOldValue(Class<?> job) {
+        startWith(job);
+        runs.duringReload.set(fireAll());
+
+        assertThat(change("days", "0")).isEqualTo(409);
+
+        awaitRuns("30");
+    }
+
+    @Test
+    void singletonWithAReactiveJobIsRebound_keepsTheJob() {
+        startWith(ReboundReactive.class);
+
+        assertThat(change("job/limit", "1")).isEqualTo(200);
+
+        fireAll().run();
+        awaitRuns("30");
+    }
+
+    @Test
+    void reactiveMethodRejectsAChange_keepsTheOldValueAndTheJob() {
+        startWith(RefreshedReactive.class);
+
+        assertThat(change("days", "13")).isEqualTo(409);
+
+        fireAll().run();
+        awaitRuns("30");
+    }
+
+    static class Endless extends Job {
+        @Scheduled(fixedDelayString = "PT1H")
+        Mono<Void> run() {
+            return Mono.<Void>never()
+                    .doOnRequest(count -> runs.record())
+                    .doOnCancel(() -> runs.seen.add("cancelled"));
+        }
+    }
+
+    @RefreshScope
+    static class RefreshedEndless extends Endless {}
+
+    @Test
+    void endlessPublisher_isCancelledByAChangeAndByClosing() {
+        startWith(RefreshedEndless.class);
+        awaitRuns("30");
+
+        etcd.kv().put("app/days", "20");
+        context.publishEvent(new EnvironmentChangeEvent(Set.of()));
+
+        awaitRuns("30", "cancelled", "20");
+        context.close();
+        awaitRuns("30", "cancelled", "20", "cancelled");
+    }
+
+    @Test
+    void endlessPublisherOfASingleton_isOnlyCancelledByClosing() {
+        startWith(Endless.class);
+        awaitRuns("30");
+
+        assertThat(change("days", "20")).isEqualTo(200);
+
+        awaitRuns("30");
+        context.close();
+        awaitRuns("30", "cancelled");
+    }
+
+    @RefreshScope
+    static class WithJitter extends Job {
+        /** Gives each instance another initial delay, as {@code ${random.int(1000)}} would. */
+        private static final String JITTER = "#{@jitter.incrementAndGet()}";
+
+        @Scheduled(initialDelayString = JITTER, fixedDelayString = "PT24H")
+        void daily() {
+            runs.record();
+        }
+
+        @Scheduled(initialDelayString = JITTER)
+        void once() {
+            runs.record();
+        }
+
+        @Bean
+        static AtomicInteger jitter() {
+            return new AtomicInteger();
+        }
+    }
+
+    @Test
+    void initialDelayIsRandom_aChangeRerunsNoJob() {
+        startWith(WithJitter.class);
+        awaitRuns("30", "30");
+
+        assertThat(change("days", "20")).isEqualTo(200);
+
+        awaitRuns("30", "30");
+    }
+
+    @RefreshScope
+    static class Cron extends Job {
+        @Scheduled(cron = "${cron:" + YEARLY + "}", scheduler = "${scheduler:}")
+        void run() {
+            runs.seen.add(Thread.currentThread().getName().startsWith("other-") ? "other" : "default");
+        }
+    }
+
+    @Test
+    void runIsDueWhileItsScheduleChanges_stillHappens() {
+        startWith(Cron.class);
+        runs.duringReload.set(fireAll());
+
+        assertThat(change("cron", "0 0 1 29 2 *")).isEqualTo(200);
+
+        awaitRuns("default");
+    }
+
+    @Test
+    void runIsDueWhileItsJobIsDisabled_doesNotHappen() {
+        startWith(Cron.class);
+        runs.duringReload.set(fireAll());
+
+        assertThat(change("cron", "-")).isEqualTo(200);
+
+        awaitRuns();
+    }
+
+    static class TwoSchedulers {
+        @Bean
+        SimpleAsyncTaskScheduler taskScheduler() {
+            return new SimpleAsyncTaskScheduler();
+        }
+
+        @Bean
+        SimpleAsyncTaskScheduler other() {
+            SimpleAsyncTaskScheduler scheduler = new SimpleAsyncTaskScheduler();
+            scheduler.setThreadNamePrefix("other-");
+            return scheduler;
+        }
+    }
+
+    @Test
+    void qualifierChanges_movesTheJobToThatScheduler() {
+        etcd.kv().put("app/cron", "* * * * * *");
+        startWith(Cron.class, TwoSchedulers.class);
+
+        assertThat(change("scheduler", "other")).isEqualTo(200);
+
+        await().until(() -> runs.seen.stream().filter("other"::equals).count() > 1);
+    }
+
+    static class WithOptionalJob {
+        @Bean
+        @Lazy
+        @RefreshScope
+        @Nullable
+        Cron optional(@Value("${enabled:true}") boolean isEnabled) {
+            return isEnabled ? new Cron() : null;
+        }
+    }
+
+    @Test
+    void lazyOptionalJobIsDisabledAndEnabled_comesBack() {
+        startWith(WithOptionalJob.class);
+        context.getBean("scopedTarget.optional");
+
+        change("enabled", "false");
+        assertThat(tasks()).isEmpty();
+        change("enabled", "true");
+
+        await().until(() -> tasks().size() == 1);
+    }
+
+    static class WithExpression {
+        @Bean
+        @RefreshScope
+        Timed timed() {
+            return new Timed();
+        }
+
+        @Bean
+        @RefreshScope
+        Settings settings() {
+            return new Settings();
+        }
+
+        @Bean
+        AtomicReference<Runnable> beforeDelay() {
+            return new AtomicReference<>(() -> {});
+        }
+    }
+
+    static class Settings {}
+
+    static class Timed {
+        @Scheduled(initialDelayString = "PT1H", fixedDelayString = "#{@beforeDelay.get().run() ?: 'PT1H'}")
+        void run() {}
+    }
+
+    /** An expression that uses a refresh-scoped bean has to wait if a request is creating that bean. */
+    @Test
+    @SuppressWarnings("unchecked")
+    void scheduleWaitsForABeanThatAnotherThreadCreates_doesNotDeadlock() {
+        startWith(WithExpression.class);
+        var scope = context.getBean(org.springframework.cloud.context.scope.refresh.RefreshScope.class);
+        scope.destroy();
+        context.getBean("beforeDelay", AtomicReference.class).set((Runnable) () -> assertThat(
+                        CompletableFuture.runAsync(() -> context.getBean("scopedTarget.settings")))
+                .succeedsWithin(Duration.ofSeconds(10)));
+
+        context.getBean("scopedTarget.timed");
+
+        assertThat(tasks()).hasSize(1);
+    }
+
+    private void startWith(Class<?>... beans) {
+        etcd.kv().put("app/days", "30");
+        sources.addAll(List.of(RefreshEndpoint.class, Runs.class));
+        sources.addAll(List.of(beans));
+        context = start(IMPORT, "pinwheel.etcd.config.watch=false");
+        runs = context.getBean(Runs.class);
+    }
+
+    /** Returns the status of a refresh request. */
+    private int change(String key, String value) {
+        etcd.kv().put("app/" + key, value);
+        return context.getBean(WaitingRefresh.class).refresh().getStatus();
+    }
+
+    private Set<ScheduledTask> tasks() {
+        return context.getBean(ScheduledTaskHolder.class).getScheduledTasks();
+    }
+
+    /** Returns an action that does what the scheduler does when the current tasks are due. */
+    private Runnable fireAll() {
+        Set<ScheduledTask> tasks = tasks();
+        return () -> tasks.forEach(task -> task.getTask().getRunnable().run());
+    }
+
+    private void awaitRuns(String... expected) {
+        await().during(QUIET).untilAsserted(() -> assertThat(runs.seen).containsExactly(expected));
+    }
+}
