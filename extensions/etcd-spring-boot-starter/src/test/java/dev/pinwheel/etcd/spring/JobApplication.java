@@ -64,6 +64,7 @@ class JobApplication {
 
     final AtomicBoolean jobFailsOnce = new AtomicBoolean();
     final AtomicBoolean dependencyFailsOnce = new AtomicBoolean();
+    volatile boolean hasFailedOnce;
 
     final Server databaseServer = new Server();
     final Server cacheServer = new Server();
@@ -102,6 +103,14 @@ class JobApplication {
             }
         }
         return jobs;
+    }
+
+    private boolean fires(AtomicBoolean fault) {
+        if (!fault.getAndSet(false)) {
+            return false;
+        }
+        hasFailedOnce = true;
+        return true;
     }
 
     /** The watchdog's thread only exists during a reload or a retry. */
@@ -370,7 +379,7 @@ class JobApplication {
     @Bean
     @RefreshScope
     Runnable fragile(Database database, @Value("${days}") int days) {
-        Assert.state(!jobFailsOnce.getAndSet(false) && days != BAD_FOR_JOB, "cannot prepare the job");
+        Assert.state(!fires(jobFailsOnce) && days != BAD_FOR_JOB, "cannot prepare the job");
         database.connect();
         return new PlainJob("fragile");
     }
@@ -379,7 +388,7 @@ class JobApplication {
     @RefreshScope
     Database database(@Value("${days}") int days, @Value("${site}") int site) {
         boolean isValid = days != BAD_FOR_DEPENDENCY && site != BAD_FOR_DEPENDENCY;
-        Assert.state(!dependencyFailsOnce.getAndSet(false) && isValid, "cannot connect");
+        Assert.state(!fires(dependencyFailsOnce) && isValid, "cannot connect");
         databaseServer.connect();
         return new Database();
     }

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.spring.internal.reload.WaitingRefresh;
+import jakarta.annotation.PreDestroy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -30,9 +32,11 @@ import org.springframework.context.event.EventListener;
 import org.springframework.core.env.Environment;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.annotation.SchedulingConfigurer;
 import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
 import org.springframework.scheduling.config.ScheduledTask;
 import org.springframework.scheduling.config.ScheduledTaskHolder;
+import org.springframework.scheduling.config.ScheduledTaskRegistrar;
 import org.springframework.util.Assert;
 import reactor.core.publisher.Mono;
 
@@ -124,9 +128,7 @@ class JobRunsTest extends ApplicationFixture {
     static class Endless extends Job {
         @Scheduled(fixedDelayString = "PT1H")
         Mono<Void> run() {
-            return Mono.<Void>never()
-                    .doOnRequest(count -> runs.record())
-                    .doOnCancel(() -> runs.seen.add("cancelled"));
+            return Mono.<Void>never().doOnRequest(count -> runs.record()).doOnCancel(() -> runs.seen.add("cancelled"));
         }
     }
 
@@ -241,6 +243,43 @@ class JobRunsTest extends ApplicationFixture {
         await().until(() -> runs.seen.stream().filter("other"::equals).count() > 1);
     }
 
+    /** Has a thread for each run, like Boot's scheduler with virtual threads. */
+    static class WithErrorHandler extends Job implements SchedulingConfigurer {
+        final CompletableFuture<Boolean> mayEnd = new CompletableFuture<>();
+        private final SimpleAsyncTaskScheduler scheduler = new SimpleAsyncTaskScheduler();
+
+        @Override
+        public void configureTasks(ScheduledTaskRegistrar registrar) {
+            scheduler.setErrorHandler(failure -> runs.seen.add(failure.getMessage()));
+            registrar.setScheduler(scheduler);
+        }
+
+        @PreDestroy
+        void close() {
+            scheduler.close();
+        }
+
+        @Scheduled(initialDelayString = "PT1H", fixedDelayString = "PT1H")
+        void run() {
+            runs.record();
+            mayEnd.completeOnTimeout(false, LIMIT.toSeconds(), TimeUnit.SECONDS).join();
+            throw new IllegalStateException("failed");
+        }
+    }
+
+    @Test
+    void lateRun_doesNotOverlapTheNextOne_andReportsToTheErrorHandler() {
+        startWith(WithErrorHandler.class);
+        runs.duringReload.set(fireAll());
+        change("days", "20");
+        awaitRuns("20");
+
+        fireAll().run();
+        context.getBean(WithErrorHandler.class).mayEnd.complete(true);
+
+        awaitRuns("20", "failed");
+    }
+
     static class WithOptionalJob {
         @Bean
         @Lazy
@@ -296,9 +335,9 @@ class JobRunsTest extends ApplicationFixture {
         startWith(WithExpression.class);
         var scope = context.getBean(org.springframework.cloud.context.scope.refresh.RefreshScope.class);
         scope.destroy();
-        context.getBean("beforeDelay", AtomicReference.class).set((Runnable) () -> assertThat(
-                        CompletableFuture.runAsync(() -> context.getBean("scopedTarget.settings")))
-                .succeedsWithin(Duration.ofSeconds(10)));
+        context.getBean("beforeDelay", AtomicReference.class).set((Runnable)
+                () -> assertThat(CompletableFuture.runAsync(() -> context.getBean("scopedTarget.settings")))
+                        .succeedsWithin(Duration.ofSeconds(10)));
 
         context.getBean("scopedTarget.timed");
 

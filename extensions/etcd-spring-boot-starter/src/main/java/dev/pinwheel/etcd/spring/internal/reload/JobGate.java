@@ -6,7 +6,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.scheduling.support.ScheduledMethodRunnable;
@@ -33,7 +32,6 @@ final class JobGate {
         this.scheduler = scheduler;
     }
 
-    /** Call {@link #resume} afterwards. */
     void closeDuring(Runnable work) {
         trial.writeLock().lock();
         try {
@@ -51,25 +49,16 @@ final class JobGate {
         due.forEach(Guarded::submitIfDue);
     }
 
-    /**
-     * The task to schedule. It calls {@code lookup} only while the gate is open and {@code isReady}. It extends Spring's
-     * type, because schedulers read its qualifier, and ShedLock its method's annotations.
-     */
+    /** Extends Spring's type, because schedulers read its qualifier, and ShedLock its method's annotations. */
     final class Guarded extends ScheduledMethodRunnable {
-        private final BooleanSupplier isReady;
-        private final Supplier<Runnable> lookup;
+        private final Supplier<@Nullable Runnable> lookup;
         private State state = State.ON_TIME;
         private int running;
         private volatile boolean hasFired;
 
-        Guarded(
-                Object target,
-                Method method,
-                @Nullable String qualifier,
-                BooleanSupplier isReady,
-                Supplier<Runnable> lookup) {
+        /** Calls {@code lookup} only while the gate is open. If it returns null or throws, the run stays due. */
+        Guarded(Object target, Method method, @Nullable String qualifier, Supplier<@Nullable Runnable> lookup) {
             super(target, method, qualifier, () -> ObservationRegistry.NOOP);
-            this.isReady = isReady;
             this.lookup = lookup;
         }
 
@@ -96,29 +85,30 @@ final class JobGate {
         }
 
         private void submitIfDue() {
-            if (due.contains(this) && !isClosed() && isReady.getAsBoolean()) {
-                scheduler.execute(new ScheduledMethodRunnable(
-                        getTarget(), getMethod(), getQualifier(), () -> ObservationRegistry.NOOP) {
-                    @Override
-                    public void run() {
-                        runIfDue(true);
-                    }
-                });
+            if (due.contains(this) && !isClosed()) {
+                scheduler.execute(
+                        new ScheduledMethodRunnable(
+                                getTarget(), getMethod(), getQualifier(), () -> ObservationRegistry.NOOP) {
+                            @Override
+                            public void run() {
+                                runIfDue(true);
+                            }
+                        });
             }
         }
 
         private void runIfDue(boolean isLate) {
-            if (!isReady.getAsBoolean() || !trial.readLock().tryLock()) {
+            if (!trial.readLock().tryLock()) {
                 return;
             }
             Runnable run;
             try {
-                run = lookup.get(); // If the bean fails, the run stays due.
+                run = lookup.get();
             } finally {
                 trial.readLock().unlock();
             }
             synchronized (this) {
-                if ((state != State.ON_TIME && running > 0) || !due.remove(this)) {
+                if (run == null || (state != State.ON_TIME && running > 0) || !due.remove(this)) {
                     return;
                 }
                 state = isLate ? State.RUNNING_LATE : state;

@@ -1,12 +1,12 @@
 package dev.pinwheel.etcd.spring.internal.reload;
 
-import dev.pinwheel.etcd.spring.internal.client.DaemonThreads;
 import io.micrometer.observation.ObservationRegistry;
 import java.lang.reflect.Method;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor.DiscardPolicy;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.beans.factory.config.EmbeddedValueResolver;
@@ -18,8 +18,8 @@ import org.springframework.scheduling.config.ScheduledTaskRegistrar;
 import org.springframework.util.ClassUtils;
 
 /**
- * A {@code @Scheduled} annotation of one instance, with its placeholders resolved. It is a processor without a
- * scheduler, because only a processor can validate the annotation or subscribe to a reactive method as Spring does.
+ * A {@code @Scheduled} annotation of one instance, with its placeholders resolved. It is a processor that starts
+ * nothing, because only a processor can validate the annotation or subscribe to a reactive method as Spring does.
  */
 final class Schedule extends ScheduledAnnotationBeanPostProcessor {
     static final Method PLAIN_METHOD = ClassUtils.getMethod(Runnable.class, "run");
@@ -28,35 +28,26 @@ final class Schedule extends ScheduledAnnotationBeanPostProcessor {
     private final Method method;
     private final ScheduledTaskRegistrar registrar;
 
-    private Schedule(Scheduled resolved, Method method, Object bean, ScheduledTaskRegistrar registrar) {
+    private Schedule(Scheduled resolved, Method method, ScheduledTaskRegistrar registrar) {
         super(registrar);
         this.resolved = resolved;
         this.method = method;
         this.registrar = registrar;
-        processScheduled(resolved, method, bean);
     }
 
     /** Throws if the next start would fail because of this job. */
     static Schedule of(Scheduled annotation, Method method, Object bean, ConfigurableBeanFactory factory) {
-        return new Schedule(check(annotation, factory), method, bean, new ScheduledTaskRegistrar());
-    }
-
-    /** Returns the resolved annotation. Schedules a no-op job with it, because only an executor rejects a zero rate. */
-    static Scheduled check(Scheduled annotation, ConfigurableBeanFactory factory) {
         Map<String, Object> attributes = AnnotationUtils.getAnnotationAttributes(annotation);
         attributes.replaceAll((name, value) -> value instanceof String text
                 ? Objects.requireNonNullElse(new EmbeddedValueResolver(factory).resolveStringValue(text), "")
                 : value);
         Scheduled resolved = AnnotationUtils.synthesizeAnnotation(attributes, Scheduled.class, null);
-        ScheduledExecutorService executor = Executors.newSingleThreadScheduledExecutor(
-                work -> DaemonThreads.newThread("etcd-schedule-check", work));
-        try {
-            ScheduledTaskRegistrar registrar = new ScheduledTaskRegistrar();
-            registrar.setScheduler(executor);
-            return new Schedule(resolved, PLAIN_METHOD, (Runnable) () -> {}, registrar).resolved;
-        } finally {
-            executor.shutdownNow();
-        }
+        ScheduledExecutorService executor = new ScheduledThreadPoolExecutor(0, new DiscardPolicy());
+        executor.shutdown(); // It runs nothing, but still rejects an interval that is not positive.
+        Schedule schedule = new Schedule(resolved, method, new ScheduledTaskRegistrar());
+        schedule.registrar.setScheduler(executor);
+        schedule.processScheduled(resolved, method, bean);
+        return schedule;
     }
 
     /** Returns the attributes that can hold placeholders. */
@@ -73,6 +64,10 @@ final class Schedule extends ScheduledAnnotationBeanPostProcessor {
                 || ReactiveAdapterRegistry.getSharedInstance().getAdapter(method.getReturnType()) != null;
     }
 
+    boolean isDisabled() {
+        return Scheduled.CRON_DISABLED.equals(resolved.cron());
+    }
+
     /**
      * Returns whether the job can keep its timer. An initial delay that has passed doesn't count, because it is often
      * random. A reactive job must restart, because its publisher belongs to one instance and may never complete.
@@ -86,6 +81,7 @@ final class Schedule extends ScheduledAnnotationBeanPostProcessor {
     /** Runs a reactive method's job once. {@link #destroy} cancels the subscriptions. */
     void subscribe(@Nullable ObservationRegistry observations) {
         registrar.setObservationRegistry(observations);
-        getScheduledTasks().forEach(scheduled -> scheduled.getTask().getRunnable().run());
+        getScheduledTasks()
+                .forEach(scheduled -> scheduled.getTask().getRunnable().run());
     }
 }
