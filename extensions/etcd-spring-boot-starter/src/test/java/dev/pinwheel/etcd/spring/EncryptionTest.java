@@ -62,6 +62,20 @@ class EncryptionTest extends ApplicationFixture {
         assertStartFails(output, List.of("app/url", "placeholder db.host"), IMPORT);
     }
 
+    @Test
+    void undefinedPlaceholderInACipher_failsTheStartWithoutShowingThePlainText(CapturedOutput output) {
+        etcd.kv().put("app/url", cipher("//${db.host}/?password=" + SECRET));
+        sources.addAll(List.of(PropertyPlaceholderAutoConfiguration.class, WithUrl.class));
+        assertStartFails(output, List.of("app/url", "placeholder db.host"), IMPORT, KEY);
+    }
+
+    @Test
+    void overriddenCipherWithoutKey_doesNotFailTheStart() {
+        etcd.kv().put("app/shop/color", cipher("red"));
+        assertThat(start(IMPORT, "shop.color=local").getBean(Shop.class).getColor())
+                .isEqualTo("local");
+    }
+
     static class WithUrl {
         @Value("${url}")
         String url = "";

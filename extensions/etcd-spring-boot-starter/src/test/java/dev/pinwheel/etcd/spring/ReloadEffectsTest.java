@@ -27,12 +27,10 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.cloud.context.config.annotation.RefreshScope;
 import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
-import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.Ordered;
@@ -210,73 +208,63 @@ class ReloadEffectsTest extends ManualReloadFixture {
     }
 
     @Test
-    void startupLevelIsDeleted_isStaleOnlyIfTheLoggingFileNamesTheLogger(@TempDir Path dir) throws IOException {
-        ConfigurableApplicationContext context =
-                startWith(List.of("logging.level.test.named=debug", "logging.level.test.unnamed=debug"));
-        // Name the file only now, because loading it would reconfigure the logging of other tests.
-        Path file = Files.writeString(dir.resolve("logback.xml"), "<logger name='test.named' level='ERROR'/>");
-        TestPropertyValues.of("logging.config=" + file).applyTo(context);
+    void levelsAreDeleted_loggersGetTheLevelsOfTheLoggingFile(@TempDir Path dir) throws IOException {
+        Path file = Files.writeString(dir.resolve("logback.xml"), """
+                <configuration>
+                  <logger name="test.startup" level="ERROR"/>
+                  <logger name="test.added" level="ERROR"/>
+                  <logger name="test.member" level="ERROR"/>
+                  <root level="WARN"/>
+                </configuration>""");
+        List<String> always = List.of("logging.config=" + file, "logging.group.team=test.member");
+        List<String> lines = new ArrayList<>(always);
+        lines.addAll(
+                List.of("logging.level.root=info", "logging.level.test.startup=debug", "logging.level.team=debug"));
+        ApplicationContext context = startWith(lines);
+        lines.addAll(List.of("logging.level.test.added=debug", "logging.level.test.member=trace"));
+        reload(context, lines);
 
-        reload(context, List.of("logging.level.test.named=debug"));
+        reload(context, always);
+
+        assertThat(Stream.of("test.startup", "test.added", "test.member", "ROOT")
+                        .map(context.getBean(LoggingSystem.class)::getLoggerConfiguration))
+                .extracting("configuredLevel")
+                .containsExactly(LogLevel.ERROR, LogLevel.ERROR, LogLevel.ERROR, LogLevel.WARN);
         assertThat(states(context)).containsExactly("current");
-
-        reload(context, List.of("other=1"));
-        assertThat(states(context)).containsExactly("stale");
     }
 
     @Test
-    void libraryOverridesAnImportedValue_isStaleUntilTheKeyIsDeleted(CapturedOutput output) {
+    void libraryMissesAnImportedValueAndSetsItsOwn_isStaleUntilTheKeyIsDeleted(CapturedOutput output) {
         listeners.add(new Library());
-        ApplicationContext context = startWith(List.of("shop.limit=1", "shop.color=red"));
+        ApplicationContext context = startWith(List.of("shop.limit=1"));
         assertThat(states(context)).containsExactly("stale");
         assertThat(output).contains("before the import overrides shop.limit. Set");
 
-        reload(context, List.of("shop.color=red"));
+        reload(context, List.of("other=1"));
 
         assertThat(states(context)).containsExactly("current");
+    }
+
+    @Test
+    void sourceThatWouldOverrideAFileToo_isCurrent() {
+        listeners.add(new Library());
+
+        assertThat(states(startWith(List.of("shop.color=blue")))).containsExactly("current");
     }
 
     /** Stands in for a post-processor, whose interface differs between Boot versions. */
     static class Library implements ApplicationListener<ApplicationEnvironmentPreparedEvent>, Ordered {
         @Override
         public void onApplicationEvent(ApplicationEnvironmentPreparedEvent event) {
-            Map<String, Object> defaults = Map.of("shop.limit", 5, "shop.color", "red");
-            event.getEnvironment().getPropertySources().addFirst(new MapPropertySource("library", defaults));
+            String limit = event.getEnvironment().getProperty("shop.limit", "5");
+            Map<String, Object> values = Map.of("shop.limit", limit, "shop.color", "red");
+            event.getEnvironment().getPropertySources().addFirst(new MapPropertySource("library", values));
         }
 
         @Override
         public int getOrder() {
-            return HIGHEST_PRECEDENCE;
+            return HIGHEST_PRECEDENCE + 11; // Right after Boot has loaded the files.
         }
-    }
-
-    @Test
-    void groupLevelIsAddedAndDeleted_memberGetsItsEarlierLevel() {
-        String group = "logging.group.wires=test.cable";
-        ApplicationContext context = startWith(List.of(group));
-        LoggingSystem logging = context.getBean(LoggingSystem.class);
-        logging.setLogLevel("test.cable", LogLevel.ERROR);
-
-        reload(context, List.of(group, "logging.level.wires=debug"));
-        reload(context, List.of(group));
-
-        assertThat(logging.getLoggerConfiguration("test.cable"))
-                .extracting("configuredLevel")
-                .isEqualTo(LogLevel.ERROR);
-    }
-
-    @Test
-    void levelIsAddedAndDeleted_loggerGetsItsEarlierLevel() {
-        ApplicationContext context = startWith(List.of("other=1"));
-        LoggingSystem logging = context.getBean(LoggingSystem.class);
-        logging.setLogLevel("test.wire", LogLevel.ERROR);
-
-        reload(context, List.of("logging.level.test.wire=debug"));
-        reload(context, List.of("other=1"));
-
-        assertThat(logging.getLoggerConfiguration("test.wire"))
-                .extracting("configuredLevel")
-                .isEqualTo(LogLevel.ERROR);
     }
 
     @Test

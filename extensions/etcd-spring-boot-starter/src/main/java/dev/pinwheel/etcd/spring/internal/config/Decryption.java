@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.cloud.bootstrap.encrypt.AbstractEnvironmentDecrypt;
 import org.springframework.cloud.bootstrap.encrypt.KeyProperties;
@@ -47,9 +48,19 @@ public record Decryption(SourceGroup group, Map<String, String> failures, boolea
         groups.stream()
                 .flatMap(SourceGroup::properties)
                 .filter(property -> property.value().toString().startsWith(PREFIX))
+                .filter(property -> winner(property.name(), copy).startsWith(PREFIX))
                 .forEach(property ->
                         failures.put(property.name(), property.value().toString()));
         return new Decryption(present, failures, false);
+    }
+
+    /** Returns the value with the highest precedence, without resolving its placeholders. */
+    private static String winner(String name, ConfigurableEnvironment environment) {
+        return environment.getPropertySources().stream()
+                .flatMap(source -> Stream.ofNullable(source.getProperty(name)))
+                .findFirst()
+                .map(Object::toString)
+                .orElse("");
     }
 
     public static SourceGroup current(ConfigurableEnvironment environment) {

@@ -1,30 +1,46 @@
 package dev.pinwheel.etcd.spring.internal.config;
 
-import static org.springframework.core.env.StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME;
-
 import dev.pinwheel.etcd.spring.internal.config.ConfigStatus.Report;
 import dev.pinwheel.etcd.spring.internal.config.ConfigStatus.State;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import org.springframework.core.env.ConfigurableEnvironment;
-import org.springframework.core.env.MapPropertySource;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.core.env.PropertySource;
+import org.springframework.core.env.PropertySources;
 
 /**
- * The sources that libraries have put first before the import was read. A library's post-processor often does that for
- * a property that the application hasn't set, and it cannot see the ones in etcd. The import cannot run among the
- * post-processors, because Boot 3.5 and 4.2 have no interface for them in common.
+ * The properties that a library has looked for before the import was read, and has then set itself. It would have found
+ * them in a file on disk. A source that is added without such a lookup overrides a file too, so it doesn't count.
+ *
+ * <p>The import cannot run earlier, because any post-processor may supply the endpoints or the password.
  */
-record Overrides(List<PropertySource<?>> sources) {
-    /** Boot's own sources, such as the command line, have other types. */
-    static Overrides in(ConfigurableEnvironment environment) {
-        return new Overrides(environment.getPropertySources().stream()
-                .takeWhile(source -> !source.getName().equals(SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME))
-                .filter(source -> source.getClass() == MapPropertySource.class)
-                .filter(source -> !source.getName().equals("Inlined Test Properties"))
-                .toList());
+record Overrides(Map<ConfigurationPropertyName, String> values) {
+    /** Call it while the sources still have the markers of the imports. */
+    static Overrides in(PropertySources sources) {
+        Map<ConfigurationPropertyName, String> values = new HashMap<>();
+        List<PropertySource<?>> ahead = new ArrayList<>();
+        for (PropertySource<?> source : sources) {
+            if (source.getSource() instanceof ImportLocation marked) {
+                // A lookup only reaches the marker if none of the sources ahead of it has the property yet.
+                for (String name : marked.missed()) {
+                    ahead.stream()
+                            .flatMap(one -> Stream.ofNullable(one.getProperty(name)))
+                            .findFirst()
+                            .ifPresent(
+                                    value -> values.put(ConfigurationPropertyName.adapt(name, '.'), value.toString()));
+                }
+            } else if (!ConfigurationPropertySources.isAttachedConfigurationPropertySource(source)) {
+                ahead.add(source);
+            }
+        }
+        return new Overrides(values);
     }
 
-    /** Turns a current state into a stale one if one of the sources replaces an imported value with another. */
+    /** Turns a current state into a stale one if a library has replaced an imported value with another. */
     Report check(Report report, List<SourceGroup> imported) {
         List<String> names = imported.stream()
                 .flatMap(SourceGroup::properties)
@@ -41,9 +57,7 @@ record Overrides(List<PropertySource<?>> sources) {
     }
 
     private boolean overrides(StoredProperty property) {
-        return sources.stream()
-                .map(source -> source.getProperty(property.name()))
-                .anyMatch(value -> value != null
-                        && !value.toString().equals(property.value().toString()));
+        String value = values.get(ConfigurationPropertyName.adapt(property.name(), '.'));
+        return value != null && !value.equals(property.value().toString());
     }
 }

@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.spring.internal.config;
 
 import dev.pinwheel.etcd.spi.ServerText;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
@@ -26,7 +27,7 @@ final class PlaceholderFailures extends AbstractFailureAnalyzer<PlaceholderResol
         }
         return configurable.getPropertySources().stream()
                 .flatMap(StoredProperty::in)
-                .filter(property -> cause.getValues().contains(property.value().toString()))
+                .filter(property -> cause.getValues().contains(plainText(property, configurable)))
                 .findFirst()
                 .map(property -> new FailureAnalysis(
                         property + " needs the placeholder " + ServerText.printable(cause.getPlaceholder())
@@ -34,5 +35,13 @@ final class PlaceholderFailures extends AbstractFailureAnalyzer<PlaceholderResol
                         "Define that property, or correct the value.",
                         null))
                 .orElse(null);
+    }
+
+    private static String plainText(StoredProperty property, ConfigurableEnvironment environment) {
+        return Decryption.current(environment).sources().stream()
+                .flatMap(source -> Stream.ofNullable(source.getProperty(property.name())))
+                .findFirst()
+                .orElse(property.value())
+                .toString();
     }
 }

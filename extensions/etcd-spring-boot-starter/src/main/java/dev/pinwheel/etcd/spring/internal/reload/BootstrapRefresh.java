@@ -10,23 +10,13 @@ import java.util.Objects;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration.RefreshProperties;
 import org.springframework.cloud.util.PropertyUtils;
-import org.springframework.context.ApplicationContext;
-import org.springframework.context.ApplicationContextAware;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
 
 /** Has Spring Cloud pass {@link RunningImports} to each refresh, if a refresh repeats the bootstrap phase. */
-final class BootstrapRefresh implements BeanPostProcessor, ApplicationContextAware {
-    @SuppressWarnings("NullAway.Init") // Spring sets it through a callback before using this bean.
-    private ConfigurableApplicationContext context;
-
-    @Override
-    public void setApplicationContext(ApplicationContext context) {
-        this.context = (ConfigurableApplicationContext) context;
-    }
-
+record BootstrapRefresh(ConfigurableApplicationContext context) implements BeanPostProcessor {
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
         ConfigurableEnvironment environment = context.getEnvironment();

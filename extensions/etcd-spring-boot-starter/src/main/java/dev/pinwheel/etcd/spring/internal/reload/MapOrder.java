@@ -29,8 +29,7 @@ final class MapOrder {
 
     /** Takes the names of all properties, in the order in which Boot's binder finds them. */
     MapOrder(ConfigurationPropertiesBean bean, Stream<ConfigurationPropertyName> names) {
-        ConfigurationPropertyName prefix =
-                ConfigurationPropertyName.of(bean.getAnnotation().prefix());
+        ConfigurationPropertyName prefix = BeanProperty.of(bean).name();
         ResolvableType declared = bean.asBindTarget().getType();
         // A @Bean method may declare only an interface, but its generics are not available from the instance.
         ResolvableType type = declared.hasGenerics()
@@ -93,14 +92,12 @@ final class MapOrder {
         List<Type> types = new ArrayList<>();
         ReflectionUtils.doWithMethods(
                 owner.toClass(),
-                method -> {
-                    if (method.getParameterCount() == 0 && matches(method, "get" + property)) {
-                        types.add(method.getGenericReturnType());
-                    } else if (method.getParameterCount() == 1 && matches(method, "set" + property)) {
-                        types.add(method.getGenericParameterTypes()[0]);
-                    }
-                },
-                ReflectionUtils.USER_DECLARED_METHODS);
+                method -> types.add(
+                        method.getParameterCount() == 0
+                                ? method.getGenericReturnType()
+                                : method.getGenericParameterTypes()[0]),
+                method -> BeanProperty.isAccessor(method)
+                        && (matches(method, "get" + property) || matches(method, "set" + property)));
         ReflectionUtils.doWithFields(
                 owner.toClass(), field -> types.add(field.getGenericType()), field -> matches(field, property));
         return types.isEmpty()

@@ -185,7 +185,7 @@ class SameAsOnDiskTest {
         Imports imports = new Imports(
                 Binder.get(environment).bindOrCreate(EtcdProperties.PREFIX, EtcdProperties.class),
                 List.of(ImportedKeys.of(Objects.requireNonNull(ConfigDataLocation.of("etcd:" + prefix)), environment)),
-                new Overrides(List.of()));
+                new Overrides(Map.of()));
         imports.parse(imports.read(etcd, null), environment)
                 .forEach(sources -> sources.group().install(environment.getPropertySources()));
         return environment;
