@@ -100,10 +100,11 @@ class DeletedKeysTest extends ManualReloadFixture {
 
     @Test
     void numberIsEmptied_getsItsDefault() {
-        ApplicationContext context = startWith(List.of("server-a.retries=1"));
+        ApplicationContext context = startWith(List.of("server-a.retries=1", "server-a.quotas.a=1", "server-a.quotas.b=2"));
 
-        reload(context, List.of("server-a.retries="));
+        reload(context, List.of("server-a.retries=", "server-a.quotas.a=", "server-a.quotas.b=2"));
 
+        assertThat(context.getBean(Server.class).getQuotas()).containsOnlyKeys("b");
         assertThat(context.getBean(Server.class).getRetries()).isEqualTo(3);
     }
 
@@ -195,7 +196,12 @@ class DeletedKeysTest extends ManualReloadFixture {
         private Map<String, String> view = Map.of("own", "x");
         private @Nullable Part optional;
         private Limit limit = new Limit(10, 20);
+        private final Map<String, Integer> quotas = new TreeMap<>();
         private Integer retries = 3;
+
+        public Map<String, Integer> getQuotas() {
+            return quotas;
+        }
 
         public Integer getRetries() {
             return retries;
