@@ -100,7 +100,8 @@ class DeletedKeysTest extends ManualReloadFixture {
 
     @Test
     void numberIsEmptied_getsItsDefault() {
-        ApplicationContext context = startWith(List.of("server-a.retries=1", "server-a.quotas.a=1", "server-a.quotas.b=2"));
+        ApplicationContext context =
+                startWith(List.of("server-a.retries=1", "server-a.quotas.a=1", "server-a.quotas.b=2"));
 
         reload(context, List.of("server-a.retries=", "server-a.quotas.a=", "server-a.quotas.b=2"));
 

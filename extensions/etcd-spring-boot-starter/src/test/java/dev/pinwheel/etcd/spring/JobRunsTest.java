@@ -18,8 +18,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.cloud.context.config.annotation.RefreshScope;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
@@ -32,6 +34,7 @@ import org.springframework.context.event.EventListener;
 import org.springframework.core.env.Environment;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import org.springframework.scheduling.annotation.SchedulingConfigurer;
 import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
 import org.springframework.scheduling.config.ScheduledTask;
@@ -160,6 +163,82 @@ class JobRunsTest extends ApplicationFixture {
         awaitRuns("30", "cancelled");
     }
 
+    @Test
+    void singletonIsDestroyed_cancelsItsJobAndSubscription() {
+        startWith(Endless.class);
+        awaitRuns("30");
+
+        ((DefaultListableBeanFactory) context.getBeanFactory()).destroySingleton(nameOf(Endless.class));
+
+        awaitRuns("30", "cancelled");
+        assertThat(tasks()).isEmpty();
+    }
+
+    static class Plain extends Job {
+        @Scheduled(cron = YEARLY)
+        void run() {
+            runs.record();
+        }
+    }
+
+    @ConfigurationProperties("job")
+    static class Rebound extends Plain {}
+
+    @RefreshScope
+    static class Refreshed extends Plain {}
+
+    @ParameterizedTest
+    @ValueSource(classes = {Plain.class, Reactive.class, Rebound.class, Refreshed.class})
+    void applicationStopsAndRestartsAJob_schedulesItOnce(Class<?> job) {
+        startWith(job);
+        String name = nameOf(job);
+
+        processor().postProcessBeforeDestruction(context.getBean(name), "any name");
+        assertThat(tasks()).isEmpty();
+        processor().postProcessAfterInitialization(context.getBean(name), name);
+
+        fireAll().run();
+        awaitRuns("30");
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {Plain.class, Reactive.class})
+    void applicationStopsAJobWhoseRunIsDelayed_dropsThatRun(Class<?> job) {
+        startWith(job);
+        runs.duringReload.set(() -> {
+            fireAll().run();
+            processor().postProcessBeforeDestruction(context.getBean(job), nameOf(job));
+            runs.seen.add("stopped");
+        });
+
+        assertThat(change("days", "20")).isEqualTo(200);
+
+        await().during(QUIET).untilAsserted(() -> assertThat(runs.seen).endsWith("stopped"));
+    }
+
+    @RefreshScope
+    static class RandomPeriod extends Job {
+        @Scheduled(fixedDelayString = "${period:${random.int(100000000,200000000)}}")
+        void run() {
+            runs.record();
+        }
+    }
+
+    @Test
+    void periodIsRandom_onlyAChangeOfItsRangeReschedulesTheJob() {
+        startWith(RandomPeriod.class);
+        awaitRuns("30");
+
+        assertThat(change("days", "20")).isEqualTo(200);
+        awaitRuns("30");
+
+        assertThat(change("period", "${random.int(200000000,300000000)}")).isEqualTo(200);
+        awaitRuns("30", "20");
+
+        assertThat(change("days", "10")).isEqualTo(200);
+        awaitRuns("30", "20");
+    }
+
     @RefreshScope
     static class WithJitter extends Job {
         /** Gives each instance another initial delay, as {@code ${random.int(1000)}} would. */
@@ -241,6 +320,28 @@ class JobRunsTest extends ApplicationFixture {
         assertThat(change("scheduler", "other")).isEqualTo(200);
 
         await().until(() -> runs.seen.stream().filter("other"::equals).count() > 1);
+    }
+
+    static class OnNamedScheduler extends Job {
+        @Scheduled(cron = YEARLY, scheduler = "${scheduler:other}")
+        void run() {
+            runs.record();
+        }
+    }
+
+    @RefreshScope
+    static class RefreshedOnNamedScheduler extends OnNamedScheduler {}
+
+    @ParameterizedTest
+    @ValueSource(classes = {OnNamedScheduler.class, RefreshedOnNamedScheduler.class})
+    void qualifierIsMistyped_keepsTheOldValueAndTheJob(Class<?> job) {
+        startWith(job, TwoSchedulers.class);
+
+        assertThat(change("scheduler", "ohter")).isEqualTo(409);
+
+        assertThat(runs.environment.getProperty("scheduler")).isNull();
+        fireAll().run();
+        awaitRuns("30");
     }
 
     /** Has a thread for each run, like Boot's scheduler with virtual threads. */
@@ -356,6 +457,16 @@ class JobRunsTest extends ApplicationFixture {
     private int change(String key, String value) {
         etcd.kv().put("app/" + key, value);
         return context.getBean(WaitingRefresh.class).refresh().getStatus();
+    }
+
+    private String nameOf(Class<?> job) {
+        String name = context.getBeanNamesForType(job)[0];
+        String target = ScopedProxyUtils.getTargetBeanName(name);
+        return context.containsBean(target) ? target : name;
+    }
+
+    private ScheduledAnnotationBeanPostProcessor processor() {
+        return context.getBean(ScheduledAnnotationBeanPostProcessor.class);
     }
 
     private Set<ScheduledTask> tasks() {

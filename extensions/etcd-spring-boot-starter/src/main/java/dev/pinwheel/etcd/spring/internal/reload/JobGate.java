@@ -32,12 +32,13 @@ final class JobGate {
         this.scheduler = scheduler;
     }
 
-    void closeDuring(Runnable work) {
+    void closeDuring(Runnable work, Runnable onOpen) {
         trial.writeLock().lock();
         try {
             work.run();
         } finally {
             trial.writeLock().unlock();
+            onOpen.run();
         }
     }
 
@@ -49,22 +50,23 @@ final class JobGate {
         due.forEach(Guarded::submitIfDue);
     }
 
+    void dropRunsOf(Object target) {
+        due.removeIf(task -> task.getTarget() == target);
+    }
+
     /** Extends Spring's type, because schedulers read its qualifier, and ShedLock its method's annotations. */
     final class Guarded extends ScheduledMethodRunnable {
         private final Supplier<@Nullable Runnable> lookup;
         private State state = State.ON_TIME;
         private int running;
-        private volatile boolean hasFired;
+
+        /** Whether a run has become due under the current schedule. */
+        volatile boolean hasFired;
 
         /** Calls {@code lookup} only while the gate is open. If it returns null or throws, the run stays due. */
         Guarded(Object target, Method method, @Nullable String qualifier, Supplier<@Nullable Runnable> lookup) {
             super(target, method, qualifier, () -> ObservationRegistry.NOOP);
             this.lookup = lookup;
-        }
-
-        /** Returns whether a run has become due under the current schedule. */
-        boolean hasFired() {
-            return hasFired;
         }
 
         synchronized void onRescheduled() {

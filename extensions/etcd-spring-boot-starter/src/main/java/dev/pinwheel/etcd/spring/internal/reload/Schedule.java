@@ -1,10 +1,11 @@
 package dev.pinwheel.etcd.spring.internal.reload;
 
+import dev.pinwheel.etcd.spring.internal.config.SourceGroup;
 import io.micrometer.observation.ObservationRegistry;
 import java.lang.reflect.Method;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor.DiscardPolicy;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +13,7 @@ import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.beans.factory.config.EmbeddedValueResolver;
 import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.core.annotation.AnnotationUtils;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import org.springframework.scheduling.config.ScheduledTaskRegistrar;
@@ -23,14 +25,17 @@ import org.springframework.util.ClassUtils;
  */
 final class Schedule extends ScheduledAnnotationBeanPostProcessor {
     static final Method PLAIN_METHOD = ClassUtils.getMethod(Runnable.class, "run");
+    static final Runnable NO_OP = () -> {};
 
     final Scheduled resolved;
+    private final String recurrence;
     private final Method method;
     private final ScheduledTaskRegistrar registrar;
 
-    private Schedule(Scheduled resolved, Method method, ScheduledTaskRegistrar registrar) {
+    private Schedule(Scheduled resolved, String recurrence, Method method, ScheduledTaskRegistrar registrar) {
         super(registrar);
         this.resolved = resolved;
+        this.recurrence = recurrence;
         this.method = method;
         this.registrar = registrar;
     }
@@ -42,11 +47,20 @@ final class Schedule extends ScheduledAnnotationBeanPostProcessor {
                 ? Objects.requireNonNullElse(new EmbeddedValueResolver(factory).resolveStringValue(text), "")
                 : value);
         Scheduled resolved = AnnotationUtils.synthesizeAnnotation(attributes, Scheduled.class, null);
-        ScheduledExecutorService executor = new ScheduledThreadPoolExecutor(0, new DiscardPolicy());
+        // A random placeholder stays unresolved for the comparison, because a new draw is not a new schedule.
+        var environment = factory.getBean("environment", ConfigurableEnvironment.class);
+        String definition = SourceGroup.preview(environment, List.of()).resolvePlaceholders(recurrence(annotation));
+        String recurrence = definition.contains("${random.") ? definition : recurrence(resolved);
+        var executor = new ScheduledThreadPoolExecutor(0, new DiscardPolicy());
         executor.shutdown(); // It runs nothing, but still rejects an interval that is not positive.
-        Schedule schedule = new Schedule(resolved, method, new ScheduledTaskRegistrar());
+        Schedule schedule = new Schedule(resolved, recurrence, method, new ScheduledTaskRegistrar());
         schedule.registrar.setScheduler(executor);
         schedule.processScheduled(resolved, method, bean);
+        if (!resolved.scheduler().isEmpty() && !schedule.isDisabled()) { // Only a submission looks up the scheduler.
+            factory.getBeanProvider(Jobs.class)
+                    .ifAvailable(jobs ->
+                            jobs.submit(jobs.gate.new Guarded(NO_OP, PLAIN_METHOD, resolved.scheduler(), () -> NO_OP)));
+        }
         return schedule;
     }
 
@@ -74,7 +88,7 @@ final class Schedule extends ScheduledAnnotationBeanPostProcessor {
      */
     boolean continuesAs(Schedule next, boolean hasFired) {
         return (equals(next) || !isReactive(method))
-                && recurrence(resolved).equals(recurrence(next.resolved))
+                && recurrence.equals(next.recurrence)
                 && (hasFired || resolved.initialDelayString().equals(next.resolved.initialDelayString()));
     }
 
