@@ -4,8 +4,10 @@ import jakarta.annotation.PostConstruct;
 import jakarta.annotation.PreDestroy;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -13,6 +15,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.annotation.Value;
@@ -36,6 +39,7 @@ import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.config.FixedDelayTask;
 import org.springframework.scheduling.config.IntervalTask;
 import org.springframework.scheduling.config.ScheduledTask;
 import org.springframework.scheduling.config.ScheduledTaskHolder;
@@ -45,7 +49,7 @@ import org.springframework.util.Assert;
 
 /**
  * An application with every kind of refresh-scoped job bean, and with beans and listeners that depend on servers. Its
- * jobs run only when a test calls {@link #scheduledJobs}.
+ * fixed-delay jobs run only when a test calls {@link #scheduledJobs}.
  */
 @EnableAsync
 @EnableScheduling
@@ -60,9 +64,13 @@ class JobApplication {
 
     final AtomicBoolean jobFailsOnce = new AtomicBoolean();
     final AtomicBoolean dependencyFailsOnce = new AtomicBoolean();
+    volatile boolean hasFailedOnce;
 
     final Server databaseServer = new Server();
     final Server cacheServer = new Server();
+    final AtomicInteger dailyRuns = new AtomicInteger();
+    final AtomicInteger mostPollsAtOnce = new AtomicInteger();
+    private final AtomicInteger runningPolls = new AtomicInteger();
     final AtomicInteger scopeRefreshes = new AtomicInteger();
     final Set<Integer> daysOfAllJobs = ConcurrentHashMap.newKeySet();
     final List<Orders> consumers = new CopyOnWriteArrayList<>();
@@ -82,16 +90,27 @@ class JobApplication {
 
     private final AtomicReference<String> lastRun = new AtomicReference<>("");
 
-    /** Runs each scheduled job once, and returns a line per job with its name, injected values and delay. */
+    /** Runs each fixed-delay job once, and returns a line per job with its name, injected values and delay. */
     List<String> scheduledJobs(ApplicationContext context) {
         List<String> jobs = new ArrayList<>();
         for (ScheduledTask scheduled :
                 context.getBean(ScheduledTaskHolder.class).getScheduledTasks()) {
             IntervalTask task = (IntervalTask) scheduled.getTask();
-            task.getRunnable().run();
-            jobs.add(lastRun.getAndSet("") + " " + task.getIntervalDuration().toMillis());
+            if (task instanceof FixedDelayTask) {
+                task.getRunnable().run();
+                jobs.add(
+                        lastRun.getAndSet("") + " " + task.getIntervalDuration().toMillis());
+            }
         }
         return jobs;
+    }
+
+    private boolean fires(AtomicBoolean fault) {
+        if (!fault.getAndSet(false)) {
+            return false;
+        }
+        hasFailedOnce = true;
+        return true;
     }
 
     /** The watchdog's thread only exists during a reload or a retry. */
@@ -178,6 +197,22 @@ class JobApplication {
         }
     }
 
+    /** Its first job is due once, at startup. No reload may run it again. */
+    class DailyJob {
+        @Scheduled(fixedRate = NEVER)
+        public void run() {
+            dailyRuns.incrementAndGet();
+        }
+
+        /** Runs nearly all the time, so that a second copy or a late run would overlap it. */
+        @Scheduled(fixedRate = 25)
+        public void poll() {
+            mostPollsAtOnce.accumulateAndGet(runningPolls.incrementAndGet(), Math::max);
+            LockSupport.parkNanos(Duration.ofMillis(15).toNanos());
+            runningPolls.decrementAndGet();
+        }
+    }
+
     static class Server {
         private boolean isDown;
 
@@ -216,6 +251,11 @@ class JobApplication {
     @ConfigurationProperties("archive")
     static class Archive {
         volatile String days = "";
+        private final Map<String, String> keys = new ConcurrentHashMap<>();
+
+        public Map<String, String> getKeys() {
+            return keys;
+        }
 
         public void setDays(String days) {
             this.days = days;
@@ -305,6 +345,12 @@ class JobApplication {
 
     @Bean
     @RefreshScope
+    DailyJob daily() {
+        return new DailyJob();
+    }
+
+    @Bean
+    @RefreshScope
     TwoJobs two() {
         return new TwoJobs();
     }
@@ -333,7 +379,7 @@ class JobApplication {
     @Bean
     @RefreshScope
     Runnable fragile(Database database, @Value("${days}") int days) {
-        Assert.state(!jobFailsOnce.getAndSet(false) && days != BAD_FOR_JOB, "cannot prepare the job");
+        Assert.state(!fires(jobFailsOnce) && days != BAD_FOR_JOB, "cannot prepare the job");
         database.connect();
         return new PlainJob("fragile");
     }
@@ -342,7 +388,7 @@ class JobApplication {
     @RefreshScope
     Database database(@Value("${days}") int days, @Value("${site}") int site) {
         boolean isValid = days != BAD_FOR_DEPENDENCY && site != BAD_FOR_DEPENDENCY;
-        Assert.state(!dependencyFailsOnce.getAndSet(false) && isValid, "cannot connect");
+        Assert.state(!fires(dependencyFailsOnce) && isValid, "cannot connect");
         databaseServer.connect();
         return new Database();
     }

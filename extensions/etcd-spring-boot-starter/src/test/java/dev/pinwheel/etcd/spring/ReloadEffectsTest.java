@@ -2,6 +2,10 @@ package dev.pinwheel.etcd.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -11,21 +15,36 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.apache.commons.logging.LogFactory;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggingSystem;
+import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.cloud.context.config.annotation.RefreshScope;
+import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.core.Ordered;
 import org.springframework.core.env.Environment;
+import org.springframework.core.env.MapPropertySource;
 
 /** Tests which beans and loggers a reload updates, and which it must leave alone. */
 @Tag("slow")
 class ReloadEffectsTest extends ManualReloadFixture {
+    @BeforeEach
+    void addMeters() {
+        sources.add(SimpleMeterRegistry.class);
+    }
+
     @Test
     void swappedLines_recreateABeanOnlyIfTheyReorderItsMap() {
         sources.addAll(List.of(Access.class, Singleton.class, WithMapBean.class));
@@ -101,6 +120,150 @@ class ReloadEffectsTest extends ManualReloadFixture {
         @ConfigurationProperties("weights")
         Map<String, Integer> weights() {
             return new LinkedHashMap<>();
+        }
+    }
+
+    @Configuration
+    static class WithOutlet {
+        @Bean
+        @ConfigurationProperties("outlet")
+        Shop outlet(@Value("${outlet-color:green}") String color) {
+            Shop outlet = new Shop();
+            outlet.setColor(color);
+            return outlet;
+        }
+    }
+
+    @Test
+    void valueFromABeanMethod_survivesAChangeAndReturnsAfterADeletion() {
+        sources.add(WithOutlet.class);
+        ApplicationContext context = startWith(List.of("outlet.color=red", "outlet.limit=1"));
+        Shop outlet = context.getBean("outlet", Shop.class);
+
+        reload(context, List.of("outlet.limit=1"));
+        assertThat(outlet.getColor()).isEqualTo("green");
+
+        reload(context, List.of("outlet.limit=2"));
+        assertThat(outlet.getColor() + outlet.getLimit()).isEqualTo("green2");
+    }
+
+    static class Gateway implements AutoCloseable {
+        private final Map<String, String> keys = new LinkedHashMap<>();
+
+        public Map<String, String> getKeys() {
+            return keys;
+        }
+
+        public void setWriteOnly(String value) {}
+
+        @Override
+        public void close() {}
+    }
+
+    static class WithGateway {
+        @Bean
+        @ConfigurationProperties("gateway")
+        Gateway gateway() {
+            Gateway gateway = new Gateway();
+            gateway.getKeys().put("own", "1");
+            return gateway;
+        }
+    }
+
+    @Test
+    void keyIsDeletedFromACloseableBean_isGone() {
+        sources.add(WithGateway.class);
+        ApplicationContext context = startWith(List.of("gateway.keys.partner=2"));
+
+        reload(context, List.of("other=1"));
+
+        assertThat(context.getBean(Gateway.class).getKeys()).containsOnlyKeys("own");
+        assertThat(states(context)).containsExactly("current");
+    }
+
+    @Test
+    void keyWithoutAGetterIsDeleted_isStaleUntilItIsSetAgain(CapturedOutput output) {
+        sources.add(WithGateway.class);
+        ApplicationContext context = startWith(List.of("gateway.write-only=1"));
+
+        reload(context, List.of("other=1"));
+        reload(context, List.of("other=2"));
+        assertThat(states(context)).containsExactly("stale");
+        assertThat(output).containsOnlyOnce("the application restarts: gateway.write-only");
+
+        reload(context, List.of("gateway.write-only=2"));
+        assertThat(states(context)).containsExactly("current");
+    }
+
+    @Test
+    void refreshRequest_keepsValuesFromABeanMethodAndRemovesDeletedOnes(@TempDir Path dir) throws IOException {
+        sources.add(WithGateway.class);
+        Path file = Files.writeString(dir.resolve("local.properties"), "gateway.keys.partner=2");
+        ApplicationContext context = start(OPTIONAL_IMPORT, "spring.config.location=" + file.toUri());
+        Files.writeString(file, "gateway.keys.other=3");
+
+        context.getBean(ContextRefresher.class).refresh();
+
+        assertThat(context.getBean(Gateway.class).getKeys()).containsOnlyKeys("own", "other");
+    }
+
+    @Test
+    void levelsAreDeleted_loggersGetTheLevelsOfTheLoggingFile(@TempDir Path dir) throws IOException {
+        Path file = Files.writeString(dir.resolve("logback.xml"), """
+                <configuration>
+                  <logger name="test.startup" level="ERROR"/>
+                  <logger name="test.added" level="ERROR"/>
+                  <logger name="test.member" level="ERROR"/>
+                  <root level="WARN"/>
+                </configuration>""");
+        List<String> always = List.of("logging.config=" + file, "logging.group.team=test.member");
+        List<String> lines = new ArrayList<>(always);
+        lines.addAll(
+                List.of("logging.level.root=info", "logging.level.test.startup=debug", "logging.level.team=debug"));
+        ApplicationContext context = startWith(lines);
+        lines.addAll(List.of("logging.level.test.added=debug", "logging.level.test.member=trace"));
+        reload(context, lines);
+
+        reload(context, always);
+
+        assertThat(Stream.of("test.startup", "test.added", "test.member", "ROOT")
+                        .map(context.getBean(LoggingSystem.class)::getLoggerConfiguration))
+                .extracting("configuredLevel")
+                .containsExactly(LogLevel.ERROR, LogLevel.ERROR, LogLevel.ERROR, LogLevel.WARN);
+        assertThat(states(context)).containsExactly("current");
+    }
+
+    @Test
+    void libraryMissesAnImportedValueAndSetsItsOwn_isStaleUntilTheKeyIsDeleted(CapturedOutput output) {
+        listeners.add(new Library());
+        ApplicationContext context = startWith(List.of("shop.limit=1"));
+        assertThat(states(context)).containsExactly("stale");
+        assertThat(output).contains("before the import overrides shop.limit. Set");
+
+        reload(context, List.of("other=1"));
+
+        assertThat(states(context)).containsExactly("current");
+    }
+
+    @Test
+    void sourceThatWouldOverrideAFileToo_isCurrent() {
+        listeners.add(new Library());
+
+        assertThat(states(startWith(List.of("shop.color=blue")))).containsExactly("current");
+    }
+
+    /** Stands in for a post-processor, whose interface differs between Boot versions. */
+    static class Library implements ApplicationListener<ApplicationEnvironmentPreparedEvent>, Ordered {
+        @Override
+        public void onApplicationEvent(ApplicationEnvironmentPreparedEvent event) {
+            String limit = event.getEnvironment().getProperty("shop.limit", "5");
+            Map<String, Object> values = Map.of("shop.limit", limit, "shop.color", "red");
+            event.getEnvironment().getPropertySources().addFirst(new MapPropertySource("library", values));
+        }
+
+        @Override
+        public int getOrder() {
+            return HIGHEST_PRECEDENCE + 11; // Right after Boot has loaded the files.
         }
     }
 
