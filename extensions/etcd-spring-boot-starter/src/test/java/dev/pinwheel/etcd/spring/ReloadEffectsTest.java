@@ -234,6 +234,20 @@ class ReloadEffectsTest extends ManualReloadFixture {
     }
 
     @Test
+    void levelIsDeleted_withoutALoggingSystem_staysCurrent() {
+        System.setProperty(LoggingSystem.SYSTEM_PROPERTY, LoggingSystem.NONE);
+        try {
+            ApplicationContext context = startWith(List.of("logging.level.test.startup=debug"));
+
+            reload(context, List.of("other=1"));
+
+            assertThat(states(context)).containsExactly("current");
+        } finally {
+            System.clearProperty(LoggingSystem.SYSTEM_PROPERTY);
+        }
+    }
+
+    @Test
     void libraryMissesAnImportedValueAndSetsItsOwn_isStaleUntilTheKeyIsDeleted(CapturedOutput output) {
         listeners.add(new Library());
         ApplicationContext context = startWith(List.of("shop.limit=1"));

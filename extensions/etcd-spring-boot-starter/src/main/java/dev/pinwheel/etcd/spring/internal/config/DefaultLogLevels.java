@@ -22,13 +22,15 @@ public final class DefaultLogLevels {
     private static final String SOURCE = "etcdDefaultLogLevels";
 
     private volatile Map<String, LogLevel> levels = Map.of();
+    private volatile boolean areKnown;
 
     /** Call it just before Boot configures logging. */
     void startRecording(ConfigurableEnvironment environment, ClassLoader loader) {
         environment.getPropertySources().addLast(new MapPropertySource(SOURCE, Map.of()) {
             @Override
             public @Nullable Object getProperty(String property) {
-                if (property.equals("logging.level") && !areKnown()) {
+                if (property.equals("logging.level") && !areKnown) {
+                    areKnown = true;
                     read(LoggingSystem.get(loader));
                 }
                 return null;
@@ -50,9 +52,9 @@ public final class DefaultLogLevels {
         }
     }
 
-    /** Returns false if the logging system has not reported its levels. */
+    /** Returns false if Boot never made the lookup. A logging system that reports no levels is taken to have none. */
     public boolean areKnown() {
-        return !levels.isEmpty();
+        return areKnown;
     }
 
     /** Returns null if the logger inherits its level. */
