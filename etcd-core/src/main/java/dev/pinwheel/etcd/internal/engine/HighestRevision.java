@@ -28,6 +28,12 @@ final class HighestRevision {
     /** The timeout for the quorum read that {@link #probe} sends. */
     static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
 
+    /**
+     * The cluster ID in a response that {@code etcd grpc-proxy} has cached from a transaction, such as a batch of gets.
+     * It does not indicate another cluster.
+     */
+    private static final String NO_CLUSTER_ID = "0";
+
     private final Protocol protocol;
     private final boolean checksLocalReads;
     private final AtomicReference<Seen> seen = new AtomicReference<>(new Seen("", 0, false));
@@ -94,7 +100,8 @@ final class HighestRevision {
         if (index <= 0) {
             return answer; // etcd reports 0 if it rejects a request before consulting its store.
         }
-        String cluster = protocol.clusterId(answer);
+        String reported = protocol.clusterId(answer);
+        String cluster = reported.equals(NO_CLUSTER_ID) ? whenSent.cluster() : reported;
         Role role = roleOf(request);
         Seen now = update(cluster, index, role, whenSent);
         if (role == Role.UNCHECKED || !whenSent.isAheadOf(cluster, index) || !now.isAheadOf(cluster, index)) {

@@ -3,13 +3,16 @@ package dev.pinwheel.etcd.tests.v3.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pinwheel.etcd.ClusterException;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.RefusedException.Reason;
 import dev.pinwheel.etcd.testing.GrpcProxy;
 import dev.pinwheel.etcd.testing.RealEtcdCommand;
 import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
+import dev.pinwheel.etcd.v3.kv.Txn;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -35,6 +38,27 @@ class CallsThroughProxyTest {
             try (EtcdClient stranger = client(proxy, "ann", "wrong")) {
                 assertRefused(stranger, Reason.WRONG_PASSWORD);
             }
+        }
+    }
+
+    @Test // F16
+    void monotonicRead_ofAStaleResultCachedFromATransaction_fails() {
+        try (RealEtcdCommand etcd = RealEtcdCommand.start(V3Clients.VERSION);
+                GrpcProxy proxy = GrpcProxy.start(etcd.endpoints());
+                EtcdClient direct =
+                        V3Clients.builder().endpoints(etcd.endpoints()).build();
+                EtcdClient reader = V3Clients.builder()
+                        .endpoints(proxy.endpoint().toString())
+                        .monotonicReads()
+                        .build()) {
+            direct.kv().put("a", "old");
+            reader.kv().commit(Txn.when().then(Get.key("a"))); // The proxy caches it, just like a batched get.
+            direct.kv().put("a", "new");
+            reader.kv().get("other");
+
+            assertThatThrownBy(() -> reader.kv().get(Get.key("a").serializable()))
+                    .isInstanceOf(ClusterException.class)
+                    .hasMessageContaining("stale response");
         }
     }
 
