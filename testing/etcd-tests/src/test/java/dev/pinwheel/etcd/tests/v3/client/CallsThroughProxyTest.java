@@ -52,7 +52,8 @@ class CallsThroughProxyTest {
                         .monotonicReads()
                         .build()) {
             direct.kv().put("a", "old");
-            reader.kv().commit(Txn.when().then(Get.key("a"))); // The proxy caches it, just like a batched get.
+            // The proxy caches the result, just like that of a batched get.
+            var unused = reader.kv().commit(Txn.when().then(Get.key("a")));
             direct.kv().put("a", "new");
             reader.kv().get("other");
 
