@@ -175,7 +175,7 @@ public record CallContext(
     }
 
     /** Whether a call that finds all endpoints down waits for etcd until its deadline, instead of failing (F21). */
-    boolean waitsForReady() {
+    public boolean waitsForReady() {
         return inOutage == InOutage.WAIT && purpose.isForCluster() && deadline.isPresent();
     }
 

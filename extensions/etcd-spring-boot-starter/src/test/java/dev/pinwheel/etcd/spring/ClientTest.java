@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
+import dev.pinwheel.etcd.embedded.request.Requests;
 import dev.pinwheel.etcd.embedded.tls.CertificateAuthority;
 import dev.pinwheel.etcd.embedded.tls.CertificateSpec;
 import dev.pinwheel.etcd.embedded.tls.Identity;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -58,6 +61,24 @@ class ClientTest extends ApplicationFixture {
                         "pinwheel.etcd.transport=jdk")
                 .run(context -> assertThat(context.getBean(EtcdClient.class).endpoints())
                         .isEqualTo(given));
+    }
+
+    @Test
+    void concurrentGets_areBatchedUnlessThePropertyIsFalse() {
+        EtcdClient unbatched = start("pinwheel.etcd.batch-gets=false").getBean(EtcdClient.class);
+        EtcdClient usual = start().getBean(EtcdClient.class);
+
+        await().pollDelay(Duration.ZERO).until(() -> sendsBatches(usual));
+        assertThat(sendsBatches(unbatched)).isFalse();
+    }
+
+    private boolean sendsBatches(EtcdClient client) {
+        cluster.journal().clear();
+        for (int round = 0; round < 10; round++) {
+            var gets = IntStream.range(0, 100).mapToObj(i -> client.async().kv().get("k" + i));
+            gets.toList().forEach(CompletableFuture::join);
+        }
+        return !cluster.journal().entries(Requests.path("/etcdserverpb.KV/Txn")).isEmpty();
     }
 
     @ParameterizedTest

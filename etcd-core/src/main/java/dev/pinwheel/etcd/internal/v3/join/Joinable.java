@@ -19,6 +19,7 @@ public abstract class Joinable {
     final Optional<Bytes> key;
     final long size;
     State state = State.OUTSIDE;
+    long sentAt;
     int maxBatchSize = Integer.MAX_VALUE;
 
     /**

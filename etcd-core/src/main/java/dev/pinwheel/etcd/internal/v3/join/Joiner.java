@@ -38,6 +38,7 @@ public final class Joiner<C extends Joinable> {
 
     private final JoinRules rules;
     private final BatchSize size;
+    private final AdaptiveWait adaptiveWait = new AdaptiveWait();
     private final Map<Object, Lane> lanes = new HashMap<>();
     private final Set<Lane> withCalls = new LinkedHashSet<>();
     // The open calls for each key, in order. Only the first call for a key can be sent.
@@ -62,7 +63,8 @@ public final class Joiner<C extends Joinable> {
         }
 
         long due() {
-            return waitsSince.orElseThrow() + rules.waitBehind(requests);
+            long wait = rules.waitBehind(requests);
+            return waitsSince.orElseThrow() + (rules.isAdaptive() ? Math.min(wait, adaptiveWait.limit()) : wait);
         }
     }
 
@@ -76,6 +78,7 @@ public final class Joiner<C extends Joinable> {
     public void add(C call) {
         call.state = State.NOT_READY;
         cooldownLeft = ++open > rules.fewCalls() ? COOLDOWN_CALLS : Math.max(0, cooldownLeft - 1);
+        adaptiveWait.onCall(open - rules.fewCalls());
         if (call.key.isPresent()) {
             byKey.computeIfAbsent(call.key.get(), key -> new LinkedHashSet<>(2)).add(call);
         }
@@ -95,7 +98,7 @@ public final class Joiner<C extends Joinable> {
     public List<C> next(long now) {
         for (Lane lane : withCalls) {
             if (lane.hasRoom() && isTimeFor(lane, now)) {
-                List<C> calls = take(lane.repeated.isEmpty() ? lane.fresh : lane.repeated);
+                List<C> calls = take(lane.repeated.isEmpty() ? lane.fresh : lane.repeated, now);
                 lane.requests++;
                 removeIfEmpty(lane);
                 return calls;
@@ -114,7 +117,7 @@ public final class Joiner<C extends Joinable> {
         return now - lane.due() >= 0;
     }
 
-    private List<C> take(Set<C> waiting) {
+    private List<C> take(Set<C> waiting, long now) {
         int max = Math.min(size.calls(), waiting.size());
         List<C> calls = new ArrayList<>(max);
         long bytes = 0;
@@ -127,6 +130,7 @@ public final class Joiner<C extends Joinable> {
             }
             all.remove();
             call.state = State.SENT;
+            call.sentAt = now;
             calls.add(call);
         }
         return calls;
@@ -160,6 +164,11 @@ public final class Joiner<C extends Joinable> {
     /** Records the average size of the results in a response. */
     void onResponse(long bytes) {
         size.onResponse(bytes);
+    }
+
+    /** Records that the request of {@code call} was answered now. */
+    void onLatency(C call, long now) {
+        adaptiveWait.onLatency(now - call.sentAt, now);
     }
 
     /**

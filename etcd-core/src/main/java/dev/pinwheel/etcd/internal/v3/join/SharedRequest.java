@@ -8,6 +8,7 @@ import dev.pinwheel.etcd.internal.observe.ObservedCall;
 import dev.pinwheel.etcd.internal.protocol.Request;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.internal.runtime.Futures;
+import dev.pinwheel.etcd.internal.v3.GrpcCalls;
 import dev.pinwheel.etcd.v3.kv.Operation;
 import dev.pinwheel.etcd.v3.kv.OperationResult;
 import java.time.Duration;
@@ -26,6 +27,21 @@ import java.util.function.UnaryOperator;
  */
 final class SharedRequest {
     private static final long SAME_DEADLINE = Duration.ofMillis(10).toNanos();
+
+    /**
+     * The largest response for gets that are batched by default, twice what {@link BatchSize} aims for. If large values
+     * follow small ones, the small ones would otherwise have to wait for them all.
+     */
+    private static final int MAX_RESPONSE_BYTES = 2 * (int) BatchSize.MAX_BYTES;
+
+    /** Ends a transaction whose calls have to be sent individually after all. */
+    static final class Unbatchable extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        Unbatchable() {
+            super(null, null, false, false);
+        }
+    }
 
     /**
      * The response.
@@ -62,7 +78,15 @@ final class SharedRequest {
      * @throws dev.pinwheel.etcd.LockLostException if a lock that the puts require is known to be lost
      */
     ApiCall<Results> transaction() {
-        return transactionOf(calls);
+        ApiCall<Results> transaction = transactionOf(calls);
+        return check().isEmpty()
+                ? transaction
+                : GrpcCalls.upTo(MAX_RESPONSE_BYTES, transaction).map(read -> read.orElseThrow(Unbatchable::new));
+    }
+
+    /** Returns the check that the calls depend on, if they are gets that are batched by default. */
+    Optional<BatchingCheck> check() {
+        return calls.get(0).work.check();
     }
 
     private static ApiCall<Results> transactionOf(List<JoinedCall<?>> calls) {
@@ -81,7 +105,11 @@ final class SharedRequest {
             }
         }
         String subject = "a transaction of " + calls.size() + (first.isWrite() ? " joined puts" : " joined gets");
-        var txn = first.work.view().together(operations, new Request.Shared(subject, largest));
+        var txn = first.work
+                .view()
+                .together(
+                        operations,
+                        new Request.Shared(subject, largest, first.work.check().isPresent()));
         return new ApiCall<>(txn.request(), (request, response) -> {
             List<OperationResult> read = txn.reader().read(request, response).results();
             List<OperationResult> results = new ArrayList<>(places.length);
@@ -100,13 +128,17 @@ final class SharedRequest {
                 transaction.request(),
                 (request, response) -> requireNonNull(sent.get()).reader().read(request, response));
         UnaryOperator<Request> beforeAttempt = request -> {
+            if (check().isPresent() && check().get().hasClusterChanged()) {
+                throw new Unbatchable();
+            }
             hasAttempted = true; // Must be set before the deadlines are checked; see isNeverSent.
             Optional<ApiCall<Results>> smaller = withoutLatePuts();
             smaller.ifPresent(sent::set);
             return smaller.map(ApiCall::request).orElse(request);
         };
-        CompletableFuture<Results> response = new Calls(calls.get(0).context, () -> deadline, false)
-                .withoutWaiting() // Skip waitForReady: a caller cannot withdraw its put from a transaction.
+        Calls shared = new Calls(calls.get(0).context, () -> deadline, false);
+        // Joined calls skip waitForReady: a caller cannot withdraw its put from a transaction.
+        CompletableFuture<Results> response = (check().isPresent() ? shared : shared.withoutWaiting())
                 .withDirectExecutor()
                 .observedAs(observed)
                 .start(context -> call.start(context, beforeAttempt));
@@ -148,6 +180,11 @@ final class SharedRequest {
     /** Counts a caller that has given up. Returns whether all callers have. */
     boolean leave() {
         return ++left == calls.size();
+    }
+
+    /** Returns whether the request was cancelled, because all its callers have given up. */
+    boolean isAbandoned() {
+        return abandoned.isDone();
     }
 
     void cancel() {

@@ -8,8 +8,13 @@ import java.util.Optional;
 /** Batches concurrent calls into shared transactions. Thread-safe. */
 public interface Joins {
 
-    /** Returns the steps for a get. Only single-key gets are batched. */
-    Steps<Get.Result> get(KvOperations view, Get get);
+    /**
+     * Returns the steps for a get. Only single-key gets are batched.
+     *
+     * @param isJoined whether the caller has asked for batching. If not, the get is batched only where that is as safe
+     *     as a request of its own
+     */
+    Steps<Get.Result> get(KvOperations view, Get get, boolean isJoined);
 
     /**
      * Returns the steps for a plain put, which is not retried if it may have been applied.

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests how calls are batched into shared transactions (K8). */
 class JoinerProperties {
-    private static final JoinRules RULES = new JoinRules(2, 1, 3, Duration.ofNanos(2), Duration.ofNanos(5), 4);
+    private static final JoinRules RULES = new JoinRules(2, 1, 3, Duration.ofNanos(2), Duration.ofNanos(5), 4, false);
     private static final int BODY_LIMIT = Integer.MAX_VALUE;
 
     private static final class Call extends Joinable {

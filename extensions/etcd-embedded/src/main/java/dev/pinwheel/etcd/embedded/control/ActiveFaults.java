@@ -35,6 +35,10 @@ public final class ActiveFaults {
         onChange.run();
     }
 
+    public boolean isEmpty() {
+        return faults.isEmpty();
+    }
+
     /** Returns the first fault that applies to a request. Decodes the request only if there are faults. */
     public Optional<FaultHit> hit(RequestRecord record) {
         return hit(record, fault -> true);

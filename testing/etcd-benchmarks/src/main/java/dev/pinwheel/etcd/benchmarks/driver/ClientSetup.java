@@ -20,6 +20,8 @@ record ClientSetup(List<String> endpoints, Optional<Path> caCertificate, Setting
         EXPERT,
         /** Batches concurrent gets and puts into transactions. */
         JOINED,
+        /** Sends a request for each get. */
+        UNBATCHED,
         /** Uses the largest flow-control window, 16 MiB. */
         WIDE
     }
@@ -42,7 +44,7 @@ record ClientSetup(List<String> endpoints, Optional<Path> caCertificate, Setting
         if (settings == Settings.WIDE) {
             builder.transportOptions(options -> options.flowControlWindow(16 << 20));
         }
-        return builder.build();
+        return builder.batchGets(settings != Settings.UNBATCHED).build();
     }
 
     boolean isJoined() {

@@ -96,6 +96,9 @@ final class CallListener implements GrpcListener {
     }
 
     private void receive(byte[] message) {
+        if (faults.rejectsBatch()) {
+            return;
+        }
         RequestRecord record = recorder.record(call.method(), message);
         call.received(record, message.length);
         if (faults.failsInstead(record, message)) {

@@ -9,6 +9,7 @@ import java.util.SplittableRandom;
  *
  * @param hasFewPermits whether the client is limited to two concurrent calls
  * @param hasThrowingHooks whether the client's listener and call observer throw exceptions
+ * @param hasUnbatchedGets whether the client sets {@code batchGets(false)}
  * @param isDefault whether the client keeps every default, including the deadline. It still gets the listener that the
  *     checker needs
  */
@@ -17,15 +18,17 @@ public record ClientSettings(
         boolean hasMonotonicReads,
         boolean hasFewPermits,
         boolean hasThrowingHooks,
+        boolean hasUnbatchedGets,
         boolean isDefault) {
 
     /** The call deadline for all clients except those with default settings. */
     public static final Duration DEADLINE = Duration.ofSeconds(5);
 
     public static final ClientSettings FROM_TEST_BED =
-            new ClientSettings(Callbacks.FROM_TEST_BED, false, false, false, false);
+            new ClientSettings(Callbacks.FROM_TEST_BED, false, false, false, false, false);
 
-    public static final ClientSettings DEFAULT = new ClientSettings(Callbacks.OWN_THREADS, false, false, false, true);
+    public static final ClientSettings DEFAULT =
+            new ClientSettings(Callbacks.OWN_THREADS, false, false, false, false, true);
 
     /** Where callbacks run. */
     public enum Callbacks {
@@ -44,6 +47,7 @@ public record ClientSettings(
                 random.nextInt(4) == 0,
                 random.nextInt(12) == 0,
                 random.nextInt(3) == 0,
+                random.nextInt(6) == 0,
                 false);
     }
 }

@@ -36,6 +36,7 @@ record ClientConfigurer(ClientSettings settings) {
         if (settings.hasMonotonicReads()) {
             builder.monotonicReads();
         }
+        builder.batchGets(!settings.hasUnbatchedGets());
         if (settings.hasFewPermits()) {
             builder.maxConcurrentCalls(2);
         }
