@@ -20,6 +20,8 @@ import dev.pinwheel.etcd.v3.watch.Mirror;
 import dev.pinwheel.etcd.v3.watch.WatchEvent;
 import dev.pinwheel.etcd.v3.watch.WatchOptions;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoField;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -167,11 +169,22 @@ final class FullHeapProgram {
         String lost = "lost";
         etcd.leases().grant(Duration.ofSeconds(4)).onLost(() -> record(lost));
 
-        heap.during(room, 5_200, () -> {});
+        var unusedTime = Instant.now(); // Initializes the clock's classes, as any application's first log line does.
+        var unusedClass = ChronoField.class; // Loads the class, but does not initialize it.
+        heap.during(room, 5_200, FullHeapProgram::breakDateFormatting);
 
         await("the lease's loss", () -> hasSeen(lost));
         write.accept("third");
         await("a later change or a failure", () -> hasSeen("third") || hasEnded.getAsBoolean());
+    }
+
+    /** The JVM never retries a class whose initializer ran out of memory, as a logger's first timestamp can. */
+    private static void breakDateFormatting() {
+        try {
+            var unused = ChronoField.values();
+        } catch (Error expected) {
+            // The class is now unusable.
+        }
     }
 
     /** Reads the test's short entries so often that the response fits into the heap, but its entries do not. */
