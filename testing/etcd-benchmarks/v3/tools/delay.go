@@ -3,6 +3,8 @@ package main
 import (
 	"bytes"
 	"net"
+	"runtime"
+	"syscall"
 	"time"
 )
 
@@ -17,6 +19,7 @@ func runDelay(upstream, roundTrip string) {
 	if err != nil {
 		panic(err)
 	}
+	runtime.GOMAXPROCS(16) // A goroutine in sleepUntil keeps its slot for a while, and must not delay the others.
 	printLine("%s", listener.Addr())
 	for {
 		client, err := listener.Accept()
@@ -43,7 +46,7 @@ func copyDelayed(to, from net.Conn, delay time.Duration) {
 	go func() {
 		defer to.Close()
 		for next := range inFlight {
-			time.Sleep(time.Until(next.due))
+			sleepUntil(next.due)
 			to.Write(next.data) // After an error, the opposite direction closes the source.
 		}
 	}()
@@ -54,5 +57,13 @@ func copyDelayed(to, from net.Conn, delay time.Duration) {
 			return
 		}
 		inFlight <- chunk{time.Now().Add(delay), bytes.Clone(buffer[:count])}
+	}
+}
+
+// sleepUntil avoids time.Sleep, which rounds up to a whole millisecond on an idle machine.
+func sleepUntil(due time.Time) {
+	for left := time.Until(due); left > 0; left = time.Until(due) {
+		duration := syscall.NsecToTimespec(left.Nanoseconds())
+		syscall.Nanosleep(&duration, nil) // Fails only if a signal ends the sleep early.
 	}
 }
