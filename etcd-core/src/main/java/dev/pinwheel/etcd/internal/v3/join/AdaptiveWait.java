@@ -43,10 +43,15 @@ final class AdaptiveWait {
             lowest = latency;
         }
         lowest = Math.min(lowest, latency);
-        delay += (latency - Math.min(lowest, lowestBefore) - delay) / SMOOTHING;
+        delay += (latency - roundTrip() - delay) / SMOOTHING;
     }
 
+    /** Is zero while the delay is small next to the round trip, because ordinary jitter causes as much. */
     long limit() {
-        return Math.min(peak * WAIT_PER_CALL, DELAY_FACTOR * delay);
+        return Math.max(0, Math.min(peak * WAIT_PER_CALL, DELAY_FACTOR * delay - roundTrip()));
+    }
+
+    private long roundTrip() {
+        return Math.min(lowest, lowestBefore);
     }
 }

@@ -20,6 +20,14 @@ class AdaptiveWaitTest {
     }
 
     @Test
+    void manyCallers_whenTheLoadAddsLittleToTheRoundTrip_doNotWait() {
+        run(0, 20 * MILLISECOND, Duration.ofSeconds(1));
+        run(56, 23 * MILLISECOND, Duration.ofSeconds(1));
+
+        assertThat(wait.limit()).isZero();
+    }
+
+    @Test
     void loadedServer_makesManyCallersWaitLongerThanFew() {
         run(0, MILLISECOND, Duration.ofSeconds(1));
         run(56, 3 * MILLISECOND, Duration.ofSeconds(1));
@@ -34,7 +42,7 @@ class AdaptiveWaitTest {
         run(56, MILLISECOND, Duration.ofSeconds(1));
         run(56, 20 * MILLISECOND, Duration.ofSeconds(25));
 
-        assertThat(wait.limit()).isLessThan(100);
+        assertThat(wait.limit()).isZero();
     }
 
     private void run(int excessCalls, long latency, Duration time) {
