@@ -59,10 +59,10 @@ public interface UsersApi {
     User grant(String name, String... roles);
 
     /**
-     * Revokes roles and returns the updated user. Either all of the roles are revoked, or none is. Do not revoke the
-     * "root" role from the "root" user: etcd does not reject that request.
+     * Revokes roles and returns the updated user. Either all of the roles are revoked, or none is.
      *
      * @param roles the names of one or more roles
+     * @throws IllegalArgumentException for the "root" role of the "root" user, which etcd would silently keep
      * @throws AuthException if the user does not exist ({@link AuthException#isUserNotFound()}), or does not have one
      *     of the roles (status 409)
      */

@@ -51,6 +51,10 @@ record UsersOperations(JsonApi api) {
 
     ApiCall<User> revoke(String name, String... roles) {
         List<String> revoked = atLeastOne(roles);
+        if ("root".equals(name) && revoked.contains("root")) {
+            throw new IllegalArgumentException("cannot revoke the role \"root\" from the user \"root\": etcd would"
+                    + " report success but keep the role. To lock that user out, change its password");
+        }
         return put(name, json -> JsonApi.writeTexts(json, "revoke", revoked));
     }
 
