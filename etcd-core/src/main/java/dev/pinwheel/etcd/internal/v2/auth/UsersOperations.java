@@ -53,7 +53,7 @@ record UsersOperations(JsonApi api) {
         List<String> revoked = atLeastOne(roles);
         if ("root".equals(name) && revoked.contains("root")) {
             throw new IllegalArgumentException("cannot revoke the role \"root\" from the user \"root\": etcd would"
-                    + " report success but keep the role. To lock that user out, change its password");
+                    + " report success but keep the role. Use a new password to lock that user out");
         }
         return put(name, json -> JsonApi.writeTexts(json, "revoke", revoked));
     }
