@@ -42,6 +42,15 @@ public interface Transport extends AutoCloseable {
     }
 
     /**
+     * Returns whether the transport runs application code, such as an interceptor, that may read the caller's
+     * thread-locals. If so, the client batches gets only for a joined view, because a batch has many callers. By
+     * default, this is true if the {@linkplain #virtualThreadPolicy policy} is {@code RUN_ON_CALLER}.
+     */
+    default boolean runsApplicationCode() {
+        return virtualThreadPolicy() == VirtualThreadPolicy.RUN_ON_CALLER;
+    }
+
+    /**
      * Ends every exchange with {@link TransportException.Kind#CLOSED} and closes every socket within a second. Ends the
      * transport's threads within five seconds.
      *

@@ -112,6 +112,11 @@ final class InterceptingTransports implements TransportFactory {
         }
 
         @Override
+        public boolean runsApplicationCode() {
+            return false; // Lets the client batch gets.
+        }
+
+        @Override
         public void close() {
             open.close();
             scheduler.outside(transport::close);

@@ -11,16 +11,23 @@ import dev.pinwheel.etcd.embedded.fault.Fault;
 import dev.pinwheel.etcd.embedded.fault.Injection;
 import dev.pinwheel.etcd.embedded.request.Requests;
 import dev.pinwheel.etcd.tests.support.V3Clients;
+import dev.pinwheel.etcd.transport.okhttp.OkHttpTransportFactory;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** Checks that gets which are batched by default fail one by one, like single gets (K8.3). */
+/** Checks that default batching doesn't change how gets fail, or what interceptors see (K8.3). */
 class DefaultBatchingOnSocketsTest {
     private static final int GETS = 100;
 
@@ -67,6 +74,37 @@ class DefaultBatchingOnSocketsTest {
 
             assertThat(failures).containsOnlyKeys(70);
             assertThat(failures.get(70)).isInstanceOf(RefusedException.class).hasMessageContaining("get \"denied\"");
+        }
+    }
+
+    @Test
+    void interceptor_seesEachGetWithItsCallersThreadLocal() throws Exception {
+        ThreadLocal<Integer> caller = new ThreadLocal<>();
+        Queue<Integer> seen = new ConcurrentLinkedQueue<>();
+        var transport = new OkHttpTransportFactory()
+                .customize(okHttp -> okHttp.addInterceptor(chain -> {
+                    if (chain.request().url().encodedPath().endsWith("/Range") && caller.get() != null) {
+                        seen.add(caller.get());
+                    }
+                    return chain.proceed(chain.request());
+                }));
+        ExecutorService callers = Executors.newFixedThreadPool(32);
+        try (EtcdClient etcd = V3Clients.builder()
+                .endpoints(cluster.endpoints())
+                .transport(transport)
+                .build()) {
+            List<Integer> numbers = IntStream.range(0, 20 * GETS).boxed().toList();
+
+            callers.invokeAll(numbers.stream()
+                    .map(number -> (Callable<Object>) () -> {
+                        caller.set(number);
+                        return etcd.kv().get("k");
+                    })
+                    .toList());
+
+            assertThat(Set.copyOf(seen)).hasSameSizeAs(numbers);
+        } finally {
+            callers.shutdownNow();
         }
     }
 
