@@ -14,6 +14,12 @@ final class AdaptiveWait {
     /** Batches remove about half of the delay that the load causes, and the wait must not shrink because of that. */
     private static final int DELAY_FACTOR = 2;
 
+    /**
+     * The wait is shortened by one part in this many of the round trip. Callers that need less CPU time than that are
+     * limited by the network, and their delay is only jitter.
+     */
+    private static final int IDLE_PARTS = 8;
+
     /** The peak concurrency drops by one in this many calls, so it outlasts the dip when a batch's callers return. */
     private static final int CALLS_PER_DECAY = 16;
 
@@ -46,9 +52,8 @@ final class AdaptiveWait {
         delay += (latency - roundTrip() - delay) / SMOOTHING;
     }
 
-    /** Is zero while the delay is small next to the round trip, because ordinary jitter causes as much. */
     long limit() {
-        return Math.max(0, Math.min(peak * WAIT_PER_CALL, DELAY_FACTOR * delay - roundTrip()));
+        return Math.max(0, Math.min(peak * WAIT_PER_CALL, DELAY_FACTOR * delay) - roundTrip() / IDLE_PARTS);
     }
 
     private long roundTrip() {

@@ -76,9 +76,14 @@ final class BatchingCheck {
         return lastPassedCluster != cluster();
     }
 
-    /** Starts a check if there is no verdict, and enough calls are running for batching to help. */
+    /** Returns whether enough calls are running for batching to help. */
+    boolean hasManyCalls() {
+        return context.shared().callLimit().calls() >= JoinRules.DEFAULT_GETS.fewCalls();
+    }
+
+    /** Starts a check if there is no verdict, and {@link #hasManyCalls}. */
     void startIfNeeded() {
-        if (context.shared().callLimit().calls() < JoinRules.DEFAULT_GETS.fewCalls()) {
+        if (!hasManyCalls()) {
             return;
         }
         State known = requireNonNull(state.get());

@@ -84,6 +84,11 @@ public final class Joiner<C extends Joinable> {
         }
     }
 
+    /** Returns whether concurrency has recently exceeded {@link JoinRules#fewCalls}. */
+    boolean isBusy() {
+        return cooldownLeft > 0;
+    }
+
     /** Allows a call to be sent. Does nothing if the call was removed. */
     public void markReady(C call) {
         if (call.state == State.NOT_READY) {

@@ -20,7 +20,7 @@ class AdaptiveWaitTest {
     }
 
     @Test
-    void manyCallers_whenTheLoadAddsLittleToTheRoundTrip_doNotWait() {
+    void manyCallers_whenALongRoundTripVaries_doNotWait() {
         run(0, 20 * MILLISECOND, Duration.ofSeconds(1));
         run(56, 23 * MILLISECOND, Duration.ofSeconds(1));
 
@@ -33,7 +33,7 @@ class AdaptiveWaitTest {
         run(56, 3 * MILLISECOND, Duration.ofSeconds(1));
         assertThat(wait.limit()).isBetween(MILLISECOND / 2, MILLISECOND);
 
-        run(4, 3 * MILLISECOND, Duration.ofSeconds(5));
+        run(12, 3 * MILLISECOND, Duration.ofSeconds(5));
         assertThat(wait.limit()).isBetween(1L, MILLISECOND / 10);
     }
 
