@@ -30,13 +30,13 @@ final class HighestRevision {
 
     /**
      * The cluster ID in a response that {@code etcd grpc-proxy} has cached from a transaction, such as a batch of gets.
-     * It does not indicate another cluster.
+     * It matches every cluster.
      */
     private static final String NO_CLUSTER_ID = "0";
 
     private final Protocol protocol;
     private final boolean checksLocalReads;
-    private final AtomicReference<Seen> seen = new AtomicReference<>(new Seen("", 0, false));
+    private final AtomicReference<Seen> seen = new AtomicReference<>(new Seen(NO_CLUSTER_ID, 0, false));
     private final AtomicBoolean isProbing = new AtomicBoolean();
 
     HighestRevision(Protocol protocol, Settings settings) {
@@ -65,21 +65,29 @@ final class HighestRevision {
 
         /** Returns the state after a response, or this object if nothing changes. */
         private Seen after(String from, long index, Role role, Seen whenSent) {
-            if (!from.equals(cluster) || index > highest || (index == highest && isInDoubt)) {
-                return new Seen(from, index, false);
+            if (!isOf(from) || index > highest || (index == highest && isInDoubt)) {
+                return movedTo(from, index);
             }
-            boolean isOvertaken = whenSent.highest != highest || !whenSent.cluster.equals(cluster);
+            boolean isOvertaken = whenSent.highest != highest || !whenSent.isOf(cluster);
             if (index == highest || role == Role.UNCHECKED || isOvertaken) {
                 return this;
             }
             if (!isInDoubt) {
                 return new Seen(cluster, highest, true);
             }
-            return role == Role.QUORUM_READ && whenSent.isInDoubt ? new Seen(cluster, index, false) : this;
+            return role == Role.QUORUM_READ && whenSent.isInDoubt ? movedTo(from, index) : this;
+        }
+
+        private Seen movedTo(String from, long index) {
+            return new Seen(from.equals(NO_CLUSTER_ID) ? cluster : from, index, false);
         }
 
         private boolean isAheadOf(String from, long index) {
-            return index < highest && from.equals(cluster);
+            return index < highest && isOf(from);
+        }
+
+        private boolean isOf(String other) {
+            return other.equals(cluster) || other.equals(NO_CLUSTER_ID) || cluster.equals(NO_CLUSTER_ID);
         }
     }
 
@@ -100,8 +108,7 @@ final class HighestRevision {
         if (index <= 0) {
             return answer; // etcd reports 0 if it rejects a request before consulting its store.
         }
-        String reported = protocol.clusterId(answer);
-        String cluster = reported.equals(NO_CLUSTER_ID) ? whenSent.cluster() : reported;
+        String cluster = protocol.clusterId(answer);
         Role role = roleOf(request);
         Seen now = update(cluster, index, role, whenSent);
         if (role == Role.UNCHECKED || !whenSent.isAheadOf(cluster, index) || !now.isAheadOf(cluster, index)) {
@@ -141,8 +148,7 @@ final class HighestRevision {
             Seen whenProbed = seen();
             Request probe = protocol.quorumRead(rejected);
             Futures.onSuccess(send.apply(probe), result -> {
-                if (result instanceof Response response
-                        && protocol.clusterId(response).equals(whenProbed.cluster())) {
+                if (result instanceof Response response && whenProbed.isOf(protocol.clusterId(response))) {
                     check(probe, response, whenProbed);
                 }
                 isProbing.set(false);

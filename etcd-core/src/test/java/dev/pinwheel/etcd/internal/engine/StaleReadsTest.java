@@ -57,6 +57,29 @@ class StaleReadsTest {
     }
 
     @Test
+    void monotonicRead_afterAFirstResponseWithoutAClusterId_doesNotGoBack() {
+        try (EtcdClient client = network.client("http://a:1").monotonicReads().build()) {
+            current.cluster = 0; // As in a response that etcd's gRPC proxy has cached from a batch of gets.
+            assertThat(revision(client, GET.serializable())).isEqualTo(100);
+            isNextStale.set(true);
+
+            assertThat(revision(client, GET.serializable())).isEqualTo(100);
+        }
+    }
+
+    @Test
+    void restore_afterAFirstResponseWithoutAClusterId_isAcceptedBySerializableReads() {
+        try (EtcdClient client = network.client("http://a:1").monotonicReads().build()) {
+            current.cluster = 0;
+            client.kv().get(GET.serializable());
+            current.cluster = FakeMember.OURS;
+            current.revision = 7;
+
+            assertThat(revision(client, GET.serializable())).isEqualTo(7);
+        }
+    }
+
+    @Test
     void restore_isAcceptedAndLaterReadsAreCheckedAgain() {
         try (EtcdClient client = network.client("http://a:1").build()) {
             client.kv().put("k", "v");
