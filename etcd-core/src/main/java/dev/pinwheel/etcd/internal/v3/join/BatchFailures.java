@@ -31,10 +31,10 @@ final class BatchFailures {
             return true;
         }
         if (failure instanceof ClusterException unanswered) {
+            // A call can wait for etcd only in a request of its own (F21).
             if (call.work.check().isPresent()) {
-                return !call.isLate() && mayBeRejectedByProxy(call, unanswered);
+                return !call.isLate() && (call.context.waitsForReady() || mayBeRejectedByProxy(call, unanswered));
             }
-            // A joined call can wait for etcd only in a request of its own (F21).
             boolean mayWait = call.context.settings().waitsForReady() && unanswered.outcome() == Outcome.NOT_APPLIED;
             // A response to joined gets can be too long, and a learner serves serializable gets only individually.
             return mayWait || !call.isWrite();

@@ -137,7 +137,8 @@ final class SharedRequest {
             return smaller.map(ApiCall::request).orElse(request);
         };
         Calls shared = new Calls(calls.get(0).context, () -> deadline, false);
-        // Joined calls skip waitForReady: a caller cannot withdraw its put from a transaction.
+        // Joined calls skip waitForReady: a caller cannot withdraw its put from a transaction. Other batches keep it,
+        // so that they end as soon as a single get would start to wait.
         CompletableFuture<Results> response = (check().isPresent() ? shared : shared.withoutWaiting())
                 .withDirectExecutor()
                 .observedAs(observed)

@@ -166,6 +166,19 @@ class DefaultBatchingTest {
         });
     }
 
+    @ParameterizedTest // F21
+    @EnumSource(names = {"BAD_GATEWAY_APPLIED", "REQUEST_LOST"})
+    void gatewayThatStopsPassingTransactions_withWaitForReady_failsNoGet(RequestFault fault) {
+        run(EtcdClient.Builder::waitForReady, (world, client) -> {
+            int before = batches(world);
+            world.requestFaults(request -> request.method().equals("KV/Txn") ? fault : RequestFault.NONE);
+
+            results(world, gets(client));
+
+            assertThat(batches(world)).isGreaterThan(before);
+        });
+    }
+
     @ParameterizedTest
     @EnumSource(names = {"REQUEST_SWALLOWED", "REQUEST_LOST"})
     void gatewayThatStartsDroppingTransactions_failsNoLaterGet(RequestFault fault) {
@@ -292,6 +305,13 @@ class DefaultBatchingTest {
     }
 
     @Test // F21
+    void batchedGets_withWaitForReadyAndADeadlineShorterThanAnElection_endLikeSingleGets() {
+        assertEndsLikeSingleGets(
+                builder -> builder.waitForReady().deadline(Duration.ofSeconds(1)),
+                world -> world.requestFaults(request -> RequestFault.NO_LEADER));
+    }
+
+    @Test // F21
     void batchedGets_inAnOutage_waitForEtcdOnlyIfTheirViewDoes() {
         run(EtcdClient.Builder::waitForReady, (world, client) -> {
             IntStream.range(0, 3).forEach(world.cluster()::stop);
@@ -303,6 +323,23 @@ class DefaultBatchingTest {
 
             IntStream.range(0, 3).forEach(world.cluster()::start);
             results(world, waiting);
+        });
+    }
+
+    @Test // F21.1
+    void batchedGets_thatWaitForEtcd_allResumeSoonAfterSetEndpoints() {
+        run(EtcdClient.Builder::waitForReady, (world, client) -> {
+            world.requestFaults(request -> RequestFault.NOT_SENT);
+            List<CompletableFuture<Get.Result>> waiting =
+                    start(2_000, i -> client.async().kv().get(Get.key("k" + i)));
+            world.sleep(Duration.ofSeconds(4));
+            world.requestFaults(request -> RequestFault.NONE);
+            Duration start = world.now();
+
+            client.setEndpoints(client.endpoints().stream().map(URI::toString).toArray(String[]::new));
+
+            results(world, waiting);
+            assertThat(world.now().minus(start)).isLessThan(Duration.ofMillis(600));
         });
     }
 
