@@ -20,31 +20,40 @@ final class AdaptiveWait {
      */
     private static final int IDLE_PARTS = 8;
 
-    /** The peak concurrency drops by one in this many calls, so it outlasts the dip when a batch's callers return. */
-    private static final int CALLS_PER_DECAY = 16;
+    /**
+     * The peak concurrency is forgotten after one to two of these periods. It outlasts the dip when a batch's callers
+     * return, but doesn't delay the few callers that remain after a burst.
+     */
+    private static final long PEAK_PERIOD = Duration.ofMillis(10).toNanos();
 
     /** The lowest latency is forgotten after one to two periods, because the client may have moved to a far member. */
-    private static final long PERIOD = Duration.ofSeconds(10).toNanos();
+    private static final long LOWEST_PERIOD = Duration.ofSeconds(10).toNanos();
 
     /** The weight of a sample in the average is one part in this many, as for TCP's round-trip time. */
     private static final int SMOOTHING = 8;
 
-    private int calls;
+    private long peakSince;
     private int peak;
-    private long periodStart;
+    private int peakBefore;
+    private long lowestSince;
     private long lowest = Long.MAX_VALUE;
     private long lowestBefore = Long.MAX_VALUE;
     private long delay; // How much the average latency exceeds the lowest.
 
     /** Records a new call. {@code excess} is the number of open calls beyond {@link JoinRules#fewCalls}. */
     void onCall(int excess) {
-        int decayed = ++calls % CALLS_PER_DECAY == 0 ? peak - 1 : peak;
-        peak = Math.max(0, Math.max(excess, decayed));
+        peak = Math.max(peak, excess);
     }
 
     void onLatency(long latency, long now) {
-        if (lowest == Long.MAX_VALUE || now - periodStart > PERIOD) {
-            periodStart = now;
+        boolean isFirst = lowest == Long.MAX_VALUE;
+        if (isFirst || now - peakSince > PEAK_PERIOD) {
+            peakSince = now;
+            peakBefore = peak;
+            peak = 0;
+        }
+        if (isFirst || now - lowestSince > LOWEST_PERIOD) {
+            lowestSince = now;
             lowestBefore = lowest;
             lowest = latency;
         }
@@ -53,7 +62,8 @@ final class AdaptiveWait {
     }
 
     long limit() {
-        return Math.max(0, Math.min(peak * WAIT_PER_CALL, DELAY_FACTOR * delay) - roundTrip() / IDLE_PARTS);
+        long saved = Math.min(Math.max(peak, peakBefore) * WAIT_PER_CALL, DELAY_FACTOR * delay);
+        return Math.max(0, saved - roundTrip() / IDLE_PARTS);
     }
 
     private long roundTrip() {

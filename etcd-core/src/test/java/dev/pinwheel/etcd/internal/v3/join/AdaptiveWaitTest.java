@@ -38,6 +38,15 @@ class AdaptiveWaitTest {
     }
 
     @Test
+    void fewCallers_soonAfterABurst_doNotWait() {
+        run(0, MILLISECOND, Duration.ofSeconds(1));
+        run(248, 3 * MILLISECOND, Duration.ofSeconds(1));
+        run(4, 2 * MILLISECOND, Duration.ofMillis(30));
+
+        assertThat(wait.limit()).isZero();
+    }
+
+    @Test
     void longerRoundTrip_afterAWhile_isNoLongerTakenForLoad() {
         run(56, MILLISECOND, Duration.ofSeconds(1));
         run(56, 20 * MILLISECOND, Duration.ofSeconds(25));
