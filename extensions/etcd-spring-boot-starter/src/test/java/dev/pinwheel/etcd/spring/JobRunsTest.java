@@ -431,7 +431,7 @@ class JobRunsTest extends ApplicationFixture {
 
     /** An expression that uses a refresh-scoped bean has to wait if a request is creating that bean. */
     @Test
-    @SuppressWarnings("unchecked")
+    @SuppressWarnings("unchecked") // A bean is looked up by its raw type.
     void scheduleWaitsForABeanThatAnotherThreadCreates_doesNotDeadlock() {
         startWith(WithExpression.class);
         var scope = context.getBean(org.springframework.cloud.context.scope.refresh.RefreshScope.class);
