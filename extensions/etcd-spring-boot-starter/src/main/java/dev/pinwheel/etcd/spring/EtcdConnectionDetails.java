@@ -28,8 +28,8 @@ import org.springframework.boot.ssl.SslBundle;
  */
 public interface EtcdConnectionDetails extends ConnectionDetails {
     /**
-     * Returns the endpoints as URLs or {@code host:port}. The latter uses HTTPS if there is an SSL bundle or an
-     * https URL, and HTTP otherwise.
+     * Returns the endpoints as URLs or {@code host:port}. The latter uses HTTPS if there is an SSL bundle or an https
+     * URL, and HTTP otherwise.
      */
     List<String> endpoints();
 
