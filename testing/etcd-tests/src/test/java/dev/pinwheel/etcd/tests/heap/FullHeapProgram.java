@@ -178,7 +178,7 @@ final class FullHeapProgram {
         await("a later change or a failure", () -> hasSeen("third") || hasEnded.getAsBoolean());
     }
 
-    /** The JVM never retries a class whose initializer ran out of memory, as a logger's first timestamp can. */
+    /** A logger's first timestamp can run out of memory in a class initializer, which the JVM never retries. */
     private static void breakDateFormatting() {
         try {
             var unused = ChronoField.values();

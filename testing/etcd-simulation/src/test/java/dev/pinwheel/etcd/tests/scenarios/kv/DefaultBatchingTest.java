@@ -355,7 +355,7 @@ class DefaultBatchingTest {
         }
     }
 
-    /** Tries three seeds, because a balancer sends each new connection to a random member. */
+    /** Tries three seeds, because a load balancer sends each new connection to a random member. */
     private static Ending earliestEnding(
             EndpointLayout layout, Consumer<EtcdClient.Builder> settings, boolean isBatched, Consumer<World> fault) {
         return IntStream.range(0, 3)
