@@ -14,7 +14,7 @@ import java.time.Duration;
 /** Decides whether the calls of a failed transaction are retried in smaller requests, or share its failure (K8.2). */
 final class BatchFailures {
     /**
-     * A proxy responds with 502 or 503 both to a method that it doesn't route and in an outage. It rejects a method
+     * A proxy responds with a 5xx both to a method that it doesn't route and in an outage. It rejects a method
      * within a round trip, so a slower error is an outage, in which a retry would double the time until the gets fail.
      */
     private static final Duration MAX_REJECTION_TIME = Duration.ofMillis(250);
@@ -39,7 +39,11 @@ final class BatchFailures {
             // A response to joined gets can be too long, and a learner serves serializable gets only individually.
             return mayWait || !call.isWrite();
         }
-        return failure instanceof Unbatchable || (failure instanceof InvalidResponseException && !call.isWrite());
+        if (failure instanceof InvalidResponseException invalid) {
+            boolean isOutage = call.work.check().isPresent() && invalid.status() >= 500 && !hasFailedQuickly(call);
+            return !call.isWrite() && !isOutage;
+        }
+        return failure instanceof Unbatchable;
     }
 
     /**
@@ -47,12 +51,16 @@ final class BatchFailures {
      * would only make the gets fail later.
      */
     private static boolean mayBeRejectedByProxy(JoinedCall<?> call, ClusterException failure) {
-        boolean isQuick = call.context.runtime().nanoTime() - call.sentAt < MAX_REJECTION_TIME.toNanos();
+        boolean isQuick = hasFailedQuickly(call);
         return Refusals.isWriteTooLarge(failure)
                 || failure.failures().stream()
                         .anyMatch(one -> one instanceof EndpointFailure.Invalid
                                 || (isQuick
                                         && one instanceof EndpointFailure.ServerFailure error
                                         && error.status() != 200));
+    }
+
+    private static boolean hasFailedQuickly(JoinedCall<?> call) {
+        return call.context.runtime().nanoTime() - call.sentAt < MAX_REJECTION_TIME.toNanos();
     }
 }
