@@ -43,11 +43,11 @@ public interface Transport extends AutoCloseable {
 
     /**
      * Returns whether the transport runs application code, such as an interceptor, that may read the caller's
-     * thread-locals. If so, the client batches gets only for a joined view, because a batch has many callers. By
-     * default, this is true if the {@linkplain #virtualThreadPolicy policy} is {@code RUN_ON_CALLER}.
+     * thread-locals. If so, the client batches gets only for a joined view, because a batch has many callers. The
+     * default is true, so a wrapper that doesn't need the caller's thread should delegate this method.
      */
     default boolean runsApplicationCode() {
-        return virtualThreadPolicy() == VirtualThreadPolicy.RUN_ON_CALLER;
+        return true;
     }
 
     /**

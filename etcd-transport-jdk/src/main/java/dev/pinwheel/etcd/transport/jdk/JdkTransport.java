@@ -103,6 +103,11 @@ final class JdkTransport implements Transport {
     }
 
     @Override
+    public boolean runsApplicationCode() {
+        return false;
+    }
+
+    @Override
     public void close() {
         exchanges.close();
         pools.close();

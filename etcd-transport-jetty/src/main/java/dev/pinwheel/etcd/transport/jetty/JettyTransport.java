@@ -54,6 +54,11 @@ final class JettyTransport implements Transport {
     }
 
     @Override
+    public boolean runsApplicationCode() {
+        return isCustomized;
+    }
+
+    @Override
     public void close() {
         open.close();
         if (closed.compareAndSet(false, true)) {

@@ -10,6 +10,12 @@ import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
 import dev.pinwheel.etcd.embedded.fault.Fault;
 import dev.pinwheel.etcd.embedded.fault.Injection;
 import dev.pinwheel.etcd.embedded.request.Requests;
+import dev.pinwheel.etcd.spi.HttpRequest;
+import dev.pinwheel.etcd.spi.ResponseListener;
+import dev.pinwheel.etcd.spi.Transport;
+import dev.pinwheel.etcd.spi.TransportFactory;
+import dev.pinwheel.etcd.spi.VirtualThreadPolicy;
+import dev.pinwheel.etcd.tests.support.InterceptingTransport;
 import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.transport.okhttp.OkHttpTransportFactory;
 import dev.pinwheel.etcd.v3.EtcdClient;
@@ -23,9 +29,12 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that default batching doesn't change how gets fail, or what interceptors see (K8.3). */
 class DefaultBatchingOnSocketsTest {
@@ -77,8 +86,9 @@ class DefaultBatchingOnSocketsTest {
         }
     }
 
-    @Test
-    void interceptor_seesEachGetWithItsCallersThreadLocal() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void interceptor_seesEachGetWithItsCallersThreadLocal(boolean isWrapped) throws Exception {
         ThreadLocal<Integer> caller = new ThreadLocal<>();
         Queue<Integer> seen = new ConcurrentLinkedQueue<>();
         var transport = new OkHttpTransportFactory()
@@ -91,7 +101,7 @@ class DefaultBatchingOnSocketsTest {
         ExecutorService callers = Executors.newFixedThreadPool(32);
         try (EtcdClient etcd = V3Clients.builder()
                 .endpoints(cluster.endpoints())
-                .transport(transport)
+                .transport(isWrapped ? wrapped(transport) : transport)
                 .build()) {
             List<Integer> numbers = IntStream.range(0, 20 * GETS).boxed().toList();
 
@@ -106,6 +116,25 @@ class DefaultBatchingOnSocketsTest {
         } finally {
             callers.shutdownNow();
         }
+    }
+
+    /** Wraps the transports, and delegates their policy for virtual threads, but not {@code runsApplicationCode}. */
+    private static TransportFactory wrapped(TransportFactory factory) {
+        return new InterceptingTransport(factory) {
+            @Override
+            protected void intercept(
+                    Transport real,
+                    HttpRequest request,
+                    ResponseListener listener,
+                    Consumer<ResponseListener> proceed) {
+                proceed.accept(listener);
+            }
+
+            @Override
+            protected VirtualThreadPolicy policyFor(Transport real) {
+                return real.virtualThreadPolicy();
+            }
+        };
     }
 
     private void awaitBatching(EtcdClient etcd) {
