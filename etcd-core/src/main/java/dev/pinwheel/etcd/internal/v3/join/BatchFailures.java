@@ -14,8 +14,8 @@ import java.time.Duration;
 /** Decides whether the calls of a failed transaction are retried in smaller requests, or share its failure (K8.2). */
 final class BatchFailures {
     /**
-     * A proxy responds with a 5xx both to a method that it doesn't route and in an outage. It rejects a method
-     * within a round trip, so a slower error is an outage, in which a retry would double the time until the gets fail.
+     * A proxy responds with a 5xx both to a method that it doesn't route and in an outage. It rejects a method within a
+     * round trip, so a slower error is an outage, in which a retry would double the time until the gets fail.
      */
     private static final Duration MAX_REJECTION_TIME = Duration.ofMillis(250);
 
