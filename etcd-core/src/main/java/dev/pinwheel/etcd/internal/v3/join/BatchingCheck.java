@@ -2,7 +2,6 @@ package dev.pinwheel.etcd.internal.v3.join;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.pinwheel.etcd.InvalidResponseException;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.internal.engine.CallContext;
 import dev.pinwheel.etcd.internal.engine.Calls;
@@ -99,9 +98,8 @@ final class BatchingCheck {
         if (state.compareAndSet(known, checking)) {
             Calls probes = calls.only(context.ringHolder().current().first(), Purpose.MONITOR_PROBE_AS_USER);
             Futures.whenDone(probes.within(PAUSE).startInBackground(check()), (isSafe, failure) -> {
-                if (failure == null
-                        || failure instanceof RefusedException
-                        || failure instanceof InvalidResponseException) {
+                // Only etcd's response is final. A proxy's error may end with an outage.
+                if (failure == null || failure instanceof RefusedException) {
                     onVerdict(checking, failure == null && isSafe ? Verdict.PASSED : Verdict.FAILED);
                 }
             });

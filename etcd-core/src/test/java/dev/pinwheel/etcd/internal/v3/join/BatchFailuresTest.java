@@ -21,8 +21,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests which of a proxy's errors make the client resend gets that were batched by default (K8.4). */
+/** Tests how a proxy's errors affect gets that are batched by default (K8.4). */
 class BatchFailuresTest {
     private static final byte[] VERSION = {2 << 3 | 2, 5, '3', '.', '6', '.', '0'};
 
@@ -55,6 +56,28 @@ class BatchFailuresTest {
         }
     }
 
+    @ParameterizedTest // K8.3
+    @ValueSource(ints = {404, 500, 503})
+    void outageThatOutlastsTheNextCheck_onlyPausesBatching(int status) {
+        try (EtcdClient client = batchingClient()) {
+            proxy = request -> error(status, 400);
+            Duration end = VirtualTime.elapsed().plusSeconds(8);
+            while (VirtualTime.elapsed().compareTo(end) < 0) {
+                assertThat(failures(client)).hasSize(64);
+            }
+            proxy = this::forward;
+            VirtualTime.pass(Duration.ofSeconds(20));
+            int before = network.transport().sent().size();
+
+            for (int round = 0; round < 6; round++) {
+                succeedUnderLoad(client);
+                network.transport().settle();
+            }
+
+            assertThat(network.transport().sent().stream().skip(before)).anyMatch(BatchFailuresTest::isBatch);
+        }
+    }
+
     /** Returns a client that has passed its check, but has not sent a batch yet. */
     private EtcdClient batchingClient() {
         network.transport().withBatching();
@@ -62,12 +85,18 @@ class BatchFailuresTest {
         client.kv().get("first");
         assertThat(failures(client)).isEmpty();
         network.transport().settle();
-        // Gets wait for each other only after the load has slowed down some responses.
-        AtomicInteger queued = new AtomicInteger();
-        proxy = request -> new Reaction.Late(Duration.ofNanos(50_000L * queued.incrementAndGet()), forward(request));
-        assertThat(failures(client)).isEmpty();
+        succeedUnderLoad(client);
         assertThat(network.transport().sent()).noneMatch(BatchFailuresTest::isBatch);
         return client;
+    }
+
+    /** Runs gets whose responses queue up. Gets wait for each other only after the load has slowed some down. */
+    private void succeedUnderLoad(EtcdClient client) {
+        AtomicInteger queued = new AtomicInteger();
+        proxy = request -> isBatch(request)
+                ? error(403, 1) // FakeMember can't execute a batch.
+                : new Reaction.Late(Duration.ofNanos(50_000L * queued.incrementAndGet()), forward(request));
+        assertThat(failures(client)).isEmpty();
     }
 
     private Reaction forward(HttpRequest request) {
