@@ -69,6 +69,7 @@ class JobApplication {
     final Server databaseServer = new Server();
     final Server cacheServer = new Server();
     final AtomicInteger dailyRuns = new AtomicInteger();
+    final AtomicInteger polls = new AtomicInteger();
     final AtomicInteger mostPollsAtOnce = new AtomicInteger();
     private final AtomicInteger runningPolls = new AtomicInteger();
     final AtomicInteger scopeRefreshes = new AtomicInteger();
@@ -207,6 +208,7 @@ class JobApplication {
         /** Runs nearly all the time, so that a second copy or a late run would overlap it. */
         @Scheduled(fixedRate = 25)
         public void poll() {
+            polls.incrementAndGet();
             mostPollsAtOnce.accumulateAndGet(runningPolls.incrementAndGet(), Math::max);
             LockSupport.parkNanos(Duration.ofMillis(15).toNanos());
             runningPolls.decrementAndGet();
