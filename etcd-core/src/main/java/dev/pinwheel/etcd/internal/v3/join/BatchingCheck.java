@@ -98,8 +98,10 @@ final class BatchingCheck {
         if (state.compareAndSet(known, checking)) {
             Calls probes = calls.only(context.ringHolder().current().first(), Purpose.MONITOR_PROBE_AS_USER);
             Futures.whenDone(probes.within(PAUSE).startInBackground(check()), (isSafe, failure) -> {
-                // Only etcd's response is final. A proxy's error may end with an outage.
-                if (failure == null || failure instanceof RefusedException) {
+                // Of all errors, only a denial is final. The others may come from a proxy, and end with an outage.
+                if (failure == null
+                        || (failure instanceof RefusedException refused
+                                && refused.reason() == RefusedException.Reason.PERMISSION_DENIED)) {
                     onVerdict(checking, failure == null && isSafe ? Verdict.PASSED : Verdict.FAILED);
                 }
             });

@@ -59,8 +59,17 @@ class BatchFailuresTest {
     @ParameterizedTest // K8.3
     @ValueSource(ints = {404, 500, 503})
     void outageThatOutlastsTheNextCheck_onlyPausesBatching(int status) {
+        assertBatchesAgainAfter(error(status, 400));
+    }
+
+    @Test // K8.3
+    void proxyReportsAMissingRouteAsUnimplemented_onlyPausesBatching() {
+        assertBatchesAgainAfter(new Reaction.Late(Duration.ofMillis(400), ScriptedTransport.grpcError(12, "")));
+    }
+
+    private void assertBatchesAgainAfter(Reaction duringOutage) {
         try (EtcdClient client = batchingClient()) {
-            proxy = request -> error(status, 400);
+            proxy = request -> duringOutage;
             Duration end = VirtualTime.elapsed().plusSeconds(8);
             while (VirtualTime.elapsed().compareTo(end) < 0) {
                 assertThat(failures(client)).hasSize(64);
