@@ -86,7 +86,7 @@ public record CustomHeaders(Headers headers) {
         return Pattern.compile(headers.fields().stream()
                 .map(Field::value)
                 .flatMap(value -> Stream.of(value, value.substring(value.indexOf(' ') + 1)))
-                .sorted(Comparator.comparing(String::length).reversed())
+                .sorted(Comparator.comparingInt(String::length).reversed())
                 .map(CustomHeaders::patternOf)
                 .collect(Collectors.joining("|")));
     }

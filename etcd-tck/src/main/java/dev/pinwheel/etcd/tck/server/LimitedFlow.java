@@ -32,7 +32,7 @@ final class LimitedFlow implements FlowControl {
             usedBytes.remove(frame.stream());
         }
         if (frame.type() != Frame.HEADERS && frame.type() != Frame.DATA) {
-            return List.of();
+            return new ArrayList<>();
         }
         count(frame);
         List<Frame> frames = new ArrayList<>();

@@ -117,7 +117,7 @@ class FlawedTransportsTest {
         Set<Rule> rules = wholeSuite ? EnumSet.allOf(Rule.class) : flaw.breaks();
         return suite.stream()
                 .filter(test -> certifiesAny(rules, test))
-                .filter(test -> !test.getUniqueId().toString().contains(":Matrix"))
+                .filter(test -> !test.getUniqueId().toString().contains("$Matrix"))
                 .map(test -> selectUniqueId(test.getUniqueId()))
                 .toArray(DiscoverySelector[]::new);
     }

@@ -6,11 +6,12 @@ import dev.pinwheel.etcd.tck.TransportTck;
 import dev.pinwheel.etcd.tck.rule.BrokenRuleError;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.junit.platform.commons.support.ReflectionSupport;
 import org.junit.platform.engine.FilterResult;
 import org.junit.platform.engine.TestExecutionResult;
-import org.junit.platform.engine.UniqueId;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
 import org.junit.platform.engine.support.descriptor.MethodSource;
 import org.junit.platform.launcher.PostDiscoveryFilter;
@@ -34,11 +35,15 @@ final class SuiteTests {
                 .isPresent());
         EngineTestKit.Builder run = EngineTestKit.engine("junit-jupiter").filters(filter);
         for (String chapter : chapters) {
-            UniqueId id = UniqueId.forEngine("junit-jupiter").append("class", suite.getName());
-            for (String nested : chapter.split("/", -1)) {
-                id = id.append("nested-class", nested);
+            List<Class<?>> enclosing = new ArrayList<>();
+            Class<?> current = suite;
+            for (String name : chapter.split("/", -1)) {
+                enclosing.add(current);
+                current = ReflectionSupport.findNestedClasses(
+                                current, nested -> nested.getSimpleName().equals(name))
+                        .get(0);
             }
-            run.selectors(DiscoverySelectors.selectUniqueId(id));
+            run.selectors(DiscoverySelectors.selectNestedClass(enclosing, current));
         }
         return run;
     }

@@ -57,7 +57,7 @@ class CustomizersTest {
             .customizeClassic(
                     builder -> builder.addExecInterceptorFirst("retries", retrying(HttpRequestRetryExec.class)));
 
-    private enum Client {
+    enum Client {
         CLASSIC,
         ASYNC_HTTP1,
         ASYNC_HTTP2

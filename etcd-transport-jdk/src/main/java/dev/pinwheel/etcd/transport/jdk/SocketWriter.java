@@ -80,6 +80,7 @@ final class SocketWriter {
      *
      * @param found the reading thread's exception
      */
+    @SuppressWarnings("ReferenceEquality") // An exception can't suppress itself.
     Throwable causeOfEnd(Throwable found) {
         Throwable thrown = failure.get();
         if (thrown instanceof IOException && thrown != found) {

@@ -31,7 +31,7 @@ class JdkTckTest extends TransportTck {
         @Override
         public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
             String id = context.getUniqueId();
-            return Sampled.IS_SAMPLE && LEFT_OUT.stream().anyMatch(name -> id.contains(":" + name + "]"))
+            return Sampled.IS_SAMPLE && LEFT_OUT.stream().anyMatch(name -> id.contains(name + "]"))
                     ? ConditionEvaluationResult.disabled("the default run plays a sample")
                     : ConditionEvaluationResult.enabled("part of the sample");
         }

@@ -24,6 +24,7 @@ final class ConnectQueue extends EventListener {
      * the pool again afterwards.
      */
     @Override
+    @SuppressWarnings("ReferenceEquality") // Calls are compared by identity.
     public void proxySelectStart(Call call, HttpUrl url) {
         Connecting other = connecting.compareAndExchange(null, new Connecting(call, new CompletableFuture<>()));
         try {
@@ -51,6 +52,7 @@ final class ConnectQueue extends EventListener {
         end(call);
     }
 
+    @SuppressWarnings("ReferenceEquality") // Calls are compared by identity.
     private void end(Call call) {
         Connecting current = connecting.get();
         if (current != null && current.call() == call) {

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class EventListeners extends EventListener {
     private final List<EventListener> listeners = new ArrayList<>(7);
 
+    @SuppressWarnings("ReferenceEquality") // NONE is a singleton.
     EventListeners(EventListener... listeners) {
         for (EventListener listener : listeners) {
             if (listener != NONE) {

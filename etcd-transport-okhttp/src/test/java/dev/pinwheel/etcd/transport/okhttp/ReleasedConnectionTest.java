@@ -23,9 +23,7 @@ class ReleasedConnectionTest {
         Semaphore hasResponse = new Semaphore(0);
         Semaphore released = new Semaphore(0);
         EventListener slowWriter = new EventListener() {
-            /**
-             * Simulates how OkHttp fails if the response and a cancellation both arrive while it is writing headers.
-             */
+            // Simulates how OkHttp fails if the response and a cancellation both arrive while it is writing headers.
             @Override
             public void requestHeadersEnd(Call call, Request request) {
                 hasResponse.acquireUninterruptibly();

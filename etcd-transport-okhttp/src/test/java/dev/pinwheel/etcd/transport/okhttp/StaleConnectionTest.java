@@ -56,7 +56,7 @@ class StaleConnectionTest {
     }
 
     /** The ways in which a server can end an idle connection. */
-    private enum ServerClose {
+    enum ServerClose {
         FIN,
         RST,
         UNASKED_ANSWER;

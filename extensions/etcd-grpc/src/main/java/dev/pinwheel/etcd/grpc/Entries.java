@@ -101,7 +101,7 @@ final class Entries {
                 }
             }
         } catch (JacksonException malformed) {
-            return Map.of();
+            fields.clear();
         }
         return fields;
     }

@@ -114,6 +114,7 @@ final class ServiceWatch {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // Mirrors are compared by identity.
     private void onChanges(Mirror source, Mirror.Changes changes) {
         if (source != mirror) {
             return;

@@ -40,9 +40,9 @@ public final class TckSample implements PostDiscoveryFilter {
      */
     private static boolean isOmitted(TestDescriptor test) {
         String id = test.getUniqueId().toString();
-        return id.contains(":MatrixRest]")
-                || (id.contains(":ExecuteOnCaller]") && !id.contains(":Caller]"))
-                || (id.contains(":OverHttp2]") && ONLY_OVER_HTTP1.stream().anyMatch(id::contains));
+        return id.contains("MatrixRest]")
+                || (id.contains("ExecuteOnCaller]") && !id.contains(":Caller]"))
+                || (id.contains("OverHttp2]") && ONLY_OVER_HTTP1.stream().anyMatch(id::contains));
     }
 
     private static boolean isInSample(Class<?> chapter, String method) {

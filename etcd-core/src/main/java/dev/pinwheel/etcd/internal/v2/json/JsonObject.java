@@ -162,7 +162,7 @@ public final class JsonObject {
     public <T> List<T> list(String name, Reader<Object, T> each) throws UnreadableResponseException {
         Object value = fields.get(name);
         if (value == Null.NULL) {
-            return List.of();
+            return new ArrayList<>();
         }
         if (!(value instanceof List<?> elements)) {
             throw wrong(name, "a list");

@@ -11,7 +11,10 @@ import java.util.function.Supplier;
 /** Counts the locks and leaderships of a client. Thread-safe. */
 public final class OpenLocks {
     private final Set<Hold> held = new OrderedSet<>();
+
+    @SuppressWarnings("UndefinedEquals") // Futures are compared by identity.
     private final Set<CompletableFuture<?>> waiting = new OrderedSet<>();
+
     private final Map<Class<?>, Object> ofRecipes = new ConcurrentHashMap<>();
 
     OpenLocks() {}

@@ -57,6 +57,7 @@ public final class ManagedLease {
 
     // Never call anything that can block while holding the monitor.
     @GuardedBy("this")
+    @SuppressWarnings("UndefinedEquals") // Futures are compared by identity.
     private final Set<CompletableFuture<String>> holders = new LinkedHashSet<>(2);
 
     @GuardedBy("this")

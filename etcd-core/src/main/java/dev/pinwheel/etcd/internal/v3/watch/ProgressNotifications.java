@@ -163,7 +163,7 @@ final class ProgressNotifications<W> {
     synchronized List<W> onNotification(long revision, MemberVersion version) {
         isTrusted &= hasCreated;
         if (!isTrusted) {
-            return List.of();
+            return new ArrayList<>();
         }
         onStoreRevision(revision);
         handled++;

@@ -66,7 +66,7 @@ final class ServerWatches {
     synchronized List<ServerWatch> next() {
         if (isPingPending) {
             // Create no watches while a ping is outstanding: its response is indistinguishable from a rejected watch.
-            return List.of();
+            return new ArrayList<>();
         }
         List<ServerWatch> next = new ArrayList<>();
         while ((server == Server.ETCD || requested.isEmpty()) && isAnyWaiting()) {

@@ -41,9 +41,9 @@ record ModelWorld(
         Set<RareFault> past) {
     private static final int OTHER_WRITES = 4;
     private static final Comparator<Copy> ORDER = Comparator.comparing(Copy::request)
-            .thenComparing(Copy::name)
-            .thenComparing(Copy::guard)
-            .thenComparing(Copy::write);
+            .thenComparingInt(Copy::name)
+            .thenComparingLong(Copy::guard)
+            .thenComparingInt(Copy::write);
 
     /** Faults other than delayed, lost or rejected requests. Unless noted, each occurs at most once per run. */
     enum RareFault {

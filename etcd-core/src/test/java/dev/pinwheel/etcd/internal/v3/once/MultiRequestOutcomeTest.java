@@ -144,6 +144,7 @@ class MultiRequestOutcomeTest {
     }
 
     @Test
+    @SuppressWarnings("JUnitMethodInvoked") // Repeats another test once the grants have timed out.
     void grantsThatEndWhileTheyWait_leaveRoomForOthers() {
         AsyncKv hasty = client.withDeadline(Duration.ofSeconds(1)).async().kv();
         network.hold("LeaseGrant");

@@ -41,7 +41,7 @@ class MirrorListenersTest {
     private final Mirror mirror = client.kv().mirror(KeyRange.key("a"));
     private ScriptedStream server;
 
-    private enum Kind {
+    enum Kind {
         ON_CHANGE,
         ON_KEY_CHANGES
     }

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class AdminMessagesTest {
     private static final String HEADER = "header { cluster_id: 1 member_id: 2 revision: 3 raft_term: 4 } ";
 
-    private interface Decoder {
+    interface Decoder {
         Object decode(byte[] message) throws MalformedMessageException;
     }
 

@@ -58,7 +58,7 @@ record ResourceUsage(long nanos, long cpuNanos, long collections, long collectio
             for (long id : threads.getAllThreadIds()) {
                 byThread.put(id, Math.max(0, threads.getThreadAllocatedBytes(id)));
             }
-            return byThread;
+            return Map.copyOf(byThread);
         }
     }
 }

@@ -31,7 +31,8 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /**
  * Checks that the three example tests in docs/start/embedded.md fail with the buggy code and pass with the fixed code.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // Ignoring the future is part of the second mistake.
+// Ignoring a future is part of the second mistake, and these tests call the flawed ones.
+@SuppressWarnings({"FutureReturnValueIgnored", "JUnitMethodInvoked"})
 @Execution(ExecutionMode.CONCURRENT) // One test spends most of its time waiting for a timeout.
 @Tag("slow")
 class TypicalMistakesTest {

@@ -37,6 +37,7 @@ record Balancer(Kind kind, Process process, URI endpoint) implements AutoCloseab
             %s
             """;
 
+    @SuppressWarnings("InlineFormatString") // The template is too long to inline.
     private static final String NGINX = """
             daemon off;
             pid nginx.pid;

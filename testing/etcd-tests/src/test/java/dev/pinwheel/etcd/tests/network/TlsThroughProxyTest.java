@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class TlsThroughProxyTest {
     private static final String LOOPBACK = "127.0.0.1";
 
-    private enum Setup {
+    enum Setup {
         APACHE_CLASSIC_HTTP_PROXY,
         APACHE_ASYNC_HTTP_PROXY,
         JETTY_HTTP_PROXY,

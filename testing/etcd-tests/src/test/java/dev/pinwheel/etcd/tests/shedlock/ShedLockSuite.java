@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("slow")
 // One test can take a long time, because eight threads contend for two locks in a tight loop.
 @Timeout(value = 10, unit = MINUTES)
+@SuppressWarnings("JUnitMethodInvoked") // Overrides inherited tests, and calls them.
 abstract class ShedLockSuite extends AbstractExtensibleLockProviderIntegrationTest {
     private EtcdClient etcd;
     private boolean stopsClock;

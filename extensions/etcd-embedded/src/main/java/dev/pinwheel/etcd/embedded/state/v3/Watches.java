@@ -33,7 +33,7 @@ public final class Watches {
     /** Sends the last request's changes to the watches. Returns the queues whose listeners must be notified. */
     public Set<WatchQueue> publish() {
         if (published == store.revision()) {
-            return Set.of();
+            return new LinkedHashSet<>();
         }
         History history = store.history();
         Map<Watch, List<Event>> events = new LinkedHashMap<>();

@@ -182,7 +182,7 @@ final class Player implements AutoCloseable {
         Outcome outcome = read(open((String) step.get("read")), count, silence, wanted.containsKey("status"));
         if (step.containsKey("anyOrder")) {
             List<DynamicMessage> sorted = new ArrayList<>(outcome.messages());
-            sorted.sort(Comparator.comparing(message -> Comparison.number(message, "watch_id")));
+            sorted.sort(Comparator.comparingLong(message -> Comparison.number(message, "watch_id")));
             return Optional.of(new Outcome(sorted, outcome.status()));
         }
         return Optional.of(outcome);

@@ -27,8 +27,8 @@ record StoredFile(String key, KeyValue entry) {
                         (StoredFile file) ->
                                 file.part(1).map(name -> name + ".yml").orElse(file.key),
                         Comparator.comparing(key -> key.getBytes(StandardCharsets.UTF_8), Arrays::compareUnsigned))
-                .thenComparing(file -> file.part(2).map(profiles::indexOf).orElse(-1))
-                .thenComparing(
+                .thenComparingInt(file -> file.part(2).map(profiles::indexOf).orElse(-1))
+                .thenComparingInt(
                         file -> EXTENSIONS.indexOf(file.part(3).orElse("").toLowerCase(Locale.ROOT)));
     }
 

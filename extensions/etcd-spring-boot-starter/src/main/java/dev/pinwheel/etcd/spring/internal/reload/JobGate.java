@@ -50,6 +50,7 @@ final class JobGate {
         due.forEach(Guarded::submitIfDue);
     }
 
+    @SuppressWarnings("ReferenceEquality") // Equal beans can still be different beans.
     void dropRunsOf(Object target) {
         due.removeIf(task -> task.getTarget() == target);
     }

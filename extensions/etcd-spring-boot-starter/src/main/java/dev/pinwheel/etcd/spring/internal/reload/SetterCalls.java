@@ -59,14 +59,14 @@ final class SetterCalls {
                 return wasTouched ? super.onStart(name, target, context) : null;
             }
 
-            /** Keeps a nested object from its owner's setter if the check failed halfway through that object. */
+            // Keeps a nested object from its owner's setter if the check failed halfway through that object.
             @Override
             public @Nullable Object onSuccess(
                     ConfigurationPropertyName name, Bindable<?> target, BindContext context, Object result) {
                 return wasSet(name) ? super.onSuccess(name, target, context, result) : null;
             }
 
-            /** Skips validation, which a partly bound copy could fail. */
+            // Skips validation, which a partly bound copy could fail.
             @Override
             public void onFinish(
                     ConfigurationPropertyName name, Bindable<?> target, BindContext context, Object result) {}

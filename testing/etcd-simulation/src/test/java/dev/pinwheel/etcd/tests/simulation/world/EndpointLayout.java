@@ -58,7 +58,7 @@ public enum EndpointLayout {
         if (number == BALANCER_NUMBER) {
             List<Member> rotated = new ArrayList<>(members);
             Collections.rotate(rotated, random.below(members.size()));
-            return rotated;
+            return List.copyOf(rotated);
         }
         return members.stream().filter(member -> member.index() == number - 1).toList();
     }

@@ -83,7 +83,7 @@ class WatchesUnderFaultsTest {
 
             List<KeyValue> written =
                     new ArrayList<>(writer.kv().get(Get.prefix(prefix)).entries());
-            written.sort(Comparator.comparing(KeyValue::modRevision));
+            written.sort(Comparator.comparingLong(KeyValue::modRevision));
             while (events.size() < written.size()) {
                 events.add(watcher.next(Duration.ofSeconds(20)).orElseThrow());
             }
