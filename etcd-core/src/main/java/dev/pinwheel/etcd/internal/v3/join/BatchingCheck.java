@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.internal.v3.join;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.pinwheel.etcd.RefusedException;
+import dev.pinwheel.etcd.RefusedException.Reason;
 import dev.pinwheel.etcd.internal.engine.CallContext;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.Purpose;
@@ -11,6 +11,7 @@ import dev.pinwheel.etcd.internal.failover.BackOff;
 import dev.pinwheel.etcd.internal.failover.CallKind;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.v3.MemberCalls;
+import dev.pinwheel.etcd.internal.v3.Refusals;
 import dev.pinwheel.etcd.internal.v3.kv.KvOperations;
 import dev.pinwheel.etcd.v3.kv.Txn;
 import java.lang.module.ModuleDescriptor.Version;
@@ -99,9 +100,7 @@ final class BatchingCheck {
             Calls probes = calls.only(context.ringHolder().current().first(), Purpose.MONITOR_PROBE_AS_USER);
             Futures.whenDone(probes.within(PAUSE).startInBackground(check()), (isSafe, failure) -> {
                 // Of all errors, only a denial is final. The others may come from a proxy, and end with an outage.
-                if (failure == null
-                        || (failure instanceof RefusedException refused
-                                && refused.reason() == RefusedException.Reason.PERMISSION_DENIED)) {
+                if (failure == null || Refusals.is(failure, Reason.PERMISSION_DENIED)) {
                     onVerdict(checking, failure == null && isSafe ? Verdict.PASSED : Verdict.FAILED);
                 }
             });

@@ -67,6 +67,29 @@ class BatchFailuresTest {
         assertBatchesAgainAfter(new Reaction.Late(Duration.ofMillis(400), ScriptedTransport.grpcError(12, "")));
     }
 
+    @Test // K8.3
+    void etcdDeniesTheCheck_isNotAskedAgain() {
+        AtomicInteger checks = new AtomicInteger();
+        network.transport().withBatching();
+        try (EtcdClient client = network.client("http://a:1").build()) {
+            client.kv().get("first");
+            proxy = request -> {
+                if (!FakeMember.is(request, "Status")) {
+                    return forward(request);
+                }
+                checks.incrementAndGet();
+                return ScriptedTransport.grpcError(7, "etcdserver: permission denied");
+            };
+
+            for (int round = 0; round < 3; round++) {
+                assertThat(failures(client)).isEmpty();
+                VirtualTime.pass(Duration.ofMinutes(1));
+            }
+
+            assertThat(checks).hasValue(1);
+        }
+    }
+
     private void assertBatchesAgainAfter(Reaction duringOutage) {
         try (EtcdClient client = batchingClient()) {
             proxy = request -> duringOutage;
