@@ -125,7 +125,7 @@ class SnapshotTest {
     @Test
     void onlyMemberEnds_leavesNothingBehind() throws IOException {
         AtomicBoolean isKilled = new AtomicBoolean();
-        RealEtcd.Member only = cluster.members().get(0);
+        RealEtcd.Member only = cluster.member(followers().get(0));
         try (EtcdClient etcd =
                 AdministrationTest.client(only.endpoint().toString()).build()) {
             assertThatThrownBy(() -> etcd.maintenance().snapshot(dir.resolve("etcd.db"), progress -> {
