@@ -31,7 +31,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /**
  * Checks that the three example tests in docs/start/embedded.md fail with the buggy code and pass with the fixed code.
  */
-// Ignoring a future is part of the second mistake, and these tests call the flawed ones.
+// The second mistake ignores a future, and each test here invokes another test method that must fail.
 @SuppressWarnings({"FutureReturnValueIgnored", "JUnitMethodInvoked"})
 @Execution(ExecutionMode.CONCURRENT) // One test spends most of its time waiting for a timeout.
 @Tag("slow")
