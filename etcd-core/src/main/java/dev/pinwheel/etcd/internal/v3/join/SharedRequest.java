@@ -6,6 +6,7 @@ import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.observe.ObservedCall;
 import dev.pinwheel.etcd.internal.protocol.Request;
+import dev.pinwheel.etcd.internal.protocol.Unbatchable;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.v3.GrpcCalls;
@@ -33,15 +34,6 @@ final class SharedRequest {
      * follow small ones, the small ones would otherwise have to wait for them all.
      */
     private static final int MAX_RESPONSE_BYTES = 2 * (int) BatchSize.MAX_BYTES;
-
-    /** Ends a transaction whose calls have to be sent individually after all. */
-    static final class Unbatchable extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-
-        Unbatchable() {
-            super(null, null, false, false);
-        }
-    }
 
     /**
      * The response.

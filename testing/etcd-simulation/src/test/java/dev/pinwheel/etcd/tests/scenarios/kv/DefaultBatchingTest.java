@@ -166,6 +166,27 @@ class DefaultBatchingTest {
         });
     }
 
+    @ParameterizedTest // K8.4
+    @ValueSource(booleans = {false, true})
+    void failoverToGatewaysThatRejectTransactions_failsNoGet(boolean isCutOff) {
+        run((world, client) -> {
+            int used = lastUsedMember(world);
+            world.requestFaults(request -> request.member() != used && request.method().equals("KV/Txn")
+                    ? RequestFault.BAD_GATEWAY_APPLIED
+                    : RequestFault.NONE);
+            if (isCutOff) {
+                world.cluster().cutOff(used);
+            } else {
+                world.cluster().freeze(used);
+            }
+            Duration start = world.now();
+
+            results(world, gets(client));
+
+            assertThat(world.now().minus(start)).isLessThan(Duration.ofSeconds(2));
+        });
+    }
+
     @ParameterizedTest // F21
     @EnumSource(names = {"BAD_GATEWAY_APPLIED", "REQUEST_LOST"})
     void gatewayThatStopsPassingTransactions_withWaitForReady_failsNoGet(RequestFault fault) {
