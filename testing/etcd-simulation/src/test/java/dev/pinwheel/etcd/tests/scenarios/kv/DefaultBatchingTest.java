@@ -60,7 +60,14 @@ class DefaultBatchingTest {
             Named.of(
                     "no leader, and one is down behind a proxy",
                     world -> world.requestFaults(request ->
-                            request.member() == 0 ? RequestFault.BAD_GATEWAY_APPLIED : RequestFault.NO_LEADER)));
+                            request.member() == 0 ? RequestFault.BAD_GATEWAY_APPLIED : RequestFault.NO_LEADER)),
+            Named.of("no leader, which a proxy notices later", world -> {
+                Duration noticedAt = world.now().plusMillis(1_500);
+                world.requestFaults(
+                        request -> request.member() == 0 && world.now().compareTo(noticedAt) > 0
+                                ? RequestFault.BAD_GATEWAY_APPLIED
+                                : RequestFault.NO_LEADER);
+            }));
 
     @ParameterizedTest
     @EnumSource(EtcdVersion.class)
