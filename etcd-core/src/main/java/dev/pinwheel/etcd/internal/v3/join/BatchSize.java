@@ -11,12 +11,6 @@ final class BatchSize {
      */
     static final long MAX_BYTES = 1_000_000;
 
-    /** Responses of up to this size are never cut off. They take at most a second at 2 Mbit/s. */
-    private static final long MIN_CUT_OFF = 250_000;
-
-    /** How many times larger than expected a response may be. This leaves room for values of mixed sizes. */
-    private static final int MAX_GROWTH = 4;
-
     private static final int REQUESTS_PER_INCREASE = 256;
 
     private final int max;
@@ -34,14 +28,6 @@ final class BatchSize {
     /** Returns the number of calls for the next transaction. */
     int calls() {
         return (int) Math.max(1, Math.min(accepted, responseBytes / Math.max(1, resultBytes)));
-    }
-
-    /**
-     * Returns the largest response that {@code calls} gets should wait for. If large values follow small ones, it is
-     * better to resend the gets individually than to make the small ones wait for the large ones.
-     */
-    int cutOff(int calls) {
-        return (int) Math.max(MIN_CUT_OFF, Math.min(2 * MAX_BYTES, MAX_GROWTH * resultBytes * calls));
     }
 
     /** Updates the estimated size of one result. The estimate rises immediately, but decays slowly. */

@@ -171,11 +171,6 @@ public final class Joiner<C extends Joinable> {
         size.onResponse(bytes);
     }
 
-    /** Returns {@link BatchSize#cutOff}. */
-    int cutOff(int calls) {
-        return size.cutOff(calls);
-    }
-
     /** Records that the request of {@code call} was answered now. */
     void onLatency(C call, long now) {
         adaptiveWait.onLatency(now - call.sentAt, now);

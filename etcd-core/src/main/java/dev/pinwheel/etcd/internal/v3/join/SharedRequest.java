@@ -30,6 +30,12 @@ final class SharedRequest {
     private static final long SAME_DEADLINE = Duration.ofMillis(10).toNanos();
 
     /**
+     * The largest response for gets that are batched by default, twice what {@link BatchSize} aims for. If large values
+     * follow small ones, the small ones would otherwise have to wait for them all.
+     */
+    private static final int MAX_RESPONSE_BYTES = 2 * (int) BatchSize.MAX_BYTES;
+
+    /**
      * The response.
      *
      * @param calls the calls that were sent
@@ -40,7 +46,6 @@ final class SharedRequest {
 
     final List<JoinedCall<?>> calls;
     private final Optional<Deadline> deadline;
-    private final int cutOff;
     private final CompletableFuture<Boolean> abandoned = new CompletableFuture<>();
     private volatile boolean hasAttempted;
     private int left; // How many callers have given up. Guarded by the lock of JoinedCalls.
@@ -48,10 +53,8 @@ final class SharedRequest {
     /**
      * Creates a request for {@code calls}. Either all of them or none have a deadline, because {@link KvJoins} only
      * joins calls with similar timeouts.
-     *
-     * @param cutOff the largest response in bytes, if the calls are gets that are batched by default
      */
-    SharedRequest(List<JoinedCall<?>> calls, int cutOff) {
+    SharedRequest(List<JoinedCall<?>> calls) {
         Optional<Deadline> last = calls.get(0).context.deadline();
         for (JoinedCall<?> call : calls) {
             Optional<Deadline> own = call.context.deadline();
@@ -59,7 +62,6 @@ final class SharedRequest {
         }
         this.calls = calls;
         this.deadline = last;
-        this.cutOff = cutOff;
     }
 
     /**
@@ -71,7 +73,7 @@ final class SharedRequest {
         ApiCall<Results> transaction = transactionOf(calls);
         return check().isEmpty()
                 ? transaction
-                : GrpcCalls.upTo(cutOff, transaction).map(read -> read.orElseThrow(Unbatchable::new));
+                : GrpcCalls.upTo(MAX_RESPONSE_BYTES, transaction).map(read -> read.orElseThrow(Unbatchable::new));
     }
 
     /** Returns the check that the calls depend on, if they are gets that are batched by default. */

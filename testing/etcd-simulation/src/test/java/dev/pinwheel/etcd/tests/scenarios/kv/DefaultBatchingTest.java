@@ -8,7 +8,6 @@ import dev.pinwheel.etcd.Credentials;
 import dev.pinwheel.etcd.embedded.version.EtcdVersion;
 import dev.pinwheel.etcd.provider.BackgroundView;
 import dev.pinwheel.etcd.tests.simulation.world.EndpointLayout;
-import dev.pinwheel.etcd.tests.simulation.world.EnvironmentProfile;
 import dev.pinwheel.etcd.tests.simulation.world.Request;
 import dev.pinwheel.etcd.tests.simulation.world.RequestFault;
 import dev.pinwheel.etcd.tests.simulation.world.World;
@@ -22,7 +21,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
@@ -305,23 +303,6 @@ class DefaultBatchingTest {
 
             assertThat(results(world, gets(client)))
                     .allMatch(result -> result.first().isPresent());
-            assertThat(batches(world)).isGreaterThan(before);
-        });
-    }
-
-    @Test // K8.4
-    void smallGets_batchedWithALargeValueOnANarrowLink_doNotWaitForIt() {
-        World.run(WorldOptions.of(1).withProfiles(Set.of(EnvironmentProfile.NARROW_LINKS)), world -> {
-            EtcdClient client = busyClient(world, builder -> {});
-            IntStream.range(0, 100).forEach(round -> results(world, gets(client)));
-            world.cluster().put("k40", "v".repeat(1_400_000));
-            int before = batches(world);
-
-            List<CompletableFuture<Get.Result>> small = new ArrayList<>(gets(client));
-            CompletableFuture<Get.Result> large = small.remove(40);
-
-            results(world, small);
-            assertThat(large).isNotDone();
             assertThat(batches(world)).isGreaterThan(before);
         });
     }
