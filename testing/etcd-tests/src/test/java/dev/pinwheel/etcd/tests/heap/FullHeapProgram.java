@@ -114,7 +114,8 @@ final class FullHeapProgram {
 
     /**
      * Keeps the timer and the reader asleep while the heap is full, because they could open another poll and use up the
-     * free bytes. A poll that is lost that way is sent again only when it times out, which takes about a minute here.
+     * free bytes. Other threads can still use them up, and the watch then loses its poll. It sends that poll again only
+     * after a timeout of about a minute, so its clock runs faster while the program waits.
      */
     private void watchV2() {
         try (EtcdV2Client writer = Timeouts.steady(CoreClientProvider.newV2Builder(v2Runtime))
@@ -253,6 +254,9 @@ final class FullHeapProgram {
         long end = System.nanoTime() + Duration.ofSeconds(30).toNanos();
         do {
             FullHeap.hold(10);
+            if (isHeapFreeAgain) {
+                v2Runtime.skip(Duration.ofMillis(200));
+            }
             if (System.nanoTime() - end > 0) {
                 throw new AssertionError("with " + room + " bytes free, timed out waiting for " + expected);
             }

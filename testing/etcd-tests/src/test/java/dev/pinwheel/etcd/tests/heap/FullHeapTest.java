@@ -25,7 +25,7 @@ class FullHeapTest {
         "onChange, 400 700",
         "onKeyChanges, 400 700",
         "observer, 400 700",
-        "v2, 800 1600"
+        "v2, 800 1600 0"
     })
     void changeThatArrivesWhileTheHeapIsFull_isDeliveredOrEndsTheWatch(String scenario, String rooms) {
         run(scenario, rooms);
