@@ -178,9 +178,10 @@ class DefaultBatchingTest {
     void failoverToGatewaysThatRejectTransactions_failsNoGet(boolean isCutOff) {
         run((world, client) -> {
             int used = lastUsedMember(world);
-            world.requestFaults(request -> request.member() != used && request.method().equals("KV/Txn")
-                    ? RequestFault.BAD_GATEWAY_APPLIED
-                    : RequestFault.NONE);
+            world.requestFaults(
+                    request -> request.member() != used && request.method().equals("KV/Txn")
+                            ? RequestFault.BAD_GATEWAY_APPLIED
+                            : RequestFault.NONE);
             if (isCutOff) {
                 world.cluster().cutOff(used);
             } else {
