@@ -13,8 +13,9 @@ public final class Unbatchable extends RuntimeException {
      *
      * @param failover the batch's state just before the rejected attempt
      * @param startedAt when the batch began its first attempt
+     * @param hasWorkingAlternative whether the batch was due for another round, after an aborted attempt (F3.1)
      */
-    public record Progress(FailoverCall failover, long startedAt) {}
+    public record Progress(FailoverCall failover, long startedAt, boolean hasWorkingAlternative) {}
 
     private final transient Optional<Progress> progress;
 

@@ -39,6 +39,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DefaultBatchingTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final int MANY = 64;
+    private static final String FIRST = "http://192.0.2.1:2379";
+    private static final String SECOND = "http://192.0.2.2:2379";
 
     static final List<Named<Consumer<EtcdClient.Builder>>> WITHOUT_BATCHING = List.of(
             Named.of("batchGets(false)", builder -> builder.batchGets(false)),
@@ -192,6 +194,41 @@ class DefaultBatchingTest {
             results(world, gets(client));
 
             assertThat(world.now().minus(start)).isLessThan(Duration.ofSeconds(2));
+        });
+    }
+
+    @Test // F3.1
+    void resentGets_afterTheirBatchHadADeadConnection_tryANewConnection() {
+        run(builder -> builder.endpoints(FIRST, SECOND).keepEndpointOrder(), (world, client) -> {
+            assertThat(batches(world)).isPositive();
+            world.requestFaults(
+                    request -> request.member() == 1 ? RequestFault.BAD_GATEWAY_APPLIED : RequestFault.NONE);
+            world.network().silenceConnections("client");
+
+            results(world, gets(client));
+        });
+    }
+
+    @Test
+    void resentGets_afterSetEndpoints_useTheNewEndpoints() {
+        run(builder -> builder.endpoints(FIRST), (world, client) -> {
+            int before = batches(world);
+            world.network().slowDown(Duration.ofMillis(100));
+            world.requestFaults(
+                    request -> request.member() == 0 && request.method().equals("KV/Txn")
+                            ? RequestFault.BAD_GATEWAY_APPLIED
+                            : RequestFault.NONE);
+            List<CompletableFuture<Get.Result>> gets = gets(client);
+            world.sleep(Duration.ofMillis(50));
+            assertThat(batches(world)).isGreaterThan(before);
+            int sent = world.requests().size();
+
+            client.setEndpoints(SECOND);
+
+            results(world, gets);
+            assertThat(world.requests().stream().skip(sent).filter(request -> !request.isProbe()))
+                    .isNotEmpty()
+                    .allMatch(request -> request.member() == 1);
         });
     }
 
