@@ -48,7 +48,7 @@ class MembersMatrixTest {
         this.members = running.style().members(etcd);
         // Wait until etcd accepts membership changes, which can take 5 s after its members connect.
         String taken = members.list().get(0).peerUrls().get(0).toString();
-        await().until(() -> catchThrowable(() -> members.add(taken)) instanceof MembersException);
+        await().until(() -> catchThrowable(() -> settled().add(taken)) instanceof MembersException);
     }
 
     @BeforeAll
@@ -90,23 +90,23 @@ class MembersMatrixTest {
 
     @Test
     void member_isAddedUpdatedAndRemoved() {
-        Member added = members.add(UNUSED);
+        Member added = settled().add(UNUSED);
         assertThat(added.name()).isEmpty();
         assertThat(added.hasStarted()).isFalse();
         assertThat(added.peerUrls()).containsExactly(URI.create(UNUSED));
         assertThat(members.list()).hasSize(4).contains(added);
 
         List<URI> moved = DEAD.endpoints().subList(1, 3);
-        members.update(added.id(), moved.get(0).toString(), moved.get(1).toString());
+        settled().update(added.id(), moved.get(0).toString(), moved.get(1).toString());
         assertThat(members.list())
                 .filteredOn(member -> member.id().equals(added.id()))
                 .singleElement()
                 .satisfies(member -> assertThat(member.peerUrls()).containsExactlyInAnyOrderElementsOf(moved));
 
-        members.remove(added.id());
+        settled().remove(added.id());
         assertThat(members.list()).hasSize(3).doesNotContain(added);
-        assertThat(refusal(() -> members.remove(added.id())).isMemberRemoved()).isTrue();
-        ClusterException gone = catchThrowableOfType(ClusterException.class, () -> members.update(added.id(), UNUSED));
+        assertThat(refusal(() -> settled().remove(added.id())).isMemberRemoved()).isTrue();
+        ClusterException gone = catchThrowableOfType(ClusterException.class, () -> settled().update(added.id(), UNUSED));
         assertThat(gone.outcome()).as("etcd answers 500 here").isEqualTo(Outcome.UNKNOWN);
     }
 
@@ -114,15 +114,15 @@ class MembersMatrixTest {
     void refusals_areReported() {
         String taken = members.list().get(0).peerUrls().get(0).toString();
 
-        assertThat(refusal(() -> members.add(taken)).isPeerUrlTaken()).isTrue();
-        assertThat(refusal(() -> members.update(members.list().get(1).id(), taken))
+        assertThat(refusal(() -> settled().add(taken)).isPeerUrlTaken()).isTrue();
+        assertThat(refusal(() -> settled().update(members.list().get(1).id(), taken))
                         .isPeerUrlTaken())
                 .isTrue();
-        assertThat(refusal(() -> members.remove("abc")).isMemberNotFound()).isTrue();
-        assertThat(refusal(() -> members.update("ABC", UNUSED)).serverMessage()).isEqualTo("No such member: abc");
-        assertThat(refusal(() -> members.add("ftp://127.0.0.1:1")))
+        assertThat(refusal(() -> settled().remove("abc")).isMemberNotFound()).isTrue();
+        assertThat(refusal(() -> settled().update("ABC", UNUSED)).serverMessage()).isEqualTo("No such member: abc");
+        assertThat(refusal(() -> settled().add("ftp://127.0.0.1:1")))
                 .hasMessageContaining("URL scheme must be http, https, unix, or unixs: ftp://127.0.0.1:1");
-        assertThat(refusal(() -> members.add("http://127.0.0.1:1/path")).status())
+        assertThat(refusal(() -> settled().add("http://127.0.0.1:1/path")).status())
                 .isEqualTo(400);
     }
 
@@ -130,9 +130,18 @@ class MembersMatrixTest {
     void update_withSamePeerUrl_succeeds() {
         Member one = members.list().get(0);
 
-        members.update(one.id(), one.peerUrls().get(0).toString());
+        settled().update(one.id(), one.peerUrls().get(0).toString());
 
         assertThat(members.list()).contains(one);
+    }
+
+    /**
+     * Returns the API once etcd is ready for the next membership change. Raft drops a change that arrives before the
+     * leader has marked the previous one as applied, and the request then times out. A write in between prevents that.
+     */
+    private MembersApi settled() {
+        etcd.keys().set("/settled", "yes");
+        return members;
     }
 
     private static MembersException refusal(ThrowingCallable call) {
