@@ -105,8 +105,10 @@ class MembersMatrixTest {
 
         settled().remove(added.id());
         assertThat(members.list()).hasSize(3).doesNotContain(added);
-        assertThat(refusal(() -> settled().remove(added.id())).isMemberRemoved()).isTrue();
-        ClusterException gone = catchThrowableOfType(ClusterException.class, () -> settled().update(added.id(), UNUSED));
+        assertThat(refusal(() -> settled().remove(added.id())).isMemberRemoved())
+                .isTrue();
+        ClusterException gone =
+                catchThrowableOfType(ClusterException.class, () -> settled().update(added.id(), UNUSED));
         assertThat(gone.outcome()).as("etcd answers 500 here").isEqualTo(Outcome.UNKNOWN);
     }
 
@@ -119,7 +121,8 @@ class MembersMatrixTest {
                         .isPeerUrlTaken())
                 .isTrue();
         assertThat(refusal(() -> settled().remove("abc")).isMemberNotFound()).isTrue();
-        assertThat(refusal(() -> settled().update("ABC", UNUSED)).serverMessage()).isEqualTo("No such member: abc");
+        assertThat(refusal(() -> settled().update("ABC", UNUSED)).serverMessage())
+                .isEqualTo("No such member: abc");
         assertThat(refusal(() -> settled().add("ftp://127.0.0.1:1")))
                 .hasMessageContaining("URL scheme must be http, https, unix, or unixs: ftp://127.0.0.1:1");
         assertThat(refusal(() -> settled().add("http://127.0.0.1:1/path")).status())
