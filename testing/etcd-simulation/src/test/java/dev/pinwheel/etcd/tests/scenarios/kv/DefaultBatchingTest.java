@@ -210,6 +210,27 @@ class DefaultBatchingTest {
     }
 
     @Test
+    void resentGets_thatWaitForAPermit_skipTheProxyThatTheClientHasLeft() {
+        run(builder -> builder.endpoints(FIRST, SECOND).keepEndpointOrder(), (world, client) -> {
+            IntStream.range(0, 100).forEach(round -> results(world, gets(client)));
+            world.network().slowDown(Duration.ofMillis(100));
+            world.requestFaults(
+                    request -> request.member() == 0 ? RequestFault.BAD_GATEWAY_APPLIED : RequestFault.NONE);
+            int sent = world.requests().size();
+            int before = batches(world);
+
+            results(world, start(2_000, i -> client.async().kv().get("k" + i)));
+
+            assertThat(batches(world)).isGreaterThan(before);
+            long atProxy = world.requests().stream()
+                    .skip(sent)
+                    .filter(request -> request.member() == 0)
+                    .count();
+            assertThat(atProxy).as("about one request for each of the 256 permits").isLessThan(300);
+        });
+    }
+
+    @Test
     void resentGets_afterSetEndpoints_useTheNewEndpoints() {
         run(builder -> builder.endpoints(FIRST), (world, client) -> {
             int before = batches(world);
