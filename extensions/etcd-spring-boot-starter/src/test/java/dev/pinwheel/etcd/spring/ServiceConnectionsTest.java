@@ -119,6 +119,11 @@ class ServiceConnectionsTest extends ApplicationFixture {
             return 30_000 + inside;
         }
 
+        /** Boot 4.2 requires this method, and earlier versions don't have it. */
+        public int get(int inside, String protocol) {
+            return get(inside);
+        }
+
         @Override
         public List<Integer> getAll() {
             return List.of();
