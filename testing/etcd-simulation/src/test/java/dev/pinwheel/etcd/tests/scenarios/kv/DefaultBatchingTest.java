@@ -226,7 +226,9 @@ class DefaultBatchingTest {
                     .skip(sent)
                     .filter(request -> request.member() == 0)
                     .count();
-            assertThat(atProxy).as("about one request for each of the 256 permits").isLessThan(300);
+            assertThat(atProxy)
+                    .as("about one request for each of the 256 permits")
+                    .isLessThan(300);
         });
     }
 
