@@ -16,6 +16,7 @@ public enum Allowance {
     FOREIGN_KEY("a key that an operator overwrote blocked a lock's queue"),
     LOST_LOGIN("recovery waited for a lost login that the client could not tell from a slow one"),
     OUTRUN("transact timed out because other writers kept changing the keys it read"),
+    CONTESTED_KEY("register timed out because other writers kept changing its key"),
 
     // Writes.
     UNSETTLED_BY_COMPACTION("a write's outcome stayed unknown after its idempotency key was deleted and compacted"),

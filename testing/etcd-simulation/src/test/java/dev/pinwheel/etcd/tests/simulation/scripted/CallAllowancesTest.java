@@ -65,6 +65,24 @@ class CallAllowancesTest extends AllowanceScenarios {
         Call call = result.journal().calls.get(0);
         assertThat(call.failure.orElseThrow()).hasMessageStartingWith("the transaction was retried");
 
+        assertViolationIfOthersStopWriting(result);
+    }
+
+    @Test
+    void register_mayReachItsDeadlineOnlyIfOthersGoOnChangingItsKey() {
+        List<Step> steps = new ArrayList<>(List.of(
+                new Step(new At(0), "a", new InjectFault(Fault.SLOW_NETWORK, 0)),
+                new Step(new At(100), "a", new StartWorkload(Workload.named("register"), View.PLAIN, 0))));
+        for (int i = 0; i < 600; i++) {
+            steps.add(new Step(new At(i * 10), "a", new InjectFault(Fault.OTHERS_REGISTER, i)));
+        }
+        Run.Result result = allowed(steps.toArray(Step[]::new));
+        assertUses(result, Allowance.CONTESTED_KEY);
+
+        assertViolationIfOthersStopWriting(result);
+    }
+
+    private static void assertViolationIfOthersStopWriting(Run.Result result) {
         for (Duration quietFrom : List.of(Duration.ZERO, Duration.ofMillis(2400))) {
             List<StoreHistory.Entry> earlier = result.storeHistory().entries().stream()
                     .filter(entry -> entry.time().compareTo(quietFrom) < 0)
