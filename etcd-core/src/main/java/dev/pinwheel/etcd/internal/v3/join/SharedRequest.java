@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.ObjLongConsumer;
 import java.util.function.UnaryOperator;
 
 /**
@@ -81,7 +82,7 @@ final class SharedRequest {
         return calls.get(0).work.check();
     }
 
-    private static ApiCall<Results> transactionOf(List<JoinedCall<?>> calls) {
+    private ApiCall<Results> transactionOf(List<JoinedCall<?>> calls) {
         JoinedCall<?> first = calls.get(0);
         List<Operation> operations = new ArrayList<>(calls.size());
         Map<Operation, Integer> gets = new HashMap<>();
@@ -97,11 +98,11 @@ final class SharedRequest {
             }
         }
         String subject = "a transaction of " + calls.size() + (first.isWrite() ? " joined puts" : " joined gets");
-        var txn = first.work
-                .view()
-                .together(
-                        operations,
-                        new Request.Shared(subject, largest, first.work.check().isPresent()));
+        Optional<ObjLongConsumer<byte[]>> whenSlow = check().map(check -> (received, length) -> {
+            check.onBatchFailed();
+            hedge(SlowBatch.toResend(operations, received, length));
+        });
+        var txn = first.work.view().together(operations, new Request.Shared(subject, largest, whenSlow));
         return new ApiCall<>(txn.request(), (request, response) -> {
             List<OperationResult> read = txn.reader().read(request, response).results();
             List<OperationResult> results = new ArrayList<>(places.length);
@@ -110,6 +111,15 @@ final class SharedRequest {
             }
             return new Results(calls, results, response.body().length / read.size());
         });
+    }
+
+    /** Uses the timer's thread, because the transport's thread is in the middle of a response. */
+    private void hedge(List<Operation> gets) {
+        for (JoinedCall<?> call : calls) {
+            if (gets.contains(call.work.operation())) {
+                call.context.timer().after(Duration.ZERO, call::hedge);
+            }
+        }
     }
 
     CompletableFuture<Results> start(ApiCall<Results> transaction) {

@@ -1,5 +1,13 @@
 package dev.pinwheel.etcd.tests.scenarios.kv;
 
+import static dev.pinwheel.etcd.tests.scenarios.kv.ConcurrentGets.LIMIT;
+import static dev.pinwheel.etcd.tests.scenarios.kv.ConcurrentGets.MANY;
+import static dev.pinwheel.etcd.tests.scenarios.kv.ConcurrentGets.batches;
+import static dev.pinwheel.etcd.tests.scenarios.kv.ConcurrentGets.busyClient;
+import static dev.pinwheel.etcd.tests.scenarios.kv.ConcurrentGets.failure;
+import static dev.pinwheel.etcd.tests.scenarios.kv.ConcurrentGets.gets;
+import static dev.pinwheel.etcd.tests.scenarios.kv.ConcurrentGets.results;
+import static dev.pinwheel.etcd.tests.scenarios.kv.ConcurrentGets.start;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.CallCancelledException;
@@ -25,7 +33,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Named;
@@ -37,8 +44,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks when gets are batched without {@code joined()}, and that they are as safe as single gets (K8.3). */
 class DefaultBatchingTest {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
-    private static final int MANY = 64;
     private static final String FIRST = "http://192.0.2.1:2379";
     private static final String SECOND = "http://192.0.2.2:2379";
 
@@ -506,22 +511,8 @@ class DefaultBatchingTest {
         World.run(WorldOptions.of(1), world -> scenario.accept(world, busyClient(world, settings)));
     }
 
-    /** Returns a client that has had enough concurrent gets to start batching. */
-    private static EtcdClient busyClient(World world, Consumer<EtcdClient.Builder> settings) {
-        EtcdClient client = world.client("client", settings);
-        client.kv().put("first", "1");
-        IntStream.range(0, 5).forEach(round -> results(world, gets(client)));
-        return client;
-    }
-
     private static int lastUsedMember(World world) {
         return world.requests().get(world.requests().size() - 1).member();
-    }
-
-    private static int batches(World world) {
-        return (int) world.requests().stream()
-                .filter(request -> request.method().equals("KV/Txn") && !request.isProbe())
-                .count();
     }
 
     private static int versionChecks(World world) {
@@ -529,23 +520,5 @@ class DefaultBatchingTest {
                 .map(Request::method)
                 .filter("Maintenance/Status"::equals)
                 .count();
-    }
-
-    private static List<CompletableFuture<Get.Result>> gets(EtcdClient client) {
-        return start(MANY, i -> client.async().kv().get(Get.key("k" + i)));
-    }
-
-    private static <T> List<CompletableFuture<T>> start(int count, IntFunction<CompletableFuture<T>> call) {
-        return IntStream.range(0, count).mapToObj(call).toList();
-    }
-
-    private static <T> List<T> results(World world, List<CompletableFuture<T>> calls) {
-        calls.forEach(call -> assertThat(failure(world, call)).isEmpty());
-        return calls.stream().map(CompletableFuture::join).toList();
-    }
-
-    private static Optional<Throwable> failure(World world, CompletableFuture<?> call) {
-        assertThat(world.await(call, LIMIT)).isTrue();
-        return call.handle((result, failure) -> Optional.ofNullable(failure)).join();
     }
 }

@@ -1,0 +1,181 @@
+package dev.pinwheel.etcd.tests.scenarios.kv;
+
+import static dev.pinwheel.etcd.tests.scenarios.kv.ConcurrentGets.LIMIT;
+import static dev.pinwheel.etcd.tests.scenarios.kv.ConcurrentGets.MANY;
+import static dev.pinwheel.etcd.tests.scenarios.kv.ConcurrentGets.batches;
+import static dev.pinwheel.etcd.tests.scenarios.kv.ConcurrentGets.busyClient;
+import static dev.pinwheel.etcd.tests.scenarios.kv.ConcurrentGets.failure;
+import static dev.pinwheel.etcd.tests.scenarios.kv.ConcurrentGets.gets;
+import static dev.pinwheel.etcd.tests.scenarios.kv.ConcurrentGets.results;
+import static dev.pinwheel.etcd.tests.scenarios.kv.ConcurrentGets.start;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pinwheel.etcd.CallCancelledException;
+import dev.pinwheel.etcd.DeadlineExceededException;
+import dev.pinwheel.etcd.tests.simulation.world.Request;
+import dev.pinwheel.etcd.tests.simulation.world.RequestFault;
+import dev.pinwheel.etcd.tests.simulation.world.World;
+import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
+import dev.pinwheel.etcd.v3.EtcdClient;
+import dev.pinwheel.etcd.v3.kv.Get;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Checks that a large value on a slow link doesn't fail the other gets in its batch (K8.5). */
+class SlowBatchTest {
+    /** In the default deadline of 10 s, the link carries 1 MB. */
+    private static final int BYTES_PER_SECOND = 100_000;
+
+    private static final int LARGE = 40;
+
+    @ParameterizedTest
+    @CsvSource({"20, 1400000", "40, 1400000", "63, 1400000", "40, 1050000"})
+    void valueThatMissesTheDeadline_failsOnlyItsOwnGet(int position, int bytes) {
+        run(Map.of(position, bytes), slow -> {
+            assertSmallGetsSucceedWithin(slow, Duration.ofSeconds(4));
+
+            assertThat(failure(slow.world, slow.gets.get(position)))
+                    .containsInstanceOf(DeadlineExceededException.class);
+        });
+    }
+
+    @Test
+    void valueThatArrivesInTime_isSentOnlyOnce() {
+        run(Map.of(LARGE, 950_000), slow -> {
+            assertSmallGetsSucceedWithin(slow, Duration.ofSeconds(4));
+
+            assertThat(valueOf(slow.world, slow.gets.get(LARGE))).hasSize(950_000);
+            assertThat(slow.singleGets()).isEqualTo(slow.batchSize - 1);
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {100_000, 300_000, 480_000})
+    void twoValuesThatArriveInTime_causeNoOtherRequest(int bytes) {
+        run(Map.of(LARGE, bytes, LARGE + 1, bytes), slow -> {
+            results(slow.world, slow.gets);
+
+            assertThat(slow.singleGets()).isZero();
+        });
+    }
+
+    @Test
+    void twoValuesThatAreFarTooLate_causeTheOtherGetsToBeResent() {
+        run(Map.of(LARGE, 900_000, MANY - 1, 900_000), slow -> {
+            slow.world.sleep(Duration.ofSeconds(4));
+
+            assertThat(slow.singleGets()).isEqualTo(slow.batchSize - 1);
+            // As without batching, a get has to wait if etcd answers it after the second value.
+            assertThat(slow.gets).filteredOn(CompletableFuture::isDone).hasSizeGreaterThan(MANY - slow.batchSize);
+        });
+    }
+
+    @Test
+    void resentGetsThatFail_getTheirResultsFromTheBatch() {
+        run(Map.of(LARGE, 950_000), slow -> {
+            slow.world.requestFaults(request -> isSingleGet(request) ? RequestFault.NO_LEADER : RequestFault.NONE);
+
+            assertSmallGetsSucceedWithin(slow, Duration.ofSeconds(10));
+            assertThat(slow.singleGets()).isPositive();
+        });
+    }
+
+    @Test
+    void cancellingTheLastGet_cancelsTheBatch() {
+        run(Map.of(LARGE, 1_400_000), slow -> {
+            assertSmallGetsSucceedWithin(slow, Duration.ofSeconds(4));
+
+            assertThat(slow.world.remainingResources().exchanges()).anyMatch(open -> open.contains("KV/Txn"));
+
+            slow.gets.get(LARGE).cancel(true);
+            slow.world.sleep(Duration.ofMillis(100));
+
+            assertThat(slow.world.remainingResources().exchanges()).noneMatch(open -> open.contains("KV/Txn"));
+        });
+    }
+
+    @Test
+    void closingTheClient_failsTheGetsThatWereResent() {
+        run(Map.of(LARGE, 1_400_000), slow -> {
+            assertThat(slow.world.awaitUntil(() -> slow.singleGets() > 0, LIMIT))
+                    .isTrue();
+
+            slow.client.close();
+
+            assertThat(failure(slow.world, slow.gets.get(LARGE))).containsInstanceOf(CallCancelledException.class);
+            assertThat(slow.gets).allMatch(CompletableFuture::isDone);
+        });
+    }
+
+    @Test
+    void slowBatch_pausesBatching() {
+        run(Map.of(LARGE, 950_000), slow -> {
+            assertSmallGetsSucceedWithin(slow, Duration.ofSeconds(4));
+            int before = batches(slow.world);
+
+            results(slow.world, start(MANY, i -> slow.client.async().kv().get("other" + i)));
+
+            assertThat(batches(slow.world)).isEqualTo(before);
+        });
+    }
+
+    /** The gets of a test, once their batch has been sent. */
+    private record Slow(
+            World world,
+            EtcdClient client,
+            Map<Integer, Integer> sizes,
+            List<CompletableFuture<Get.Result>> gets,
+            Duration startedAt,
+            int batchSize) {
+
+        long singleGets() {
+            return world.requests().stream()
+                    .filter(request -> isSingleGet(request)
+                            && request.sentAt().minus(startedAt).toSeconds() > 0)
+                    .count();
+        }
+    }
+
+    /** Starts gets on a slow link after many with small values. {@code sizes} has the large values by position. */
+    private static void run(Map<Integer, Integer> sizes, Consumer<Slow> scenario) {
+        World.run(WorldOptions.of(1), world -> {
+            EtcdClient client = busyClient(world, builder -> {});
+            IntStream.range(0, 100).forEach(round -> results(world, gets(client)));
+            IntStream.range(0, MANY)
+                    .forEach(i ->
+                            world.cluster().put("k" + i, sizes.containsKey(i) ? "v".repeat(sizes.get(i)) : "v" + i));
+            world.sleep(Duration.ofMillis(100));
+            world.network().congest(BYTES_PER_SECOND);
+            Duration start = world.now();
+            List<CompletableFuture<Get.Result>> gets = gets(client);
+            world.sleep(Duration.ofMillis(500));
+            int waiting = (int) gets.stream().filter(get -> !get.isDone()).count();
+            assertThat(waiting).isGreaterThan(MANY / 2);
+
+            scenario.accept(new Slow(world, client, sizes, gets, start, waiting));
+        });
+    }
+
+    private static void assertSmallGetsSucceedWithin(Slow slow, Duration limit) {
+        IntStream.range(0, MANY)
+                .filter(i -> !slow.sizes.containsKey(i))
+                .forEach(i -> assertThat(valueOf(slow.world, slow.gets.get(i))).isEqualTo("v" + i));
+        assertThat(slow.world.now().minus(slow.startedAt)).isLessThan(limit);
+    }
+
+    private static String valueOf(World world, CompletableFuture<Get.Result> get) {
+        return results(world, List.of(get)).get(0).first().orElseThrow().value();
+    }
+
+    private static boolean isSingleGet(Request request) {
+        return request.method().equals("KV/Range") && !request.isProbe();
+    }
+}
