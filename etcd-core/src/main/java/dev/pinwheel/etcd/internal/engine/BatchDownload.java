@@ -1,46 +1,40 @@
 package dev.pinwheel.etcd.internal.engine;
 
-import dev.pinwheel.etcd.internal.protocol.Request;
-import java.util.Optional;
-import java.util.function.ObjLongConsumer;
+import dev.pinwheel.etcd.internal.runtime.Deadline;
 
 /**
- * Notices when the response to a default batch has used a third of the time between its first chunk and its deadline
- * (K8.5). Not thread-safe.
+ * Predicts from the download rate whether the response to a batch will miss its deadline (K8.5). Not thread-safe.
+ *
+ * <p>A wrong prediction wastes bandwidth that the batch needs, and downloads often start slowly or stall briefly. So
+ * the prediction needs both a minimum duration and a margin.
  */
 final class BatchDownload {
-    private final CallContext context;
-    private final Connection connection;
-    private final ObjLongConsumer<byte[]> whenSlow;
+    /** The download must have used this share of its time. The rest has to suffice for connecting and resending. */
+    private static final double MIN_TIME_USED = 1.0 / 3;
+
+    /** The rest of the response must need this many times the time that is left. */
+    private static final double MARGIN = 4.0 / 3;
+
     private final long length;
-    private final long slowAt;
-    private boolean hasReported;
+    private final Deadline deadline;
+    private final long allowedNanos;
+    private boolean wasLate;
 
-    private BatchDownload(CallContext context, Connection connection, ObjLongConsumer<byte[]> whenSlow, long length) {
-        this.context = context;
-        this.connection = connection;
-        this.whenSlow = whenSlow;
+    /** Starts to time a response of the announced length, whose first chunk has just arrived. */
+    BatchDownload(long length, Deadline deadline) {
         this.length = length;
-        this.slowAt = context.runtime().nanoTime()
-                + context.deadline().orElseThrow().left().toNanos() / 3;
+        this.deadline = deadline;
+        this.allowedNanos = deadline.left().toNanos();
     }
 
-    /**
-     * Starts to time a response of this length. Returns empty unless the request is a default batch with a deadline.
-     */
-    static Optional<BatchDownload> of(CallContext context, Connection connection, Request request, long length) {
-        return request.subject() instanceof Request.Shared shared
-                        && context.deadline().isPresent()
-                ? shared.whenSlow().map(whenSlow -> new BatchDownload(context, connection, whenSlow, length))
-                : Optional.empty();
-    }
-
-    void onData(BodyBuffer body) {
-        if (!hasReported && body.length() < length && context.runtime().nanoTime() - slowAt >= 0) {
-            hasReported = true;
-            // On this connection, other responses would queue behind megabytes in the server's socket buffer.
-            context.connections().replace(connection);
-            whenSlow.accept(body.toArray(), length);
+    /** Returns true the first time that the response appears to be late, with this many bytes received. */
+    boolean hasBecomeLate(int received) {
+        if (wasLate || deadline.hasPassed()) {
+            return false;
         }
+        double left = (double) deadline.left().toNanos() / allowedNanos;
+        double used = 1 - left;
+        wasLate = used >= MIN_TIME_USED && used * (length - received) / received > MARGIN * left;
+        return wasLate;
     }
 }

@@ -120,6 +120,16 @@ public record CallContext(
         return login.to(Purpose.LOGIN_FOR_MEMBER, new RingHolder(memberFirst));
     }
 
+    /**
+     * Returns the context for an extra request that races one already running at this target. It neither fails over nor
+     * changes the order of the client's endpoints, and never occupies the caller's thread.
+     */
+    public CallContext forHedge(URI target) {
+        return to(purpose, new RingHolder(EndpointRing.of(target)))
+                .inBackground()
+                .withThreads(Runnable::run, Optional.empty());
+    }
+
     CallContext to(Purpose other, RingHolder endpoints) {
         return new CallContext(
                 engine, other, endpoints, responseTimeout, deadline, callbacks, caller, observed, inOutage);

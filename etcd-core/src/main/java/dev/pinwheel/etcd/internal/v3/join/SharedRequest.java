@@ -4,14 +4,17 @@ import static java.util.Objects.requireNonNull;
 
 import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.engine.Connection;
 import dev.pinwheel.etcd.internal.observe.ObservedCall;
 import dev.pinwheel.etcd.internal.protocol.Request;
 import dev.pinwheel.etcd.internal.protocol.Unbatchable;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.v3.GrpcCalls;
+import dev.pinwheel.etcd.internal.v3.wire.PartialTxn;
 import dev.pinwheel.etcd.v3.kv.Operation;
 import dev.pinwheel.etcd.v3.kv.OperationResult;
+import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,7 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.ObjLongConsumer;
+import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 
 /**
@@ -31,10 +34,11 @@ final class SharedRequest {
     private static final long SAME_DEADLINE = Duration.ofMillis(10).toNanos();
 
     /**
-     * The largest response for gets that are batched by default, twice what {@link BatchSize} aims for. If large values
-     * follow small ones, the small ones would otherwise have to wait for them all.
+     * The largest response for gets that are batched by default. It bounds the memory if large values follow small
+     * ones. A cut-off wastes the megabytes that etcd has already written, and they make a slow connection look dead, so
+     * the limit is far above what {@link BatchSize} aims for.
      */
-    private static final int MAX_RESPONSE_BYTES = 2 * (int) BatchSize.MAX_BYTES;
+    private static final int MAX_RESPONSE_BYTES = 16 * (int) BatchSize.MAX_BYTES;
 
     /**
      * The response.
@@ -98,11 +102,11 @@ final class SharedRequest {
             }
         }
         String subject = "a transaction of " + calls.size() + (first.isWrite() ? " joined puts" : " joined gets");
-        Optional<ObjLongConsumer<byte[]>> whenSlow = check().map(check -> (received, length) -> {
+        Optional<BiConsumer<URI, byte[]>> whenLate = check().map(check -> (target, received) -> {
             check.onBatchFailed();
-            hedge(SlowBatch.toResend(operations, received, length));
+            hedgeAllBut(PartialTxn.completeResults(received, GrpcCalls.PREFIX_LENGTH), places, target);
         });
-        var txn = first.work.view().together(operations, new Request.Shared(subject, largest, whenSlow));
+        var txn = first.work.view().together(operations, new Request.Shared(subject, largest, whenLate));
         return new ApiCall<>(txn.request(), (request, response) -> {
             List<OperationResult> read = txn.reader().read(request, response).results();
             List<OperationResult> results = new ArrayList<>(places.length);
@@ -113,11 +117,20 @@ final class SharedRequest {
         });
     }
 
-    /** Uses the timer's thread, because the transport's thread is in the middle of a response. */
-    private void hedge(List<Operation> gets) {
-        for (JoinedCall<?> call : calls) {
-            if (gets.contains(call.work.operation())) {
-                call.context.timer().after(Duration.ZERO, call::hedge);
+    /**
+     * Also sends the gets individually, except those of the operation whose result is arriving. That is probably the
+     * large value, which must not cross the link twice (K8.5).
+     *
+     * @param places the index of each call's operation
+     */
+    private void hedgeAllBut(int arriving, int[] places, URI target) {
+        // On the batch's connection, the responses would queue behind the server's socket buffer.
+        Optional<Connection> lane = calls.get(0).context.lane(target, 0);
+        for (int i = 0; i < places.length; i++) {
+            JoinedCall<?> call = calls.get(i);
+            if (places[i] != arriving) {
+                // Leave the transport's thread, which is in the middle of a response.
+                call.context.timer().after(Duration.ZERO, () -> call.hedge(target, lane));
             }
         }
     }

@@ -1,30 +1,26 @@
 package dev.pinwheel.etcd.internal.v3.wire;
 
-import java.util.Optional;
-
-/**
- * The result in which an incomplete {@code Txn} response ends.
- *
- * @param operation the index of the result's operation
- * @param resultBytes the full size of the result
- */
-public record PartialTxn(int operation, long resultBytes) {
+/** Scans a {@code Txn} response that has not arrived completely. */
+public final class PartialTxn {
     private static final int RESULTS_FIELD = 3;
 
-    /** Scans the response at offset {@code start}. Returns empty if the data does not end inside a result. */
-    public static Optional<PartialTxn> read(byte[] data, int start) {
+    private PartialTxn() {}
+
+    /**
+     * Counts the complete results of the response at offset {@code start}. That is also the index of the operation
+     * whose result is arriving.
+     */
+    public static int completeResults(byte[] data, int start) {
         ProtoReader reader = new ProtoReader(data, start, data.length);
+        int results = 0;
         try {
-            for (int operation = 0; reader.next(RESULTS_FIELD); operation++) {
-                long size = reader.varint();
-                if (size > reader.remaining()) {
-                    return Optional.of(new PartialTxn(operation, size));
-                }
-                reader.advance(size);
+            while (reader.next(RESULTS_FIELD)) {
+                reader.skip();
+                results++;
             }
-            return Optional.empty();
-        } catch (MalformedMessageException endsInAnotherField) {
-            return Optional.empty();
+            return results;
+        } catch (MalformedMessageException truncated) {
+            return results;
         }
     }
 }

@@ -165,7 +165,7 @@ final class ProtoReader {
         return start;
     }
 
-    void advance(long length) throws MalformedMessageException {
+    private void advance(long length) throws MalformedMessageException {
         if (length < 0 || length > end - position) {
             throw endsInsideField();
         }

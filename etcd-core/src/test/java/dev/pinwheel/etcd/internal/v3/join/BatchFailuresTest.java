@@ -67,21 +67,6 @@ class BatchFailuresTest {
         assertBatchesAgainAfter(new Reaction.Late(Duration.ofMillis(400), ScriptedTransport.grpcError(12, "")));
     }
 
-    @Test // K8.5
-    void responseThatIsCutOff_movesTheGetsToANewConnection() {
-        try (EtcdClient client = batchingClient()) {
-            Reaction tooLong = new Reaction.Grpc(member.message(new byte[3_000_000]), Headers.of("grpc-status", "0"));
-            proxy = request -> isBatch(request) ? tooLong : forward(request);
-
-            assertThat(failures(client)).isEmpty();
-
-            List<HttpRequest> sent = network.transport().sent();
-            HttpRequest batch =
-                    sent.stream().filter(BatchFailuresTest::isBatch).findFirst().orElseThrow();
-            assertThat(sent.get(sent.size() - 1).route()).isNotEqualTo(batch.route());
-        }
-    }
-
     @Test // K8.3
     void etcdDeniesTheCheck_isNotAskedAgain() {
         AtomicInteger checks = new AtomicInteger();

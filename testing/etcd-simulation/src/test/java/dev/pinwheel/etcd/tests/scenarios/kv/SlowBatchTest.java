@@ -12,8 +12,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.DeadlineExceededException;
+import dev.pinwheel.etcd.tests.simulation.world.LaneFault;
 import dev.pinwheel.etcd.tests.simulation.world.Request;
-import dev.pinwheel.etcd.tests.simulation.world.RequestFault;
 import dev.pinwheel.etcd.tests.simulation.world.World;
 import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
 import dev.pinwheel.etcd.v3.EtcdClient;
@@ -27,7 +27,6 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that a large value on a slow link doesn't fail the other gets in its batch (K8.5). */
 class SlowBatchTest {
@@ -37,30 +36,33 @@ class SlowBatchTest {
     private static final int LARGE = 40;
 
     @ParameterizedTest
-    @CsvSource({"20, 1400000", "40, 1400000", "63, 1400000", "40, 1050000"})
-    void valueThatMissesTheDeadline_failsOnlyItsOwnGet(int position, int bytes) {
+    @CsvSource({"20, 1400000, 4", "40, 1400000, 4", "63, 1400000, 4", "40, 3000000, 4", "40, 1050000, 9"})
+    void valueThatMissesTheDeadline_failsOnlyItsOwnGet(int position, int bytes, int seconds) {
         run(Map.of(position, bytes), slow -> {
-            assertSmallGetsSucceedWithin(slow, Duration.ofSeconds(4));
+            assertSmallGetsSucceedWithin(slow, Duration.ofSeconds(seconds));
 
             assertThat(failure(slow.world, slow.gets.get(position)))
                     .containsInstanceOf(DeadlineExceededException.class);
+            assertThat(slow.singleGets()).isEqualTo(slow.batchSize - 1);
         });
     }
 
     @Test
-    void valueThatArrivesInTime_isSentOnlyOnce() {
-        run(Map.of(LARGE, 950_000), slow -> {
+    void linkThatRecovers_deliversTheLargeValueInItsBatch() {
+        run(Map.of(LARGE, 1_400_000), slow -> {
             assertSmallGetsSucceedWithin(slow, Duration.ofSeconds(4));
 
-            assertThat(valueOf(slow.world, slow.gets.get(LARGE))).hasSize(950_000);
+            slow.world.heal();
+
+            assertThat(valueOf(slow.world, slow.gets.get(LARGE))).hasSize(1_400_000);
             assertThat(slow.singleGets()).isEqualTo(slow.batchSize - 1);
         });
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {100_000, 300_000, 480_000})
-    void twoValuesThatArriveInTime_causeNoOtherRequest(int bytes) {
-        run(Map.of(LARGE, bytes, LARGE + 1, bytes), slow -> {
+    @CsvSource({"950000, 1", "700000, 200000", "480000, 480000"})
+    void valuesThatArriveInTime_causeNoOtherRequest(int first, int second) {
+        run(Map.of(LARGE, first, LARGE + 1, second), slow -> {
             results(slow.world, slow.gets);
 
             assertThat(slow.singleGets()).isZero();
@@ -78,13 +80,16 @@ class SlowBatchTest {
         });
     }
 
-    @Test
-    void resentGetsThatFail_getTheirResultsFromTheBatch() {
-        run(Map.of(LARGE, 950_000), slow -> {
-            slow.world.requestFaults(request -> isSingleGet(request) ? RequestFault.NO_LEADER : RequestFault.NONE);
+    @ParameterizedTest
+    @CsvSource({"REFUSED, false", "HUNG, false", "OTHER_CLUSTER, false", "OTHER_CLUSTER, true"})
+    void brokenLane_leavesTheResultsToTheBatch(LaneFault fault, boolean hasLogin) {
+        run(WorldOptions.of(1).withLogin(hasLogin), Map.of(LARGE, 1_400_000), slow -> {
+            slow.world.network().breakNewLanes(fault);
+            slow.world.sleep(Duration.ofSeconds(6));
+
+            slow.world.network().congest(100 * BYTES_PER_SECOND);
 
             assertSmallGetsSucceedWithin(slow, Duration.ofSeconds(10));
-            assertThat(slow.singleGets()).isPositive();
         });
     }
 
@@ -116,14 +121,17 @@ class SlowBatchTest {
     }
 
     @Test
-    void slowBatch_pausesBatching() {
-        run(Map.of(LARGE, 950_000), slow -> {
+    void lateBatch_pausesBatchingButKeepsTheConnection() {
+        run(Map.of(LARGE, 1_400_000), slow -> {
             assertSmallGetsSucceedWithin(slow, Duration.ofSeconds(4));
             int before = batches(slow.world);
 
-            results(slow.world, start(MANY, i -> slow.client.async().kv().get("other" + i)));
+            List<CompletableFuture<Get.Result>> later =
+                    start(MANY, i -> slow.client.async().kv().get(Get.key("other" + i)));
+            slow.world.sleep(Duration.ofMillis(100));
 
             assertThat(batches(slow.world)).isEqualTo(before);
+            assertThat(later).noneMatch(CompletableFuture::isDone); // They are queued behind the large value.
         });
     }
 
@@ -146,7 +154,11 @@ class SlowBatchTest {
 
     /** Starts gets on a slow link after many with small values. {@code sizes} has the large values by position. */
     private static void run(Map<Integer, Integer> sizes, Consumer<Slow> scenario) {
-        World.run(WorldOptions.of(1), world -> {
+        run(WorldOptions.of(1), sizes, scenario);
+    }
+
+    private static void run(WorldOptions options, Map<Integer, Integer> sizes, Consumer<Slow> scenario) {
+        World.run(options, world -> {
             EtcdClient client = busyClient(world, builder -> {});
             IntStream.range(0, 100).forEach(round -> results(world, gets(client)));
             IntStream.range(0, MANY)
