@@ -14,6 +14,7 @@ import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.DeadlineExceededException;
 import dev.pinwheel.etcd.tests.simulation.world.LaneFault;
 import dev.pinwheel.etcd.tests.simulation.world.Request;
+import dev.pinwheel.etcd.tests.simulation.world.RequestFault;
 import dev.pinwheel.etcd.tests.simulation.world.World;
 import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
 import dev.pinwheel.etcd.v3.EtcdClient;
@@ -86,6 +87,20 @@ class SlowBatchTest {
         run(WorldOptions.of(1).withLogin(hasLogin), Map.of(LARGE, 1_400_000), slow -> {
             slow.world.network().breakNewLanes(fault);
             slow.world.sleep(Duration.ofSeconds(6));
+
+            slow.world.network().congest(100 * BYTES_PER_SECOND);
+
+            assertSmallGetsSucceedWithin(slow, Duration.ofSeconds(10));
+        });
+    }
+
+    @Test
+    void refusalOnTheLane_leavesTheResultsToTheBatch() {
+        run(Map.of(LARGE, 1_400_000), slow -> {
+            slow.world.requestFaults(
+                    request -> isSingleGet(request) ? RequestFault.NO_SPACE_APPLIED : RequestFault.NONE);
+            slow.world.sleep(Duration.ofSeconds(6));
+            assertThat(slow.singleGets()).isPositive();
 
             slow.world.network().congest(100 * BYTES_PER_SECOND);
 
