@@ -300,6 +300,18 @@ public record CallContext(
         return canCheck ? connections().lane(target, slot) : Optional.empty();
     }
 
+    /** Like {@link #lane}, but needs no probes, because no call depends on a hedged request's response (K8.5). */
+    public Optional<Connection> laneForHedges(URI target) {
+        boolean canCheck =
+                settings().hasRoutes() && shared().clusterIdentity().known().id() != 0;
+        return canCheck ? connections().lane(target, 0) : Optional.empty();
+    }
+
+    /** Returns the highest revision that the client has seen (F16), or 0. */
+    public long highestRevision() {
+        return shared().highestRevision().seen().highest();
+    }
+
     public StreamTargets streamTargets() {
         return engine.streamTargets();
     }

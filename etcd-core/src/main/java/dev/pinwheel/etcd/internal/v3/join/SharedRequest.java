@@ -11,6 +11,7 @@ import dev.pinwheel.etcd.internal.protocol.Unbatchable;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.v3.GrpcCalls;
+import dev.pinwheel.etcd.internal.v3.wire.OriginReader;
 import dev.pinwheel.etcd.internal.v3.wire.PartialTxn;
 import dev.pinwheel.etcd.v3.kv.Operation;
 import dev.pinwheel.etcd.v3.kv.OperationResult;
@@ -104,7 +105,8 @@ final class SharedRequest {
         String subject = "a transaction of " + calls.size() + (first.isWrite() ? " joined puts" : " joined gets");
         Optional<BiConsumer<URI, byte[]>> whenLate = check().map(check -> (target, received) -> {
             check.onBatchFailed();
-            hedgeAllBut(PartialTxn.completeResults(received, GrpcCalls.PREFIX_LENGTH), places, target);
+            // On the batch's connection, the responses would queue behind the server's socket buffer.
+            first.context.laneForHedges(target).ifPresent(lane -> hedge(received, places, lane));
         });
         var txn = first.work.view().together(operations, new Request.Shared(subject, largest, whenLate));
         return new ApiCall<>(txn.request(), (request, response) -> {
@@ -121,16 +123,17 @@ final class SharedRequest {
      * Also sends the gets individually, except those of the operation whose result is arriving. That is probably the
      * large value, which must not cross the link twice (K8.5).
      *
+     * @param received the response body so far
      * @param places the index of each call's operation
      */
-    private void hedgeAllBut(int arriving, int[] places, URI target) {
-        // On the batch's connection, the responses would queue behind the server's socket buffer.
-        Optional<Connection> lane = calls.get(0).context.lane(target, 0);
+    private void hedge(byte[] received, int[] places, Connection lane) {
+        int arriving = PartialTxn.completeResults(received, GrpcCalls.PREFIX_LENGTH);
+        long revision = OriginReader.revision(received, GrpcCalls.PREFIX_LENGTH);
         for (int i = 0; i < places.length; i++) {
             JoinedCall<?> call = calls.get(i);
             if (places[i] != arriving) {
                 // Leave the transport's thread, which is in the middle of a response.
-                call.context.timer().after(Duration.ZERO, () -> call.hedge(target, lane));
+                call.context.timer().after(Duration.ZERO, () -> call.hedge(lane, revision));
             }
         }
     }

@@ -11,7 +11,9 @@ import static dev.pinwheel.etcd.tests.scenarios.kv.ConcurrentGets.start;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pinwheel.etcd.CallCancelledException;
+import dev.pinwheel.etcd.CallObserver;
 import dev.pinwheel.etcd.DeadlineExceededException;
+import dev.pinwheel.etcd.EndpointFailure;
 import dev.pinwheel.etcd.tests.simulation.world.LaneFault;
 import dev.pinwheel.etcd.tests.simulation.world.Request;
 import dev.pinwheel.etcd.tests.simulation.world.RequestFault;
@@ -20,6 +22,7 @@ import dev.pinwheel.etcd.tests.simulation.world.WorldOptions;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Get;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -28,6 +31,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that a large value on a slow link doesn't fail the other gets in its batch (K8.5). */
 class SlowBatchTest {
@@ -48,14 +52,15 @@ class SlowBatchTest {
         });
     }
 
-    @Test
-    void linkThatRecovers_deliversTheLargeValueInItsBatch() {
-        run(Map.of(LARGE, 1_400_000), slow -> {
+    @ParameterizedTest
+    @ValueSource(ints = {1_400_000, 5_000_000})
+    void linkThatRecovers_deliversTheLargeValueInItsBatch(int bytes) {
+        run(Map.of(LARGE, bytes), slow -> {
             assertSmallGetsSucceedWithin(slow, Duration.ofSeconds(4));
 
             slow.world.heal();
 
-            assertThat(valueOf(slow.world, slow.gets.get(LARGE))).hasSize(1_400_000);
+            assertThat(valueOf(slow.world, slow.gets.get(LARGE))).hasSize(bytes);
             assertThat(slow.singleGets()).isEqualTo(slow.batchSize - 1);
         });
     }
@@ -84,14 +89,43 @@ class SlowBatchTest {
     @ParameterizedTest
     @CsvSource({"REFUSED, false", "HUNG, false", "OTHER_CLUSTER, false", "OTHER_CLUSTER, true"})
     void brokenLane_leavesTheResultsToTheBatch(LaneFault fault, boolean hasLogin) {
-        run(WorldOptions.of(1).withLogin(hasLogin), Map.of(LARGE, 1_400_000), slow -> {
-            slow.world.network().breakNewLanes(fault);
+        List<EndpointFailure> observed = new ArrayList<>();
+        CallObserver observer = call -> result -> observed.addAll(result.failedAttempts());
+        run(
+                WorldOptions.of(1).withLogin(hasLogin),
+                builder -> builder.observer(observer),
+                Map.of(LARGE, 1_400_000),
+                slow -> {
+                    slow.world.network().breakNewLanes(fault);
+                    slow.world.sleep(Duration.ofSeconds(6));
+
+                    slow.world.network().congest(100 * BYTES_PER_SECOND);
+
+                    assertSmallGetsSucceedWithin(slow, Duration.ofSeconds(10));
+                    assertThat(observed).isEmpty();
+                });
+    }
+
+    @Test
+    void laneToAWipedMember_leavesTheResultsToTheBatch() {
+        run(Map.of(LARGE, 1_400_000), slow -> {
+            slow.world.network().routeNewLanesToWipedMember();
             slow.world.sleep(Duration.ofSeconds(6));
+            assertThat(slow.singleGets()).isEqualTo(slow.batchSize - 1); // A retry would confirm a restore (F16.2).
 
             slow.world.network().congest(100 * BYTES_PER_SECOND);
 
             assertSmallGetsSucceedWithin(slow, Duration.ofSeconds(10));
         });
+    }
+
+    @Test
+    void clientWithoutProbes_stillResendsTheSmallGets() {
+        run(
+                WorldOptions.of(1),
+                builder -> builder.livenessProbeAfter(Duration.ZERO),
+                Map.of(LARGE, 1_400_000),
+                slow -> assertSmallGetsSucceedWithin(slow, Duration.ofSeconds(4)));
     }
 
     @Test
@@ -169,12 +203,16 @@ class SlowBatchTest {
 
     /** Starts gets on a slow link after many with small values. {@code sizes} has the large values by position. */
     private static void run(Map<Integer, Integer> sizes, Consumer<Slow> scenario) {
-        run(WorldOptions.of(1), sizes, scenario);
+        run(WorldOptions.of(1), builder -> {}, sizes, scenario);
     }
 
-    private static void run(WorldOptions options, Map<Integer, Integer> sizes, Consumer<Slow> scenario) {
+    private static void run(
+            WorldOptions options,
+            Consumer<EtcdClient.Builder> settings,
+            Map<Integer, Integer> sizes,
+            Consumer<Slow> scenario) {
         World.run(options, world -> {
-            EtcdClient client = busyClient(world, builder -> {});
+            EtcdClient client = busyClient(world, settings);
             IntStream.range(0, 100).forEach(round -> results(world, gets(client)));
             IntStream.range(0, MANY)
                     .forEach(i ->
