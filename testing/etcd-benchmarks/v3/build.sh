@@ -18,7 +18,7 @@ jetcd=$here/../peers/jetcd
 if [ ! -x "$build/jetcd" ] || [ -n "$(find "$jetcd" "$here/../src/main" -newer "$build/jetcd" -print -quit)" ]; then
     rm -rf "$build/jetcd-lib" # Maven would keep the jars of earlier versions.
     mvn -q -B -ntp -f "$jetcd/pom.xml" dependency:copy-dependencies -DincludeScope=runtime -DoutputDirectory="$build/jetcd-lib" >&2
-    javac --release 17 -sourcepath "$here/../src/main/java" -cp "$build/jetcd-lib/*" -d "$build/jetcd-classes" "$jetcd"/*.java
+    javac --release 25 -sourcepath "$here/../src/main/java" -cp "$build/jetcd-lib/*" -d "$build/jetcd-classes" "$jetcd"/*.java
     cat >"$build/jetcd" <<SCRIPT
 #!/bin/sh
 exec "\${JAVA_HOME:+\$JAVA_HOME/bin/}java" -cp "$build/jetcd-classes:$build/jetcd-lib/*" dev.pinwheel.etcd.benchmarks.driver.JetcdDriver "\$@"

@@ -7,19 +7,6 @@
  * <p>A static initializer must not wait for a job or a credentials supplier that is defined in the same class. Those
  * run on another thread, which waits for the class to be initialized.
  *
- * <p>On Java 21 to 23, a virtual thread is <i>pinned</i> to its carrier inside {@code synchronized} or
- * {@code computeIfAbsent}, as in a cache loader, and other virtual threads may not run meanwhile. You can call the
- * client there, with these limits:
- *
- * <ul>
- *   <li>A pinned thread must not wait for an etcd lock that another virtual thread holds or is waiting for, because
- *       that thread may never get to release it.
- *   <li>If the {@code callbackExecutor} uses virtual threads, a pinned thread must not wait for a future or a watch.
- *   <li>If {@code transact} conflicts with other virtual threads' transactions, each retry can wait up to 1 s.
- *   <li>With a transport customizer, a {@code curlListener}, a third-party transport, or virtual threads in the
- *       transport options, pinned calls can time out or deadlock. Make them on a platform thread instead.
- * </ul>
- *
  * <h2 id="log">The log</h2>
  *
  * <p>The thread {@code etcd-log} writes the client's lines. If it falls 10,000 lines behind, the oldest are dropped,

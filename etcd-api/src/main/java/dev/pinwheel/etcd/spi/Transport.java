@@ -33,15 +33,6 @@ public interface Transport extends AutoCloseable {
     }
 
     /**
-     * Returns how the client should call this transport for virtual threads on Java 21 to 23. The result must never
-     * change. The default is {@link VirtualThreadPolicy#RUN_ON_CALLER}, so a wrapper that doesn't need the caller's
-     * thread should delegate this method.
-     */
-    default VirtualThreadPolicy virtualThreadPolicy() {
-        return VirtualThreadPolicy.RUN_ON_CALLER;
-    }
-
-    /**
      * Returns whether the transport runs application code, such as an interceptor, that may read the caller's
      * thread-locals. If so, the client batches gets only for a joined view, because a batch has many callers. The
      * default is true, so a wrapper that doesn't need the caller's thread should delegate this method.

@@ -106,10 +106,6 @@ public interface EtcdV2Client extends ClusterClient {
          * curl -g -X PUT 'http://10.0.0.1:2379/v2/keys/foo' -H 'Content-Type: …' --data-raw 'value=bar'
          * </pre>
          *
-         * <p>On Java 21 to 23, a listener makes virtual threads send their own requests, so that it keeps their
-         * thread-locals. Calls from virtual threads that are pinned, as in a {@code synchronized} block or a cache
-         * loader, can then time out or deadlock.
-         *
          * @param listener must not block
          */
         Builder curlListener(Consumer<String> listener);

@@ -9,10 +9,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import tools.jackson.core.json.JsonFactory;
 
-/**
- * Passes each request to a listener as a curl command, and then sends it. Keeps the default
- * {@link #virtualThreadPolicy}, so that the listener runs on the calling thread. Thread-safe.
- */
+/** Passes each request to a listener as a curl command, and then sends it. Thread-safe. */
 public final class CurlTransport implements Transport {
     private final Transport transport;
     private final Consumer<String> listener;

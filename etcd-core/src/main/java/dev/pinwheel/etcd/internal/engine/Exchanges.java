@@ -10,9 +10,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Starts an attempt's HTTP exchanges, and controls the current one. Thread-safe. */
-sealed class Exchanges permits HandedOverExchanges {
-    final CallContext context;
-    final Attempt attempt;
+final class Exchanges {
+    private final CallContext context;
+    private final Attempt attempt;
     private volatile @Nullable Exchange current;
     private volatile boolean isDiscarding;
     private volatile boolean isWithdrawn;
@@ -23,18 +23,6 @@ sealed class Exchanges permits HandedOverExchanges {
     Exchanges(CallContext context, Attempt attempt) {
         this.context = context;
         this.attempt = attempt;
-    }
-
-    static Exchanges of(CallContext context, Attempt attempt) {
-        return context.connections().handover().isEnabled()
-                ? new HandedOverExchanges(context, attempt)
-                : new Exchanges(context, attempt);
-    }
-
-    /** Starts the first exchange, and runs {@code whenAccepted} once the transport has it. */
-    void start(HttpRequest request, Runnable whenAccepted) {
-        send(request);
-        whenAccepted.run();
     }
 
     /**
@@ -54,7 +42,7 @@ sealed class Exchanges permits HandedOverExchanges {
         }
     }
 
-    void runOnThisThread(HttpRequest request) {
+    private void runOnThisThread(HttpRequest request) {
         Transport transport = context.connections().transport();
         Futures.guard(() -> transport.executeOnCaller(request, attempt), attempt::onInternalError);
     }

@@ -25,12 +25,9 @@ final class ExampleTransport implements Transport {
         open.start(listener).ifPresent(exchange -> ExampleExchange.send(client, limiter, request, exchange));
     }
 
-    /**
-     * Aborts the open exchanges. Idle connections stay open until the HttpClient is garbage collected, because it has
-     * no close method before Java 21.
-     */
     @Override
     public void close() {
         open.close();
+        client.shutdownNow();
     }
 }

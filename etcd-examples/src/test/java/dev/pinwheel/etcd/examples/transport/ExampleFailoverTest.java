@@ -14,13 +14,4 @@ class ExampleFailoverTest extends FailoverTck {
     protected TransportFactory factory() {
         return new ExampleTransportFactory();
     }
-
-    /**
-     * Disables the leak check, because java.net.http cannot close its connections before Java 21. See T4.6 in
-     * {@link ExampleTckTest}.
-     */
-    @Override
-    protected boolean checksOpenResources() {
-        return false;
-    }
 }

@@ -13,7 +13,6 @@ import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportConfig;
 import dev.pinwheel.etcd.spi.TransportFactory;
 import dev.pinwheel.etcd.spi.UnsupportedOptionException;
-import dev.pinwheel.etcd.spi.VirtualThreadPolicy;
 import dev.pinwheel.etcd.tck.fixture.RecordingListener;
 import dev.pinwheel.etcd.tck.server.RawServer;
 import java.util.ArrayList;
@@ -71,13 +70,13 @@ class FactoryTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"OFF, RUN_ON_CALLER", "PRIOR_KNOWLEDGE, HAND_OVER"})
-    void customizeClassic_keepsVirtualCallers_onlyIfTheClassicClientIsUsed(Http2 mode, VirtualThreadPolicy expected) {
+    @CsvSource({"OFF, true", "PRIOR_KNOWLEDGE, false"})
+    void customizeClassic_isApplicationCode_onlyIfTheClassicClientIsUsed(Http2 mode, boolean expected) {
         ApacheTransportFactory custom = new ApacheTransportFactory().customizeClassic(builder -> {});
 
         try (Transport transport =
                 custom.create(ApacheFixtures.config().http2(mode).build())) {
-            assertThat(transport.virtualThreadPolicy()).isEqualTo(expected);
+            assertThat(transport.runsApplicationCode()).isEqualTo(expected);
         }
     }
 

@@ -8,7 +8,6 @@ import dev.pinwheel.etcd.spi.ResponseListener;
 import dev.pinwheel.etcd.spi.Route;
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportConfig;
-import dev.pinwheel.etcd.spi.VirtualThreadPolicy;
 import dev.pinwheel.etcd.spi.support.ExchangeThread;
 import dev.pinwheel.etcd.spi.support.HttpUris;
 import dev.pinwheel.etcd.spi.support.OpenExchanges;
@@ -95,11 +94,6 @@ final class JdkTransport implements Transport {
     /** Returns the number of destinations that currently have a pool. */
     int destinations() {
         return pools.size();
-    }
-
-    @Override
-    public VirtualThreadPolicy virtualThreadPolicy() {
-        return VirtualThreadPolicy.START_ON_CALLER;
     }
 
     @Override

@@ -1,6 +1,5 @@
 package dev.pinwheel.etcd.transport.jdk;
 
-import dev.pinwheel.etcd.spi.support.VirtualThreads;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicReference;
@@ -46,7 +45,7 @@ final class SocketWriter {
      * because it would stall them all if it had to wait for a carrier thread in the middle of writing.
      */
     void flush() {
-        if (output.isShared() && VirtualThreads.isCurrent()) {
+        if (output.isShared() && Thread.currentThread().isVirtual()) {
             reader.wakeUp();
         } else {
             flushAsReader(false);

@@ -10,10 +10,7 @@ import javax.net.ssl.SSLEngineResult;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLEngineResult.Status;
 
-/**
- * A connection with TLS. After the handshake, the engine is used only under this object's monitor, so that its own lock
- * is never contended. Before Java 24, a virtual thread that parked there could starve, and block the connection.
- */
+/** A connection with TLS. */
 final class TlsWire implements Wire {
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
@@ -103,7 +100,7 @@ final class TlsWire implements Wire {
             unanswered = 0;
         }
         while (true) {
-            SSLEngineResult result = unwrap(into);
+            SSLEngineResult result = engine.unwrap(arrived, into);
             int count = into.position() - start;
             switch (result.getStatus()) {
                 case BUFFER_OVERFLOW -> {
@@ -147,15 +144,7 @@ final class TlsWire implements Wire {
         }
     }
 
-    private synchronized SSLEngineResult unwrap(ByteBuffer into) throws IOException {
-        return engine.unwrap(arrived, into);
-    }
-
-    private synchronized SSLEngineResult wrap(ByteBuffer from) throws IOException {
-        return engine.wrap(from, leaving);
-    }
-
-    private synchronized void runTasks() {
+    private void runTasks() {
         if (engine.getHandshakeStatus() == HandshakeStatus.NEED_TASK) {
             for (Runnable task = engine.getDelegatedTask(); task != null; task = engine.getDelegatedTask()) {
                 task.run();
@@ -175,7 +164,7 @@ final class TlsWire implements Wire {
                 return true;
             }
             leaving.clear();
-            SSLEngineResult result = wrap(from);
+            SSLEngineResult result = engine.wrap(from, leaving);
             leaving.flip();
             runTasks();
             if (result.getStatus() == Status.CLOSED) {
@@ -196,7 +185,7 @@ final class TlsWire implements Wire {
     }
 
     @Override
-    public synchronized boolean needsWrite() {
+    public boolean needsWrite() {
         return engine.getHandshakeStatus() == HandshakeStatus.NEED_WRAP;
     }
 }

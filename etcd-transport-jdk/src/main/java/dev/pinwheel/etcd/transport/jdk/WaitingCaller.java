@@ -1,7 +1,6 @@
 package dev.pinwheel.etcd.transport.jdk;
 
 import dev.pinwheel.etcd.spi.support.ExchangeThread;
-import dev.pinwheel.etcd.spi.support.VirtualThreads;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -11,7 +10,7 @@ final class WaitingCaller implements ExchangeThread.Waiting {
      * The caller's thread, or null if it is virtual. Virtual threads never read the connection, because they would
      * stall all other calls while waiting for a carrier thread.
      */
-    final @Nullable Thread reader = VirtualThreads.isCurrent() ? null : Thread.currentThread();
+    final @Nullable Thread reader = Thread.currentThread().isVirtual() ? null : Thread.currentThread();
 
     private @Nullable Stream stream;
     private volatile @Nullable Connection reading;

@@ -14,11 +14,8 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
-import org.junit.jupiter.api.condition.JRE;
 
 /** Tests that a virtual thread that is starved of a carrier thread does not block other callers. */
-@EnabledForJreRange(min = JRE.JAVA_21)
 class VirtualCallerTest {
 
     /** Runs in a child JVM, because the number of carrier threads can only be set at startup. */
@@ -41,7 +38,7 @@ class VirtualCallerTest {
                 CountDownLatch isCarrierLost = new CountDownLatch(1);
                 AtomicBoolean isQueued = new AtomicBoolean();
                 RecordingListener virtual = RecordingListener.unlimited();
-                startVirtual(() -> {
+                Thread.startVirtualThread(() -> {
                     isRunning.countDown();
                     while (!isQueued.get()) {
                         Thread.onSpinWait();
@@ -49,7 +46,7 @@ class VirtualCallerTest {
                     transport.execute(post(server).build(), virtual);
                 });
                 isRunning.await();
-                startVirtual(() -> {
+                Thread.startVirtualThread(() -> {
                     isCarrierLost.countDown();
                     keepCarrier();
                 });
@@ -63,10 +60,6 @@ class VirtualCallerTest {
         private static void answerAllButFirst(Http2Peer peer) throws IOException {
             peer.head(peer.awaitRequest(), 0);
             JdkFixtures.answerAll(peer);
-        }
-
-        private static void startVirtual(Runnable task) throws ReflectiveOperationException {
-            Thread.class.getMethod("startVirtualThread", Runnable.class).invoke(null, task);
         }
 
         /** Occupies the carrier thread by blocking on standard input, which never receives data. */

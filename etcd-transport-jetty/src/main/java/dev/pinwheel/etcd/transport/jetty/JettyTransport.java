@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.ResponseListener;
 import dev.pinwheel.etcd.spi.Transport;
-import dev.pinwheel.etcd.spi.VirtualThreadPolicy;
 import dev.pinwheel.etcd.spi.support.OpenExchanges;
 import dev.pinwheel.etcd.spi.support.RoutePools;
 import java.time.Duration;
@@ -46,11 +45,6 @@ final class JettyTransport implements Transport {
     public void execute(HttpRequest request, ResponseListener listener) {
         requireNonNull(request, "request");
         open.start(listener).ifPresent(exchange -> RequestSender.start(client, routes, request, exchange, waiting));
-    }
-
-    @Override
-    public VirtualThreadPolicy virtualThreadPolicy() {
-        return isCustomized ? VirtualThreadPolicy.RUN_ON_CALLER : VirtualThreadPolicy.HAND_OVER;
     }
 
     @Override

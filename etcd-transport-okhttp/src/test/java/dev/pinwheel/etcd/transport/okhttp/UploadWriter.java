@@ -21,9 +21,8 @@ final class UploadWriter extends EventListener {
     private int pollsWithoutProgress;
 
     @Override
-    @SuppressWarnings("deprecation") // Java 17 has no threadId().
     public void requestBodyStart(Call call) {
-        threadId.complete(Thread.currentThread().getId());
+        threadId.complete(Thread.currentThread().threadId());
     }
 
     @Override

@@ -85,7 +85,7 @@ class CommandTest extends WithCluster {
 
         Process process = script.redirectErrorStream(true).start();
 
-        assertThat(process.getInputStream()).asString(UTF_8).contains("a JDK, 17 or later");
+        assertThat(process.getInputStream()).asString(UTF_8).contains("a JDK, 25 or later");
         assertThat(process.waitFor()).isEqualTo(3);
     }
 

@@ -5,10 +5,8 @@ import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.provider.RecipeSupport;
-import dev.pinwheel.etcd.provider.SharedTransaction;
 import dev.pinwheel.etcd.recipes.Sequence;
 import dev.pinwheel.etcd.v3.kv.KeyValue;
-import dev.pinwheel.etcd.v3.kv.Kv;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -65,54 +63,26 @@ final class BlockSequence implements Sequence {
 
     /** Reserves a block, and returns its first number. */
     private long reserve(CompletableFuture<Optional<EtcdException>> own) {
-        Reservation work = new Reservation(own);
         try {
-            long first = context.etcd().kv().transact(work);
-            work.onCommitted(first);
-            return first;
-        } catch (EtcdException thrown) {
-            work.onFailed(thrown);
-            throw Context.nameIfDenied(this, thrown);
-        } finally {
-            own.complete(Optional.empty());
-        }
-    }
-
-    /** Reserves a block and wakes the waiting threads. The result can be reported twice, but never concurrently. */
-    private final class Reservation implements SharedTransaction<Long> {
-        private final CompletableFuture<Optional<EtcdException>> ended;
-
-        Reservation(CompletableFuture<Optional<EtcdException>> ended) {
-            this.ended = ended;
-        }
-
-        @Override
-        public Long apply(Kv.Transaction transaction) {
-            long free = transaction.get(name).map(BlockSequence.this::firstFree).orElse(1L);
-            requireUnused(free);
-            transaction.put(name, Long.toString(free + blockSize));
-            return free;
-        }
-
-        @Override
-        public void onCommitted(Long first) {
-            if (ended.isDone()) {
-                return; // Other threads may already have taken numbers from this block.
-            }
-            synchronized (BlockSequence.this) {
+            long first = context.etcd().kv().transact(transaction -> {
+                long free = transaction.get(name).map(this::firstFree).orElse(1L);
+                requireUnused(free);
+                transaction.put(name, Long.toString(free + blockSize));
+                return free;
+            });
+            synchronized (this) {
                 next = first + 1;
                 end = first + blockSize;
             }
-            ended.complete(Optional.empty());
-        }
-
-        @Override
-        public void onFailed(Throwable failure) {
-            if (failure instanceof EtcdException shared && !(failure instanceof CallCancelledException)) {
-                ended.complete(Optional.of(Context.nameIfDenied(BlockSequence.this, shared)));
-            } else {
-                ended.complete(Optional.empty());
+            return first;
+        } catch (EtcdException thrown) {
+            EtcdException failure = Context.nameIfDenied(this, thrown);
+            if (!(failure instanceof CallCancelledException)) {
+                own.complete(Optional.of(failure));
             }
+            throw failure;
+        } finally {
+            own.complete(Optional.empty());
         }
     }
 

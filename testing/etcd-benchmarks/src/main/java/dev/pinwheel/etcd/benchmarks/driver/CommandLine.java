@@ -51,10 +51,6 @@ record CommandLine(
 
     private void check() {
         Options.check(!time.isZero(), "option --seconds is 0; give the time of a measurement");
-        Options.check(
-                mode != Mode.VIRTUAL || Runtime.version().feature() >= 21,
-                "mode virtual needs Java 21 or later; this is "
-                        + Runtime.version().feature());
         boolean oneConcurrency = concurrencies.size() == 1;
         if (faultLog) {
             Options.check(!ops.contains(Op.DIR), "--fault-log supports get, set, post and watch");

@@ -27,18 +27,9 @@ enum Mode {
      * Returns an unbounded executor. It uses virtual threads in {@link #VIRTUAL} mode, and platform threads otherwise.
      */
     ExecutorService newThreads() {
-        if (this != VIRTUAL) {
-            return Executors.newCachedThreadPool(task -> {
-                Thread thread = new Thread(task, "bench");
-                thread.setDaemon(true);
-                return thread;
-            });
-        }
-        try { // Use reflection, because this code is compiled for Java 17, which has no virtual threads.
-            return (ExecutorService)
-                    Executors.class.getMethod("newVirtualThreadPerTaskExecutor").invoke(null);
-        } catch (ReflectiveOperationException missing) {
-            throw new IllegalStateException("virtual threads need JDK 21 or later; set JAVA_HOME", missing);
-        }
+        return this == VIRTUAL
+                ? Executors.newVirtualThreadPerTaskExecutor()
+                : Executors.newCachedThreadPool(
+                        Thread.ofPlatform().name("bench").daemon().factory());
     }
 }

@@ -17,8 +17,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
-import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -166,7 +164,6 @@ class BenchTest {
     }
 
     @Test
-    @EnabledForJreRange(min = JRE.JAVA_21)
     @Tag("real-time")
     void virtualMode_measuresGets() {
         Map<String, Object> figures =

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnJre;
-import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -75,14 +73,6 @@ class CommandLineTest {
         assertThat(run.status()).isEqualTo(2);
         assertThat(run.out()).isEmpty();
         assertThat(run.err()).contains(sentence).contains("bin/bench --help lists the options");
-    }
-
-    @Test
-    @EnabledOnJre(JRE.JAVA_17)
-    void virtualMode_onJava17_isWrongOption() {
-        Run run = Run.of("--endpoints http://a:1 --op get --mode virtual".split(" "));
-        assertThat(run.status()).isEqualTo(2);
-        assertThat(run.err()).contains("mode virtual needs Java 21 or later; this is 17");
     }
 
     @Test

@@ -6,7 +6,6 @@ import dev.pinwheel.etcd.spi.ResponseListener;
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportConfig;
 import dev.pinwheel.etcd.spi.TransportFactory;
-import dev.pinwheel.etcd.spi.VirtualThreadPolicy;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -32,11 +31,6 @@ public abstract class InterceptingTransport implements TransportFactory {
     protected abstract void intercept(
             Transport real, HttpRequest request, ResponseListener listener, Consumer<ResponseListener> proceed);
 
-    /** Returns the wrapper's policy, which by default lets {@link #intercept} run on the caller's thread. */
-    protected VirtualThreadPolicy policyFor(Transport real) {
-        return VirtualThreadPolicy.RUN_ON_CALLER;
-    }
-
     @Override
     public String name() {
         return "intercepting";
@@ -59,11 +53,6 @@ public abstract class InterceptingTransport implements TransportFactory {
             @Override
             public void executeOnCaller(HttpRequest request, ResponseListener listener) {
                 intercept(real, request, listener, to -> real.executeOnCaller(request, to));
-            }
-
-            @Override
-            public VirtualThreadPolicy virtualThreadPolicy() {
-                return policyFor(real);
             }
 
             @Override

@@ -9,15 +9,13 @@ import dev.pinwheel.etcd.transport.jetty.JettyTransportFactory;
 import dev.pinwheel.etcd.transport.okhttp.OkHttpTransportFactory;
 import dev.pinwheel.etcd.v2.EtcdV2Client;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
-import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The application's code in a transport runs on the calling virtual thread, so that it sees its thread-locals. */
-@EnabledForJreRange(min = JRE.JAVA_21)
 class VirtualCallerContextTest {
     private final List<Thread> seen = new CopyOnWriteArrayList<>();
 
@@ -62,11 +60,12 @@ class VirtualCallerContextTest {
                         Timeouts.steady(builder).endpoints(cluster.endpoints()).build()) {
             client.keys().set("/connected", "1");
 
-            Virtual.run(() -> {
-                        client.keys().set("/a", "1");
-                        assertThat(seen).contains(Thread.currentThread());
-                    })
-                    .join();
+            Runnable call = () -> {
+                client.keys().set("/a", "1");
+                assertThat(seen).contains(Thread.currentThread());
+            };
+
+            CompletableFuture.runAsync(call, Thread::startVirtualThread).join();
         }
     }
 }

@@ -11,7 +11,7 @@ public final class DaemonThreads {
      */
     public static Thread newThread(String name, Runnable work) {
         Thread thread = new Thread(null, work, name, 0, false);
-        thread.setContextClassLoader(Thread.currentThread().getContextClassLoader()); // Java 19 would not inherit it.
+        thread.setContextClassLoader(Thread.currentThread().getContextClassLoader()); // Not inherited either.
         thread.setDaemon(true);
         return thread;
     }

@@ -14,7 +14,6 @@ import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.ResponseListener;
 import dev.pinwheel.etcd.spi.Transport;
 import dev.pinwheel.etcd.spi.TransportFactory;
-import dev.pinwheel.etcd.spi.VirtualThreadPolicy;
 import dev.pinwheel.etcd.tests.support.InterceptingTransport;
 import dev.pinwheel.etcd.tests.support.V3Clients;
 import dev.pinwheel.etcd.transport.okhttp.OkHttpTransportFactory;
@@ -118,7 +117,7 @@ class DefaultBatchingOnSocketsTest {
         }
     }
 
-    /** Wraps the transports, and delegates their policy for virtual threads, but not {@code runsApplicationCode}. */
+    /** Wraps the transports, but does not delegate {@code runsApplicationCode}. */
     private static TransportFactory wrapped(TransportFactory factory) {
         return new InterceptingTransport(factory) {
             @Override
@@ -128,11 +127,6 @@ class DefaultBatchingOnSocketsTest {
                     ResponseListener listener,
                     Consumer<ResponseListener> proceed) {
                 proceed.accept(listener);
-            }
-
-            @Override
-            protected VirtualThreadPolicy policyFor(Transport real) {
-                return real.virtualThreadPolicy();
             }
         };
     }
