@@ -47,7 +47,7 @@ public record SrvDiscovery(
             throw new IllegalArgumentException("serviceName must be a DNS name (letters, digits and '-'): \""
                     + ServerText.printable(serviceName) + "\"");
         }
-        if (timeout.isNegative() || timeout.isZero()) {
+        if (!timeout.isPositive()) {
             throw new IllegalArgumentException("timeout must be positive: " + timeout + ". The default is 5 s");
         }
     }

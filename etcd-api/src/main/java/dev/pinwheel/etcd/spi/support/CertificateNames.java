@@ -2,7 +2,6 @@ package dev.pinwheel.etcd.spi.support;
 
 import dev.pinwheel.etcd.spi.ServerText;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
@@ -84,10 +83,9 @@ public final class CertificateNames {
 
     private static boolean isSameAddress(String asked, String allowed) {
         try {
-            // Both are IP literals, so getByName does no DNS lookup. Strip the zone ID of a link-local address, because
-            // certificates do not include it.
-            return InetAddress.getByName(asked.replaceFirst("%.*", "")).equals(InetAddress.getByName(allowed));
-        } catch (UnknownHostException malformed) {
+            // Strip the zone ID of a link-local address, because certificates do not include it.
+            return InetAddress.ofLiteral(asked.replaceFirst("%.*", "")).equals(InetAddress.ofLiteral(allowed));
+        } catch (IllegalArgumentException malformed) {
             return false;
         }
     }

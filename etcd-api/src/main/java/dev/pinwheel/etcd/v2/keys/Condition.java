@@ -33,7 +33,7 @@ final class Condition {
     }
 
     static Duration ttl(Duration ttl) {
-        if (requireNonNull(ttl, "ttl").isNegative() || ttl.isZero()) {
+        if (!requireNonNull(ttl, "ttl").isPositive()) {
             throw new IllegalArgumentException(
                     "ttl must be positive: " + ttl + ". Omit it for a key that does not expire");
         }

@@ -40,7 +40,7 @@ public final class Put implements Operation {
                 throw new IllegalArgumentException(
                         "a key can have at most one lease. Use only one of withLease, withTtl and keepLease");
             }
-            if (ttl.isPresent() && (ttl.get().isNegative() || ttl.get().isZero())) {
+            if (ttl.isPresent() && !ttl.get().isPositive()) {
                 throw new IllegalArgumentException("ttl must be positive: " + ttl.get());
             }
         }

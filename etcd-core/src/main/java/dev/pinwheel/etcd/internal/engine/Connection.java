@@ -6,7 +6,6 @@ import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.spi.Route;
 import java.net.InetAddress;
 import java.net.URI;
-import java.net.UnknownHostException;
 import java.util.Optional;
 
 /**
@@ -25,12 +24,10 @@ public record Connection(Connections owner, URI target, URI endpoint, Route rout
         return new Route(Targets.addressOf(target).flatMap(Connection::parse), generation, lane);
     }
 
-    /** Parses an IP address literal without a DNS lookup. */
-    @SuppressWarnings("AddressSelection") // The text is an IP address, so there is only one to select.
     private static Optional<InetAddress> parse(String address) {
         try {
-            return Optional.of(InetAddress.getByName(address));
-        } catch (UnknownHostException scopeIsGone) {
+            return Optional.of(InetAddress.ofLiteral(address));
+        } catch (IllegalArgumentException scopeIsGone) {
             // The network interface named by the IPv6 scope ID no longer exists. Omit the address from the route, so
             // that the transport resolves the hostname itself.
             return Optional.empty();

@@ -70,7 +70,7 @@ public final class PasswordRetryLimit {
 
         private void check() {
             Duration left = MAX_HOLD_TIME.minusNanos(environment.nanoTime() - answeredAt);
-            if (left.compareTo(Duration.ZERO) > 0) {
+            if (left.isPositive()) {
                 checkAfter(left);
             } else {
                 permit.stopWaiting();

@@ -16,7 +16,7 @@ public final class Durations {
 
     /** Returns {@code time} if it is positive. Otherwise throws, with {@code advice} as the message's last sentence. */
     public static Duration requirePositive(String name, Duration time, String advice) {
-        if (time.isNegative() || time.isZero()) {
+        if (!time.isPositive()) {
             throw new IllegalArgumentException(name + " must be positive: " + time + ". " + advice);
         }
         return time;

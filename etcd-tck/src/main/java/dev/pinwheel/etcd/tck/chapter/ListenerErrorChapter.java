@@ -59,7 +59,7 @@ public abstract class ListenerErrorChapter {
         fixture.timeouts().pause(Duration.ofMillis(100));
         expectEqual(
                 signal,
-                listener.signals().get(listener.signals().size() - 1),
+                listener.signals().getLast(),
                 "the last signal, after the listener threw from its terminal callback,");
         expect(
                 !other.isEnded(),

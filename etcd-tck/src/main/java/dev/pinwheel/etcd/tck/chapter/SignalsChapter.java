@@ -163,7 +163,7 @@ public abstract class SignalsChapter {
         RecordingListener listener = fixture.unlimited();
         fixture.transport().execute(get(unknown), listener);
         listener.as("a request to a hostname that does not resolve").awaitFailure();
-        Thread ofTheEnd = listener.threads().get(listener.threads().size() - 1);
+        Thread ofTheEnd = listener.threads().getLast();
         expect(
                 !Thread.currentThread().equals(ofTheEnd),
                 "expected the DNS lookup to run in the background, but the unknown host was reported"
@@ -246,7 +246,7 @@ public abstract class SignalsChapter {
                 .awaitEnd();
         expectEqual(
                 signal,
-                listener.signals().get(listener.signals().size() - 1),
+                listener.signals().getLast(),
                 "the last signal, after the listener called the transport from its terminal callback,");
         next.as("a request started inside a terminal callback that then called close()")
                 .awaitFailure(Kind.CLOSED);

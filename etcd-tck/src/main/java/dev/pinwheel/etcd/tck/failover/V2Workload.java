@@ -110,7 +110,7 @@ final class V2Workload implements Workload {
                 && result.hasOutcome(Outcome.UNKNOWN)
                 && result.failure().get() instanceof ClusterException stopped
                 && !anyTimeout) { // After a timeout, all other endpoints may be suspect (F14).
-            URI failed = stopped.failures().get(stopped.failures().size() - 1).endpoint();
+            URI failed = stopped.failures().getLast().endpoint();
             check(
                     !failed.equals(pin),
                     "F5: expected the next call to avoid the failed endpoint, but it is still first in " + endpoints,

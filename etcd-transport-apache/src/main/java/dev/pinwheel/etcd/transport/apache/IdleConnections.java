@@ -20,7 +20,7 @@ final class IdleConnections {
             return;
         }
         TimeValue limit = TimeValue.ofMilliseconds(Timeouts.millis(idle));
-        long interval = Math.max(MIN_INTERVAL_MILLIS, Math.min(MAX_INTERVAL_MILLIS, limit.toMilliseconds() / 4));
+        long interval = Math.clamp(limit.toMilliseconds() / 4, MIN_INTERVAL_MILLIS, MAX_INTERVAL_MILLIS);
         timer.scheduleWithFixedDelay(() -> closeIdle.accept(limit), interval, interval, TimeUnit.MILLISECONDS);
     }
 }

@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.transport.okhttp;
 
 import java.util.LinkedHashSet;
-import java.util.Set;
+import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * beyond the limit wait in order. Safe for use by many threads.
  */
 final class ConnectionPermits {
-    private final Set<Permit> waiting = new LinkedHashSet<>();
+    private final SequencedSet<Permit> waiting = new LinkedHashSet<>();
     private int free;
 
     ConnectionPermits(int free) {
@@ -71,8 +71,7 @@ final class ConnectionPermits {
             free++;
             return null;
         }
-        Permit next = waiting.iterator().next();
-        waiting.remove(next);
+        Permit next = waiting.removeFirst();
         next.held = true;
         return next;
     }

@@ -60,7 +60,7 @@ record Retry(Duration timeout, Consumer<Optional<String>> problems) {
 
     static void pause(Duration time) {
         try {
-            Thread.sleep(time.toMillis());
+            Thread.sleep(time);
         } catch (InterruptedException e) {
             throw MigrationException.interrupted(e);
         }

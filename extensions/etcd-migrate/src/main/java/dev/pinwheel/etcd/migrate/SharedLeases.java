@@ -39,7 +39,7 @@ final class SharedLeases {
     static long seconds(Duration ttl) {
         long seconds = Math.max(MIN_SECONDS, ttl.toSeconds());
         long step = Long.highestOneBit(seconds) / 8;
-        return Math.min(MAX_SECONDS, (seconds + step - 1) / step * step);
+        return Math.min(MAX_SECONDS, Math.ceilDiv(seconds, step) * step);
     }
 
     long idFor(Duration ttl) {

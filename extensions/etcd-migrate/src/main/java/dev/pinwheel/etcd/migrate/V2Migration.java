@@ -129,9 +129,7 @@ public final class V2Migration implements AutoCloseable {
     }
 
     static Thread daemon(String job, Runnable task) {
-        Thread thread = new Thread(task, "pinwheel-migrate-" + job);
-        thread.setDaemon(true);
-        return thread;
+        return Thread.ofPlatform().name("pinwheel-migrate-" + job).daemon().unstarted(task);
     }
 
     private void runCopy() {

@@ -137,9 +137,7 @@ final class PeerNetwork implements AutoCloseable {
     }
 
     private static void start(Runnable task) {
-        Thread thread = new Thread(task, "peer-network");
-        thread.setDaemon(true);
-        thread.start();
+        Thread.ofPlatform().name("peer-network").daemon().start(task);
     }
 
     private static void closeQuietly(AutoCloseable socket) {

@@ -28,6 +28,6 @@ public final class Sampled {
 
     /** Returns how many iterations to run in this build, given the number for a full run. */
     public static int count(int all) {
-        return (all + STEP - 1) / STEP;
+        return Math.ceilDiv(all, STEP);
     }
 }

@@ -13,6 +13,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.SequencedSet;
 import java.util.Set;
 
 /**
@@ -42,7 +43,7 @@ public final class Joiner<C extends Joinable> {
     private final Map<Object, Lane> lanes = new HashMap<>();
     private final Set<Lane> withCalls = new LinkedHashSet<>();
     // The open calls for each key, in order. Only the first call for a key can be sent.
-    private final Map<Bytes, Set<C>> byKey = new HashMap<>();
+    private final Map<Bytes, SequencedSet<C>> byKey = new HashMap<>();
     private int open;
     private int cooldownLeft;
 
@@ -223,7 +224,7 @@ public final class Joiner<C extends Joinable> {
     }
 
     private C firstOf(Bytes key) {
-        return requireNonNull(byKey.get(key)).iterator().next();
+        return requireNonNull(byKey.get(key)).getFirst();
     }
 
     private Lane laneFor(C call) {

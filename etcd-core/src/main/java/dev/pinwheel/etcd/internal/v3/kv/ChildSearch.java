@@ -69,8 +69,8 @@ final class ChildSearch {
         }
         if (result.hasMore() && !keys.isEmpty()) {
             // Size the next read by the number of new children found, so that a large subtree does not inflate it.
-            int limit = Math.max(2, Math.min(MAX_KEYS_PER_READ, 2 * (names.size() - known)));
-            continueAfter(keys.get(keys.size() - 1).toByteArray(), range, result.count() - keys.size(), limit);
+            int limit = Math.clamp(2L * (names.size() - known), 2, MAX_KEYS_PER_READ);
+            continueAfter(keys.getLast().toByteArray(), range, result.count() - keys.size(), limit);
         }
     }
 

@@ -130,7 +130,7 @@ record Page(List<KeyValue> entries, WatchPosition position, Optional<Request> ne
                 return new Page(entries, result.position(), Optional.empty());
             }
             Get next = isFull
-                    ? rest.after(all.get(all.size() - 1).keyBytes()).atRevision(result.revision())
+                    ? rest.after(all.getLast().keyBytes()).atRevision(result.revision())
                     : ScanGets.withRange(
                             rest, new KeyRange(end.orElseThrow(), rest.range().end()));
             // Once the page size has been adjusted, at most double it, because large values may follow small ones.

@@ -52,7 +52,7 @@ record PageWidth(BigInteger width, BigInteger last, int misses, Set<Integer> gap
             return afterMiss();
         }
         BigInteger first = number(entries.get(0).keyBytes());
-        BigInteger newLast = number(entries.get(entries.size() - 1).keyBytes());
+        BigInteger newLast = number(entries.getLast().keyBytes());
         Set<Integer> known = new HashSet<>(gaps);
         if (misses > 0) {
             known.add(first.subtract(last).bitLength());

@@ -13,7 +13,7 @@ public final class Ttl {
 
     /** Checks that a TTL is in range, and rounds it up to whole seconds, as etcd requires. */
     public static Duration require(Duration ttl) {
-        if (ttl.isNegative() || ttl.isZero() || ttl.compareTo(MAX) > 0) {
+        if (!ttl.isPositive() || ttl.compareTo(MAX) > 0) {
             throw new IllegalArgumentException("ttl must be positive and at most " + MAX.toSeconds() + " s: " + ttl);
         }
         return Duration.ofSeconds(ttl.plusNanos(999_999_999).toSeconds());

@@ -70,7 +70,7 @@ record TimeLimits(Optional<Deadline> deadline) {
     }
 
     boolean isSendTimeOver() {
-        return deadline.isPresent() && timeToWrite(deadline.get()).compareTo(Duration.ZERO) <= 0;
+        return deadline.isPresent() && !timeToWrite(deadline.get()).isPositive();
     }
 
     /**

@@ -35,7 +35,7 @@ final class SortedEntries extends AbstractList<KeyValue> implements RandomAccess
     /** Copies {@code entries}, which must already be in key order. */
     static SortedEntries of(List<KeyValue> entries) {
         int half = MAX_BLOCK / 2; // Leaves room for new entries.
-        KeyValue[][] blocks = new KeyValue[(entries.size() + half - 1) / half][];
+        KeyValue[][] blocks = new KeyValue[Math.ceilDiv(entries.size(), half)][];
         for (int i = 0; i < blocks.length; i++) {
             blocks[i] = entries.subList(i * half, Math.min(entries.size(), (i + 1) * half))
                     .toArray(KeyValue[]::new);

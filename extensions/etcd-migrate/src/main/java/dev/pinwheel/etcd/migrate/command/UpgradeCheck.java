@@ -44,7 +44,7 @@ record UpgradeCheck(List<String> left, boolean hasKeysWithTtl) {
             if (hasGrown || start - first.time() > QUIET_TIME.toNanos()) {
                 return new UpgradeCheck(left, hasGrown);
             }
-            Thread.sleep(PAUSE.toMillis());
+            Thread.sleep(PAUSE);
         }
         throw cannotTell("could not sample the same member's metrics twice");
     }

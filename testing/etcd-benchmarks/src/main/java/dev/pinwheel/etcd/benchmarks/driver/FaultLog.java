@@ -58,7 +58,7 @@ record FaultLog(CommandLine line, TestCluster cluster, BenchmarkClient client, P
                 working.countDown();
             });
         }
-        Thread.sleep(line.time().toMillis());
+        Thread.sleep(line.time());
         stopped.set(true);
         watch.stop();
         // Wait for in-flight calls. Any that outlast this timeout are not logged.

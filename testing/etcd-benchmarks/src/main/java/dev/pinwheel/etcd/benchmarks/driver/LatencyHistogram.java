@@ -16,7 +16,7 @@ final class LatencyHistogram {
     private final AtomicLong max = new AtomicLong();
 
     void record(long nanos) {
-        long within = Math.max(0, Math.min(nanos, MAX));
+        long within = Math.clamp(nanos, 0, MAX);
         counts.getAndIncrement(bucketOf(within));
         if (within > max.get()) {
             max.accumulateAndGet(within, Math::max);

@@ -75,7 +75,7 @@ record LoadMeasurement(CommandLine line, TestCluster cluster, BenchmarkClient cl
     }
 
     private static void sleep(Duration time) throws InterruptedException {
-        Thread.sleep(time.toMillis());
+        Thread.sleep(time);
     }
 
     private List<Call> calls(Op op) {

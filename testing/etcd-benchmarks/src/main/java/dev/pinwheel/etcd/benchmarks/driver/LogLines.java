@@ -17,11 +17,8 @@ final class LogLines implements AutoCloseable {
     private static final int FLUSH_MILLIS = 50;
 
     private final PrintStream lines;
-    private final ScheduledExecutorService flusher = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread thread = new Thread(task, "fault-log");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ScheduledExecutorService flusher = Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().name("fault-log").daemon().factory());
 
     @SuppressWarnings("FutureReturnValueIgnored") // close() cancels the task.
     LogLines(PrintStream out) {

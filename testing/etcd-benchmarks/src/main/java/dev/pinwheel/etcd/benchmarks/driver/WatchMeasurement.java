@@ -35,7 +35,7 @@ record WatchMeasurement(CommandLine line, TestCluster cluster, BenchmarkClient c
             out.println(Report.of(line, Options.nameOf(Op.WATCH), count, results, usage, first)
                     .put("watch_rounds", last.size())
                     .put("watch_last_us_p50", last.isEmpty() ? 0.0 : last.get(last.size() / 2))
-                    .put("watch_last_us_max", last.isEmpty() ? 0.0 : last.get(last.size() - 1))
+                    .put("watch_last_us_max", last.isEmpty() ? 0.0 : last.getLast())
                     .put("parked_rss_kb", resident)
                     .put("parked_heap_b", heap)
                     .put("parked_threads", threads)

@@ -77,7 +77,7 @@ public abstract class SharedRealEtcdTests {
             assertThat(watch.awaitHead().protocol()).isEqualTo("HTTP/2.0");
         }
         watches.get(0).cancel();
-        watches.remove(0).awaitFailure(Kind.CANCELLED);
+        watches.removeFirst().awaitFailure(Kind.CANCELLED);
         HttpRequest write = request("PUT", endpoint.resolve("/v2/keys/watched"), FORM, "value=%C3%A9");
         RecordingListener put = supports(Capability.CALLER_RUNS)
                 ? fixture.executeOnCaller(transport, write)

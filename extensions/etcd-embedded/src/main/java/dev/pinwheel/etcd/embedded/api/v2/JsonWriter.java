@@ -95,6 +95,6 @@ final class JsonWriter {
 
     private void escape(int codePoint) {
         String digits = Integer.toHexString(codePoint);
-        json.append("\\u").append("0".repeat(4 - digits.length())).append(digits);
+        json.append("\\u").repeat('0', 4 - digits.length()).append(digits);
     }
 }

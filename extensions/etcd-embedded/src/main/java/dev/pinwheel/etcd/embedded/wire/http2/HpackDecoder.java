@@ -95,7 +95,7 @@ public final class HpackDecoder {
 
     private void evict() {
         while (size > maxSize) {
-            size -= size(recent.remove(0));
+            size -= size(recent.removeFirst());
         }
     }
 

@@ -102,7 +102,7 @@ public final class ProtoMessage {
 
     private Field last(int field, int type) {
         List<Field> found = all(field, type);
-        return found.isEmpty() ? new Field(field, type, 0, EMPTY) : found.get(found.size() - 1);
+        return found.isEmpty() ? new Field(field, type, 0, EMPTY) : found.getLast();
     }
 
     private List<Field> all(int field, int type) {

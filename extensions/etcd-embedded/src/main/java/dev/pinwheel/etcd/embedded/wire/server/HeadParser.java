@@ -81,7 +81,7 @@ final class HeadParser {
         } else if (fields.isEmpty()) {
             throw new RefusedException(Refusal.BAD_REQUEST);
         } else {
-            Header previous = fields.remove(fields.size() - 1);
+            Header previous = fields.removeLast();
             fields.add(
                     new Header(previous.name(), checkedValue(Syntax.trim(previous.value() + " " + Syntax.trim(text)))));
         }

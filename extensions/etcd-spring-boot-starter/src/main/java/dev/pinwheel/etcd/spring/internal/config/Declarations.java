@@ -1,7 +1,6 @@
 package dev.pinwheel.etcd.spring.internal.config;
 
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import org.springframework.boot.context.config.ConfigDataLocation;
 import org.springframework.boot.context.properties.bind.Bindable;
@@ -26,8 +25,8 @@ final class Declarations {
                     new ArrayList<>(new Binder(List.of(source), new PropertySourcesPlaceholdersResolver(environment))
                             .bind("spring.config.import", Bindable.listOf(String.class))
                             .orElse(List.of()));
-            Collections.reverse(entries); // A later import overrides an earlier one.
-            entries.stream()
+            // A later import overrides an earlier one.
+            entries.reversed().stream()
                     .filter(entry -> entry.contains(ImportLocation.SCHEME))
                     .map(ConfigDataLocation::of)
                     .forEach(byPrecedence::add);

@@ -95,7 +95,7 @@ final class DatabaseWriter {
     }
 
     private Element writePage(int kind, List<Element> elements, int size) {
-        int pages = (size + PAGE_SIZE - 1) / PAGE_SIZE;
+        int pages = Math.ceilDiv(size, PAGE_SIZE);
         byte[] bytes = new byte[pages * PAGE_SIZE];
         ByteBuffer page = startPage(bytes, nextPage, kind, elements.size());
         int dataPosition = PAGE_HEADER + ELEMENT * elements.size();
