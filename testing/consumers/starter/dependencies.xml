@@ -29,7 +29,7 @@
     <dependency>
       <groupId>com.github.ulisesbocchio</groupId>
       <artifactId>jasypt-spring-boot</artifactId>
-      <version>3.0.5</version>
+      <version>7.3.0</version>
     </dependency>
     <dependency>
       <groupId>dev.pinwheel.etcd</groupId>

@@ -78,7 +78,10 @@ class DashboardTest {
         if (hasObservations) {
             meters.config().meterFilter(EtcdMetrics.histogramBuckets());
             ObservationRegistry observations = ObservationRegistry.create();
-            observations.observationConfig().observationHandler(new DefaultMeterObservationHandler(meters));
+            observations
+                    .observationConfig()
+                    .observationHandler(
+                            DefaultMeterObservationHandler.builder(meters).build());
             metrics = metrics.withObservations(observations);
         }
         try (EmbeddedEtcd cluster = EmbeddedEtcd.start(1);

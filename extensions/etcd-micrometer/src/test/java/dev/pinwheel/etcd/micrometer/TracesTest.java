@@ -64,7 +64,8 @@ class TracesTest {
                 .observationHandler(new FirstMatchingCompositeObservationHandler(
                         new PropagatingSenderTracingObservationHandler<>(tracer, Propagator.NOOP),
                         new DefaultTracingObservationHandler(tracer)))
-                .observationHandler(new DefaultMeterObservationHandler(meters));
+                .observationHandler(
+                        DefaultMeterObservationHandler.builder(meters).build());
     }
 
     /** Runs the tracing example from docs/production/operations.md. */

@@ -1,7 +1,6 @@
 package dev.pinwheel.etcd.spring;
 
-import dev.pinwheel.etcd.spring.internal.actuator.Boot3HealthConfiguration;
-import dev.pinwheel.etcd.spring.internal.actuator.Boot4HealthConfiguration;
+import dev.pinwheel.etcd.spring.internal.actuator.HealthConfiguration;
 import dev.pinwheel.etcd.spring.internal.actuator.MetricsConfiguration;
 import dev.pinwheel.etcd.spring.internal.actuator.SecretsConfiguration;
 import dev.pinwheel.etcd.spring.internal.client.ClientConfiguration;
@@ -38,7 +37,6 @@ import org.springframework.context.annotation.Import;
  */
 @AutoConfiguration(
         afterName = {
-            "org.springframework.boot.actuate.autoconfigure.metrics.CompositeMeterRegistryAutoConfiguration",
             "org.springframework.boot.micrometer.metrics.autoconfigure.CompositeMeterRegistryAutoConfiguration",
             "org.springframework.cloud.autoconfigure.RefreshAutoConfiguration",
             "org.springframework.cloud.autoconfigure.RefreshEndpointAutoConfiguration"
@@ -47,8 +45,7 @@ import org.springframework.context.annotation.Import;
 @Import({
     ClientConfiguration.class,
     MetricsConfiguration.class,
-    Boot3HealthConfiguration.class,
-    Boot4HealthConfiguration.class,
+    HealthConfiguration.class,
     SecretsConfiguration.class,
     ReloadConfiguration.class
 })

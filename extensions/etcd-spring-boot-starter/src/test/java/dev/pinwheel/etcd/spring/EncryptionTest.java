@@ -4,29 +4,31 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.ulisesbocchio.jasyptspringboot.annotation.EnableEncryptableProperties;
+import com.ulisesbocchio.jasyptspringboot.crypto.JasyptCompatiblePBEConfig;
+import com.ulisesbocchio.jasyptspringboot.crypto.JasyptCompatiblePBEStringEncryptor;
+import com.ulisesbocchio.jasyptspringboot.crypto.StringEncryptor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.jasypt.encryption.pbe.StandardPBEStringEncryptor;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.context.PropertyPlaceholderAutoConfiguration;
 import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.cloud.context.encrypt.EncryptorFactory;
 import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.context.ApplicationContext;
 import org.springframework.core.env.Environment;
-import org.springframework.security.crypto.encrypt.Encryptors;
 import org.springframework.security.crypto.encrypt.TextEncryptor;
 
 @Tag("slow")
 class EncryptionTest extends ApplicationFixture {
     private static final String KEY = "encrypt.key=for-tests";
 
-    private final TextEncryptor cloud = Encryptors.text("for-tests", "deadbeef");
+    private final TextEncryptor cloud = new EncryptorFactory().create("for-tests");
 
     @Test
     void cipherInEtcd_isDecryptedAtStartReloadAndRefresh(@TempDir Path dir) throws IOException {
@@ -107,21 +109,27 @@ class EncryptionTest extends ApplicationFixture {
 
     @Test
     void jasypt_decryptsBeforeTheChangeIsChecked(CapturedOutput output) {
-        StandardPBEStringEncryptor jasypt = new StandardPBEStringEncryptor();
-        jasypt.setPassword("for-tests");
+        StringEncryptor jasypt = jasypt();
         etcd.kv().put("app/shop/color", "ENC(" + jasypt.encrypt("blue") + ")");
         sources.add(WithJasypt.class);
         Shop shop = start(
                         IMPORT,
                         "jasypt.encryptor.password=for-tests",
-                        "jasypt.encryptor.algorithm=PBEWithMD5AndDES",
-                        "jasypt.encryptor.iv-generator-classname=org.jasypt.iv.NoIvGenerator")
+                        "jasypt.encryptor.algorithm=" + JasyptCompatiblePBEConfig.DEFAULT_ALGORITHM,
+                        "jasypt.encryptor.key-obtention-iterations=1000")
                 .getBean(Shop.class);
 
         etcd.kv().put("app/shop/limit", "ENC(" + jasypt.encrypt("7") + ")");
 
         awaitLog(output, ": shop.limit" + System.lineSeparator());
         assertThat(shop.getColor() + shop.getLimit()).isEqualTo("blue7");
+    }
+
+    static StringEncryptor jasypt() {
+        JasyptCompatiblePBEConfig config = new JasyptCompatiblePBEConfig();
+        config.setPassword("for-tests");
+        config.setKeyObtentionIterations(1000);
+        return new JasyptCompatiblePBEStringEncryptor(config);
     }
 
     @EnableEncryptableProperties

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.ulisesbocchio.jasyptspringboot.InterceptionMode;
 import com.ulisesbocchio.jasyptspringboot.annotation.EnableEncryptableProperties;
+import com.ulisesbocchio.jasyptspringboot.crypto.StringEncryptor;
 import com.ulisesbocchio.jasyptspringboot.environment.StandardEncryptableEnvironment;
 import java.util.List;
-import org.jasypt.encryption.pbe.StandardPBEStringEncryptor;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,7 +22,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 /** Tests imports in Jasypt's own environment, which wraps every property source as it is added. */
 @Tag("slow")
 class JasyptEnvironmentTest extends ManualReloadFixture {
-    private final StandardPBEStringEncryptor jasypt = new StandardPBEStringEncryptor();
+    private final StringEncryptor jasypt = EncryptionTest.jasypt();
     private InterceptionMode mode = InterceptionMode.WRAPPER;
 
     /** Adds Jasypt's converter bean, which does not know the environment's password. */
@@ -30,7 +30,6 @@ class JasyptEnvironmentTest extends ManualReloadFixture {
     static class WithConverter {}
 
     JasyptEnvironmentTest() {
-        jasypt.setPassword("for-tests");
         sources.add(WithConverter.class);
     }
 

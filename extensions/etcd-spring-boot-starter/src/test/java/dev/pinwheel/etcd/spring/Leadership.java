@@ -10,7 +10,7 @@ import org.springframework.integration.support.locks.LockRegistry;
 class Leadership {
     private final LockRegistryLeaderInitiator initiator;
 
-    Leadership(LockRegistry locks) {
+    Leadership(LockRegistry<?> locks) {
         this.initiator = new LockRegistryLeaderInitiator(locks);
     }
 

@@ -77,7 +77,7 @@ class LocksTest extends ApplicationFixture {
     @Test
     void names_areStoredBelowTheApplication_andNeverNest() {
         ApplicationContext context = start(NAME, REGISTRY, SHEDLOCK, "spring.lifecycle.timeout-per-shutdown-phase=0s");
-        LockRegistry locks = context.getBean(LockRegistry.class);
+        LockRegistry<?> locks = context.getBean(LockRegistry.class);
 
         for (String name : List.of("a/b", "a", "a%2Fb")) {
             assertThat(locks.obtain(name).tryLock()).as(name).isTrue();
@@ -125,7 +125,7 @@ class LocksTest extends ApplicationFixture {
 
     @Test
     void lock_isReentrant_andExcludesOtherInstances() {
-        LockRegistry here = start(NAME, REGISTRY).getBean(LockRegistry.class);
+        LockRegistry<?> here = start(NAME, REGISTRY).getBean(LockRegistry.class);
         Lock there = start(NAME, REGISTRY).getBean(LockRegistry.class).obtain("order");
 
         assertThat(here.obtain("order").tryLock()).isTrue();
@@ -146,7 +146,7 @@ class LocksTest extends ApplicationFixture {
 
     @Test
     void lockIsHeldElsewhere_requestOfTheGuideGivesUp() {
-        LockRegistry locks = start(NAME, REGISTRY).getBean(LockRegistry.class);
+        LockRegistry<?> locks = start(NAME, REGISTRY).getBean(LockRegistry.class);
         assertThat(locks.obtain("order-7").tryLock()).isTrue();
 
         FutureTask<Boolean> request = new FutureTask<>(() -> {
@@ -158,7 +158,7 @@ class LocksTest extends ApplicationFixture {
         assertThat(request).failsWithin(LIMIT).withThrowableThat().withMessageContaining("order 7 is busy");
     }
 
-    private void shipAsInTheGuide(LockRegistry locks) throws InterruptedException {
+    private void shipAsInTheGuide(LockRegistry<?> locks) throws InterruptedException {
         EtcdReentrantLock lock = (EtcdReentrantLock) locks.obtain("order-7");
         if (!lock.tryLock(2, TimeUnit.SECONDS)) {
             throw new IllegalStateException("order 7 is busy; try again later");
@@ -238,7 +238,7 @@ class LocksTest extends ApplicationFixture {
 
     @Test
     void beansOfTheApplication_win() {
-        LockRegistry registry = key -> new ReentrantLock();
+        LockRegistry<Lock> registry = key -> new ReentrantLock();
         LockProvider provider = times -> Optional.empty();
 
         runner.withPropertyValues(REGISTRY, SHEDLOCK)

@@ -266,7 +266,7 @@ class ReloadEffectsTest extends ManualReloadFixture {
         assertThat(states(startWith(List.of("shop.color=blue")))).containsExactly("current");
     }
 
-    /** Stands in for a post-processor, whose interface differs between Boot versions. */
+    /** Stands in for a post-processor, which would need an entry in spring.factories. */
     static class Library implements ApplicationListener<ApplicationEnvironmentPreparedEvent>, Ordered {
         @Override
         public void onApplicationEvent(ApplicationEnvironmentPreparedEvent event) {

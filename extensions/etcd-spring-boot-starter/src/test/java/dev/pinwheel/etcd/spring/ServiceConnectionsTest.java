@@ -7,6 +7,7 @@ import dev.pinwheel.etcd.v3.EtcdClient;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -115,11 +116,12 @@ class ServiceConnectionsTest extends ApplicationFixture {
 
     static class Ports implements ConnectionPorts {
         @Override
+        @SuppressWarnings("removal") // Boot 4.1 has only this overload.
         public int get(int inside) {
             return 30_000 + inside;
         }
 
-        /** Boot 4.2 requires this method, and earlier versions don't have it. */
+        @SuppressWarnings("MissingOverride") // Boot 4.1 lacks this method.
         public int get(int inside, String protocol) {
             return get(inside);
         }
@@ -130,7 +132,7 @@ class ServiceConnectionsTest extends ApplicationFixture {
         }
 
         @Override
-        public List<Integer> getAll(String protocol) {
+        public List<Integer> getAll(@Nullable String protocol) {
             return List.of();
         }
     }

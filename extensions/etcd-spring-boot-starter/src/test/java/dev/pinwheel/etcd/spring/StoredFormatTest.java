@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.spring;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -93,8 +94,8 @@ class StoredFormatTest extends ApplicationFixture {
         DiscoveryClient discovery = context.getBean(DiscoveryClient.class);
         await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(discovery.getInstances("shop"))
-                        .map(instance ->
-                                instance.getUri() + " " + instance.getMetadata().get("zone"))
+                        .map(instance -> instance.getUri() + " "
+                                + requireNonNull(instance.getMetadata()).get("zone"))
                         .containsExactly("https://127.0.0.1:27119 eu"));
     }
 

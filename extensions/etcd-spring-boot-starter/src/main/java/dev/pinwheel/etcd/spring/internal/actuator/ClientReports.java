@@ -5,9 +5,9 @@ import dev.pinwheel.etcd.v3.EtcdClient;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Supplier;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.health.contributor.HealthIndicator;
 
 /**
  * Reports the health of an application's clients by bean name. It never instantiates a client: prototypes are skipped,
@@ -23,11 +23,11 @@ final class ClientReports {
     }
 
     /** Returns reports for the non-primary clients, which are never {@code DOWN}. */
-    Map<String, Supplier<HealthReport>> beside(EtcdClient primary) {
-        Map<String, Supplier<HealthReport>> reports = new TreeMap<>();
+    Map<String, HealthIndicator> beside(EtcdClient primary) {
+        Map<String, HealthIndicator> reports = new TreeMap<>();
         for (String name : names) {
             if (!isBuilt(name) || !primary.equals(beans.getBean(name))) {
-                reports.put(name, () -> report(name).neverDown());
+                reports.put(name, () -> report(name).neverDown().toHealth());
             }
         }
         return reports;
@@ -36,11 +36,14 @@ final class ClientReports {
     /**
      * Returns reports for all clients when none is primary. If there are several, none of them is ever {@code DOWN}.
      */
-    Map<String, Supplier<HealthReport>> all(ConfigStatus config) {
-        Map<String, Supplier<HealthReport>> reports = new TreeMap<>();
+    Map<String, HealthIndicator> all(ConfigStatus config) {
+        Map<String, HealthIndicator> reports = new TreeMap<>();
         for (String name : names) {
             reports.put(
-                    name, () -> (names.size() == 1 ? report(name) : report(name).neverDown()).with(config));
+                    name,
+                    () -> (names.size() == 1 ? report(name) : report(name).neverDown())
+                            .with(config)
+                            .toHealth());
         }
         return reports;
     }

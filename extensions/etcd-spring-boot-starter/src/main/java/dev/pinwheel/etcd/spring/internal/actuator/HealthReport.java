@@ -9,8 +9,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import org.springframework.beans.BeansException;
+import org.springframework.boot.health.contributor.Health;
 
-/** The health indicator's status and details, independent of the Spring Boot version. */
+/** The health indicator's status and details. */
 record HealthReport(String status, Map<String, String> details) {
     /** Short enough for the whole health request to finish within a one-second probe timeout. */
     private static final Duration DEADLINE = Duration.ofMillis(800);
@@ -33,6 +34,10 @@ record HealthReport(String status, Map<String, String> details) {
     /** Replaces {@code DOWN} with {@code UNKNOWN}, so that this client cannot mark the application as unhealthy. */
     HealthReport neverDown() {
         return status.equals("DOWN") ? new HealthReport("UNKNOWN", details) : this;
+    }
+
+    Health toHealth() {
+        return Health.status(status).withDetails(details).build();
     }
 
     static HealthReport of(EtcdClient etcd) {

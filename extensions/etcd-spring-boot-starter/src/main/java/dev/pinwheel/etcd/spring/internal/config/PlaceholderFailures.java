@@ -21,6 +21,7 @@ final class PlaceholderFailures extends AbstractFailureAnalyzer<PlaceholderResol
     }
 
     @Override
+    @SuppressWarnings("NullAway") // Passes no cause, because Boot would log its message, which quotes the value.
     protected @Nullable FailureAnalysis analyze(Throwable failure, PlaceholderResolutionException cause) {
         if (!(environment instanceof ConfigurableEnvironment configurable)) {
             return null;

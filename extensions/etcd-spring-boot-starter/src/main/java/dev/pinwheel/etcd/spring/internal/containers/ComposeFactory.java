@@ -28,6 +28,7 @@ final class ComposeFactory extends DockerComposeConnectionDetailsFactory<EtcdCon
         }
 
         @Override
+        @SuppressWarnings("removal") // Boot 4.1 lacks the overload that takes a protocol.
         public List<String> endpoints() {
             return EtcdImages.endpoints(service.host(), service.ports().get(EtcdImages.CLIENT_PORT));
         }

@@ -17,7 +17,7 @@ import org.springframework.util.StringUtils;
 
 /** Determines the name, address and metadata that this application registers. */
 final class LocalInstance {
-    /** Loaded by name, because in Boot 4 this class is only present if the application has a web server. */
+    /** Loaded by name, because this class is only present if the application has a web server. */
     private static final String SSL_SETTINGS = "org.springframework.boot.web.server.Ssl";
 
     private final DiscoveryProperties properties;

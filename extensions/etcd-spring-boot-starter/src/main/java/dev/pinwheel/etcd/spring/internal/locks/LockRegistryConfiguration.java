@@ -4,6 +4,7 @@ import dev.pinwheel.etcd.spring.internal.client.SetupException;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -50,7 +51,7 @@ public class LockRegistryConfiguration {
 
     @Bean
     @ConditionalOnMissingBean
-    LockRegistry etcdLockRegistry(EtcdClient etcd, Settings settings, ApplicationContext context) {
+    LockRegistry<Lock> etcdLockRegistry(EtcdClient etcd, Settings settings, ApplicationContext context) {
         LockSetup.requireLibrary(
                 context, ENABLED, "dev.pinwheel.etcd.recipes.Recipes", "dev.pinwheel.etcd:etcd-recipes");
         return new EtcdLockRegistry(

@@ -1,5 +1,7 @@
 package dev.pinwheel.etcd.spring.internal.reload;
 
+import static java.util.Objects.requireNonNull;
+
 import java.lang.reflect.Member;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
@@ -34,7 +36,7 @@ final class MapOrder {
         // A @Bean method may declare only an interface, but its generics are not available from the instance.
         ResolvableType type = declared.hasGenerics()
                 ? declared
-                : ResolvableType.forClass(ClassUtils.getUserClass(bean.getInstance()));
+                : ResolvableType.forClass(ClassUtils.getUserClass(requireNonNull(bean.getInstance())));
         names.filter(prefix::isAncestorOf).forEach(name -> add(name, prefix.getNumberOfElements(), type));
     }
 

@@ -2,7 +2,6 @@ package dev.pinwheel.etcd.spring.internal.actuator;
 
 import dev.pinwheel.etcd.spring.internal.config.ConfigStatus;
 import dev.pinwheel.etcd.v3.EtcdClient;
-import java.util.function.Supplier;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -10,44 +9,34 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
 import org.springframework.boot.health.contributor.CompositeHealthContributor;
-import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** Configures a health indicator for each client on Spring Boot 4. */
+/** Configures a health indicator for each client. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnClass({HealthIndicator.class, ConditionalOnEnabledHealthIndicator.class})
 @ConditionalOnEnabledHealthIndicator("etcd")
-public class Boot4HealthConfiguration {
+public class HealthConfiguration {
     /** Reports the non-primary clients. If there are none, Boot hides the empty composite. */
     @Bean
     @ConditionalOnSingleCandidate(EtcdClient.class)
     @ConditionalOnMissingBean(name = {"etcdHealthIndicator", "etcdHealthContributor"})
     CompositeHealthContributor etcdClientsHealthContributor(EtcdClient primary, ConfigurableListableBeanFactory beans) {
-        return CompositeHealthContributor.fromMap(
-                new ClientReports(beans).beside(primary), Boot4HealthConfiguration::indicator);
+        return CompositeHealthContributor.fromMap(new ClientReports(beans).beside(primary));
     }
 
     @Bean
     @ConditionalOnSingleCandidate(EtcdClient.class)
     @ConditionalOnMissingBean(name = {"etcdHealthIndicator", "etcdHealthContributor"})
     HealthIndicator etcdHealthIndicator(EtcdClient etcd, ConfigStatus config) {
-        return indicator(() -> HealthReport.of(etcd).with(config));
+        return () -> HealthReport.of(etcd).with(config).toHealth();
     }
 
     @Bean
     @ConditionalOnBean(EtcdClient.class)
     @ConditionalOnMissingBean(name = {"etcdHealthIndicator", "etcdHealthContributor"})
     CompositeHealthContributor etcdHealthContributor(ConfigurableListableBeanFactory beans, ConfigStatus config) {
-        return CompositeHealthContributor.fromMap(
-                new ClientReports(beans).all(config), Boot4HealthConfiguration::indicator);
-    }
-
-    private static HealthIndicator indicator(Supplier<HealthReport> reports) {
-        return () -> {
-            HealthReport report = reports.get();
-            return Health.status(report.status()).withDetails(report.details()).build();
-        };
+        return CompositeHealthContributor.fromMap(new ClientReports(beans).all(config));
     }
 }
