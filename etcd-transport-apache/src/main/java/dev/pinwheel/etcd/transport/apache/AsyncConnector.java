@@ -86,20 +86,6 @@ final class AsyncConnector implements AsyncClientConnectionOperator {
         return connect(initiator, host, null, null, localAddress, timeout, attachment, noExchange, callback);
     }
 
-    /** HttpClient 5.5 calls this one. */
-    @Override
-    public Future<ManagedAsyncClientConnection> connect(
-            ConnectionInitiator initiator,
-            HttpHost host,
-            @Nullable NamedEndpoint name,
-            @Nullable SocketAddress localAddress,
-            @Nullable Timeout timeout,
-            @Nullable Object attachment,
-            HttpContext context,
-            FutureCallback<ManagedAsyncClientConnection> callback) {
-        return connect(initiator, host, null, name, localAddress, timeout, attachment, context, callback);
-    }
-
     @Override
     @SuppressWarnings("FutureReturnValueIgnored") // The callback gets the result.
     public Future<ManagedAsyncClientConnection> connect(

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-import dev.pinwheel.etcd.spi.Http2;
 import dev.pinwheel.etcd.spi.support.StackVersions;
 import java.io.IOException;
 import java.net.URL;
@@ -29,17 +28,16 @@ class HttpClientVersionTest {
     Path directory;
 
     @ParameterizedTest
-    @CsvSource({"5.5, 5.3.4", "5.5.2, 5.4", "5.6.5, 5.4.4", "5.6.6, 5.5", "5.7, 5.5.1"})
+    @CsvSource({"5.6, 5.4", "5.6.5, 5.4.4", "5.6.6, 5.5", "5.7, 5.5.1"})
     void supportedVersions_areAccepted(String client, String core) throws Exception {
         try (URLClassLoader loader = classPathWith(client, core, core)) {
-            assertThatCode(() -> HttpClientVersion.check(Http2.PRIOR_KNOWLEDGE, loader))
-                    .doesNotThrowAnyException();
+            assertThatCode(() -> HttpClientVersion.check(loader)).doesNotThrowAnyException();
         }
     }
 
     @ParameterizedTest
     @CsvSource({
-        "5.4.4, 5.3.4, '" + CLIENT + " 5.4.4 is on the class path, but this transport needs 5.5 to 5.7'",
+        "5.5.2, 5.3.6, '" + CLIENT + " 5.5.2 is on the class path, but this transport needs 5.6 to 5.7'",
         "5.8, 5.5, '" + CLIENT + " 5.8 is newer than'",
         "5.6.5, 5.3.4, '" + CORE + " 5.3.4 is on the class path, but httpclient5 5.6.5 needs 5.4 to 5.5'",
         "5.7, 5.4.4, '" + CORE + " 5.4.4 is on the class path, but httpclient5 5.7 needs 5.5'",
@@ -48,53 +46,21 @@ class HttpClientVersionTest {
     void anotherVersion_isRefused(String client, String core, String message) throws Exception {
         try (URLClassLoader loader = classPathWith(client, core, core)) {
             assertThatIllegalStateException()
-                    .isThrownBy(() -> HttpClientVersion.check(Http2.PRIOR_KNOWLEDGE, loader))
+                    .isThrownBy(() -> HttpClientVersion.check(loader))
                     .withMessageStartingWith(message);
         }
     }
 
     @ParameterizedTest
     @CsvSource({
-        "PRIOR_KNOWLEDGE, 5.3, 5.3.4",
-        "PRIOR_KNOWLEDGE, 5.3.6, 5.4.4",
-        "PRIOR_KNOWLEDGE, 5.4.4, 5.3.4",
-        "PRIOR_KNOWLEDGE, 5.5, 5.3.4",
-        "PRIOR_KNOWLEDGE, 5.5, 5.4.4",
-        "OFF, 5.3.3, 5.3.3",
-        "OFF, 5.4.4, 5.5",
-        "OFF, 5.5, 5.5"
+        "5.5.1, '" + CORE + " 5.4.4 is on the class path, but httpcore5-h2 5.5.1 needs 5.5. '",
+        "5.3.6, '" + H2 + " 5.3.6 is on the class path, but this transport needs 5.4 to 5.5. '"
     })
-    void otherVersionOfH2ThatWorks_isAccepted(Http2 mode, String core, String h2) throws Exception {
-        try (URLClassLoader loader = classPathWith("5.5.2", core, h2)) {
-            assertThatCode(() -> HttpClientVersion.check(mode, loader)).doesNotThrowAnyException();
-        }
-    }
-
-    @Test
-    void newestH2OnOlderCore_isRefusedForHttp2() throws Exception {
-        try (URLClassLoader loader = classPathWith("5.6.5", "5.4.4", "5.5.1")) {
+    void h2ThatDoesNotMatch_isRefused(String h2, String message) throws Exception {
+        try (URLClassLoader loader = classPathWith("5.6.5", "5.4.4", h2)) {
             assertThatIllegalStateException()
-                    .isThrownBy(() -> HttpClientVersion.check(Http2.PRIOR_KNOWLEDGE, loader))
-                    .withMessageStartingWith(CORE + " 5.4.4 is on the class path, but httpcore5-h2 5.5.1 needs 5.5. ");
-        }
-    }
-
-    @ParameterizedTest
-    @CsvSource({"5.3.3, 5.3.3", "5.4.4, 5.2.5"})
-    void versionOfH2ThatFails_isRefusedForHttp2(String core, String h2) throws Exception {
-        try (URLClassLoader loader = classPathWith("5.5.2", core, h2)) {
-            assertThatIllegalStateException()
-                    .isThrownBy(() -> HttpClientVersion.check(Http2.PRIOR_KNOWLEDGE, loader))
-                    .withMessageStartingWith(H2 + " " + h2 + " is on the class path, but HTTP/2 needs 5.3.4 to 5.5. ");
-        }
-    }
-
-    @ParameterizedTest
-    @CsvSource({"5.2.5, true", "5.3.3, true", "5.3.4, false", "5.5, false"})
-    void oldVersionOfH2_isRefusedForTheAsynchronousClient(String h2, boolean isRefused) throws Exception {
-        try (URLClassLoader loader = classPathWith("5.5.2", "5.4.4", h2)) {
-            assertThat(HttpClientVersion.refusalOfAsynchronousClient(loader).isPresent())
-                    .isEqualTo(isRefused);
+                    .isThrownBy(() -> HttpClientVersion.check(loader))
+                    .withMessageStartingWith(message);
         }
     }
 
@@ -109,7 +75,7 @@ class HttpClientVersionTest {
             throws Exception {
         System.setProperty("pinwheel.allowUntestedVersions", "httpclient5:5.8,httpcore5:5.6,httpcore5:5.4.4");
         try (URLClassLoader loader = classPathWith(client, core, h2)) {
-            var result = assertThatCode(() -> HttpClientVersion.check(Http2.PRIOR_KNOWLEDGE, loader));
+            var result = assertThatCode(() -> HttpClientVersion.check(loader));
             if (error.isEmpty()) {
                 result.doesNotThrowAnyException();
             } else {
@@ -139,8 +105,7 @@ class HttpClientVersionTest {
     @Test
     void unknownVersion_isAccepted() throws Exception {
         try (URLClassLoader loader = new URLClassLoader(new URL[0], null)) {
-            assertThatCode(() -> HttpClientVersion.check(Http2.PRIOR_KNOWLEDGE, loader))
-                    .doesNotThrowAnyException();
+            assertThatCode(() -> HttpClientVersion.check(loader)).doesNotThrowAnyException();
         }
     }
 

@@ -55,13 +55,8 @@ class StreamIdsTest {
         }
     }
 
-    /** Returns HttpCore's stream ID counter, which moved to a different class in 5.4. */
     private static AtomicInteger lastStreamId(IOSession session) throws Exception {
-        Object multiplexer = read(session.getHandler(), "streamMultiplexer");
-        boolean isMoved = fields(multiplexer, "lastStreamId").isEmpty();
-        Object counter =
-                isMoved ? read(read(multiplexer, "streams"), "lastLocalId") : read(multiplexer, "lastStreamId");
-        return (AtomicInteger) counter;
+        return (AtomicInteger) read(read(read(session.getHandler(), "streamMultiplexer"), "streams"), "lastLocalId");
     }
 
     private static List<Field> fields(Object owner, String name) {

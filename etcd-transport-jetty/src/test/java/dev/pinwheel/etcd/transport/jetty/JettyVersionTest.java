@@ -1,18 +1,15 @@
 package dev.pinwheel.etcd.transport.jetty;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import dev.pinwheel.etcd.spi.Http2;
-import dev.pinwheel.etcd.spi.support.StackVersions;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -60,13 +57,6 @@ class JettyVersionTest {
         try (URLClassLoader loader = new URLClassLoader(new URL[0], null)) {
             assertThatCode(() -> JettyVersion.check(Http2.OFF, loader)).doesNotThrowAnyException();
         }
-    }
-
-    @Test
-    @EnabledIfSystemProperty(named = "stack.version", matches = ".+")
-    void theTestsRunOnTheVersionThatTheBuildWants() {
-        assertThat(StackVersions.find(CLIENT, JettyVersionTest.class.getClassLoader()))
-                .contains(System.getProperty("stack.version"));
     }
 
     private URLClassLoader classPathWith(String client, String http2) throws IOException {

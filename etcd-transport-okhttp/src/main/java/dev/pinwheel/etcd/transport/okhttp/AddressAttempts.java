@@ -15,8 +15,8 @@ import okhttp3.Response;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes one call try each address of its host, and report the failure that explains the problem. On their own, OkHttp 4
- * gives up after the first address, and OkHttp 5 always reports the first address's failure. Thread-safe.
+ * Shares the connect timeout among a host's addresses, and reports the failure that explains the problem. On its own,
+ * OkHttp always reports the first address's failure. Thread-safe.
  */
 final class AddressAttempts {
     private static final int MAX_SHARE_MILLIS = 1_500; // Allows for one lost SYN, which Linux resends after 1 s.
@@ -30,14 +30,13 @@ final class AddressAttempts {
     private final ConnectFailures<IOException> ranking = new ConnectFailures<>();
     private final boolean hasOwnSockets;
     private @Nullable IOException toReport;
-    private volatile boolean isRetrying;
 
     private AddressAttempts(boolean hasOwnSockets) {
         this.hasOwnSockets = hasOwnSockets;
     }
 
     /**
-     * An application interceptor. It retries only after a failed connect, so it never sends a request twice.
+     * An application interceptor.
      *
      * @param hasOwnSockets false if a customizer has replaced {@link TcpSocketFactory}
      */
@@ -45,25 +44,13 @@ final class AddressAttempts {
         AddressAttempts attempts = new AddressAttempts(hasOwnSockets);
         ExchangeProgress progress = ExchangeProgress.of(chain.call());
         progress.reportAddressesTo(attempts);
-        while (true) {
-            int triedBefore = attempts.triedCount();
-            CURRENT.set(attempts);
-            try {
-                return chain.proceed(chain.request());
-            } catch (IOException failure) {
-                IOException explanation = attempts.explain(failure, progress.isTimedOut());
-                if (explanation == null) {
-                    throw failure;
-                }
-                if (!attempts.canTryAnother(triedBefore)
-                        || chain.call().isCanceled()
-                        || Thread.currentThread().isInterrupted()) {
-                    throw explanation;
-                }
-                attempts.isRetrying = true;
-            } finally {
-                CURRENT.remove();
-            }
+        CURRENT.set(attempts);
+        try {
+            return chain.proceed(chain.request());
+        } catch (IOException failure) {
+            throw attempts.explain(failure, progress.isTimedOut());
+        } finally {
+            CURRENT.remove();
         }
     }
 
@@ -78,18 +65,9 @@ final class AddressAttempts {
         return resolved.size() - tried.size();
     }
 
-    /** Whether OkHttp has given up once, and this class has made it try another address. */
-    boolean isRetrying() {
-        return isRetrying;
-    }
-
-    /** Records the result of a DNS lookup. Returns the addresses that this call has not tried, or else all of them. */
-    synchronized List<InetAddress> onResolved(List<InetAddress> addresses) {
+    synchronized void onResolved(List<InetAddress> addresses) {
         resolved.clear();
         resolved.addAll(addresses);
-        List<InetAddress> untried = new ArrayList<>(addresses);
-        untried.removeAll(tried);
-        return untried.isEmpty() ? addresses : untried;
     }
 
     synchronized void onFailed(InetSocketAddress address, Proxy proxy, IOException failure, boolean isHandshaking) {
@@ -101,21 +79,12 @@ final class AddressAttempts {
         toReport = ranking.add(failure, isHandshaking || isPrefaceFailure || isTunnelFailure);
     }
 
-    private synchronized int triedCount() {
-        return tried.size();
-    }
-
-    /** Also requires progress, because OkHttp can resolve a proxy's addresses and then take another route. */
-    private synchronized boolean canTryAnother(int triedBefore) {
-        return tried.size() > triedBefore && !tried.containsAll(resolved);
-    }
-
     /**
-     * Returns the failure to report instead of {@code thrown}, or null if the call did not fail while connecting.
+     * Returns the failure to report, which is {@code thrown} if the call did not fail while connecting.
      *
      * @param isTimedOut whether the connect timeout has cancelled the call, which can happen between two addresses
      */
-    private synchronized @Nullable IOException explain(IOException thrown, boolean isTimedOut) {
-        return isTimedOut || failures.contains(thrown) ? toReport : null;
+    private synchronized IOException explain(IOException thrown, boolean isTimedOut) {
+        return toReport != null && (isTimedOut || failures.contains(thrown)) ? toReport : thrown;
     }
 }

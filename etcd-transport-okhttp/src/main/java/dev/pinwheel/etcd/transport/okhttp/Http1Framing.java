@@ -36,11 +36,6 @@ final class Http1Framing {
         part = Part.STATUS_LINE;
     }
 
-    /** Whether a response is expected, and the next byte begins it. */
-    boolean isAtStatusLine() {
-        return part == Part.STATUS_LINE && line.isEmpty();
-    }
-
     /** Whether all expected responses have ended. */
     boolean isComplete() {
         return part == Part.NO_RESPONSE;

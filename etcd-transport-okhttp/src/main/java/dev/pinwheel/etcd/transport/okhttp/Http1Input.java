@@ -47,9 +47,7 @@ final class Http1Input extends FilterInputStream {
     @Override
     public int read(byte[] bytes, int offset, int length) throws IOException {
         ended = true; // Stays true if the read throws or reaches EOF.
-        int count = framing.isAtStatusLine()
-                ? InterimResponses.skip(in, bytes, offset, length)
-                : in.read(bytes, offset, length);
+        int count = in.read(bytes, offset, length);
         if (count > 0) {
             ended = false;
             lastReadAt = System.nanoTime();

@@ -5,7 +5,6 @@ import static dev.pinwheel.etcd.tck.server.Scripts.answering;
 import static dev.pinwheel.etcd.tck.server.Scripts.ok;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.pinwheel.etcd.spi.Http2;
 import dev.pinwheel.etcd.spi.Transport;
@@ -39,7 +38,6 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.Semaphore;
 import javax.net.ssl.SSLHandshakeException;
 import okhttp3.Call;
-import okhttp3.EventListener;
 import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import org.junit.jupiter.api.RepeatedTest;
@@ -190,35 +188,7 @@ class ConnectTest {
         }
     }
 
-    @Test
-    void timeoutAtTheSecondAddress_nextCallGivesItTheWholeTimeout() throws Exception {
-        assumeTrue(System.getProperty("stack.version", "").startsWith("4"), "OkHttp 5 tries all addresses by itself");
-        assumeLoopback("127.0.0.2");
-        InetAddress slow = InetAddress.getLoopbackAddress();
-        List<InetAddress> addresses = List.of(InetAddress.getByName("127.0.0.2"), slow);
-        List<InetAddress> tried = new CopyOnWriteArrayList<>();
-        EventListener recorder = new EventListener() {
-            @Override
-            public void connectStart(Call call, InetSocketAddress address, Proxy proxy) {
-                tried.add(address.getAddress());
-            }
-        };
-        try (Fixture fixture =
-                OkHttpFixtures.fixture(builder -> builder.dns(host -> addresses).eventListener(recorder))) {
-            RawServer server = fixture.plain(connection -> connection.stall());
-            URI uri = URI.create("https://two.test:" + server.uri("/").getPort() + "/");
-            Transport transport = fixture.transport(
-                    options -> options.tls(fixture.certificates().client()).connectTimeout(Duration.ofMillis(300)));
-            fixture.execute(transport, get(uri)).awaitFailure(Kind.CONNECT_TIMEOUT);
-            tried.clear();
-
-            fixture.execute(transport, get(uri)).awaitFailure(Kind.CONNECT_TIMEOUT);
-
-            assertThat(tried).containsExactly(slow);
-        }
-    }
-
-    /** If OkHttp 5's own timeout expires before the timer's task runs, OkHttp starts on the next address. */
+    /** If OkHttp's own timeout expires before the timer's task runs, OkHttp starts on the next address. */
     @Test
     void addressThatIsCutOffAtOnce_isNotAvoided() throws Exception {
         List<InetAddress> addresses = List.of(InetAddress.getLoopbackAddress(), InetAddress.getByName("127.0.0.2"));
@@ -381,7 +351,7 @@ class ConnectTest {
             RecordingListener listener = fixture.execute(fixture.tlsTransport(), get(https(server)));
             exchange.complete(listener);
             listener.awaitFailure(Kind.CANCELLED);
-            // OkHttp 5 may never connect, so open a connection here to have one to wait for. By the time the server
+            // OkHttp may never connect, so open a connection here to have one to wait for. By the time the server
             // accepts it, the server has also accepted any connection from OkHttp.
             new Socket(server.uri("/").getHost(), server.uri("/").getPort()).close();
             fixture.timeouts().await(server.ended(), "a connection has ended");

@@ -72,20 +72,6 @@ class Http1InputTest {
         assertThat(input.isReusable()).isFalse();
     }
 
-    /** 1xx responses are hidden from OkHttp, because OkHttp 4 fails if it receives more than one. */
-    @Test
-    void interimResponses_areDropped() throws IOException {
-        String interim = "HTTP/1.1 103 Early Hints\r\nLink: x\r\n\r\n";
-        String response = "HTTP/1.1 204 No Content\r\n\r\n";
-        Http1Input input =
-                new Http1Input(new ByteArrayInputStream((interim + interim + response).getBytes(ISO_8859_1)));
-        input.expectResponse("GET");
-        byte[] received = new byte[BUFFER];
-        int count = input.read(received, 0, BUFFER);
-        assertThat(new String(received, 0, count, ISO_8859_1)).isEqualTo(response);
-        assertThat(input.isReusable()).isTrue();
-    }
-
     private static boolean isReusableAfter(String method, String... pieces) throws IOException {
         byte[] all = String.join("", pieces).getBytes(ISO_8859_1);
         Http1Input input = new Http1Input(new ByteArrayInputStream(all));

@@ -99,11 +99,7 @@ class Http2Test {
             peer.stall();
         });
         RecordingListener write = fixture.execute(transport(), put(server.uri("/"), "value=1"));
-        if (System.getProperty("stack.version", "").startsWith("4")) { // OkHttp 4 skips only the first.
-            assertThat(write.awaitFailure(Kind.PROTOCOL).requestNotSent()).isFalse();
-        } else {
-            assertThat(write.awaitBody()).isEqualTo("late");
-        }
+        assertThat(write.awaitBody()).isEqualTo("late");
     }
 
     @RepeatedTest(20)

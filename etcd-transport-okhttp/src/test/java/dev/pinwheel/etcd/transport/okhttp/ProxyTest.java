@@ -4,7 +4,6 @@ import static dev.pinwheel.etcd.tck.fixture.Requests.put;
 import static dev.pinwheel.etcd.tck.server.Scripts.responseHead;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.pinwheel.etcd.spi.Http2;
 import dev.pinwheel.etcd.spi.Transport;
@@ -44,7 +43,6 @@ class ProxyTest {
 
     @Test
     void httpProxy_thatAsksForAPassword_changesNoByte() throws Exception {
-        assumeFalse(System.getProperty("stack.version", "").startsWith("4"), "OkHttp 4 only opens a tunnel for https");
         try (RawServer proxy = RawServer.plain(connection -> {
             connection.readRequest();
             connection.write(responseHead("407 Log in", "Content-Length: " + VALUE.length()) + VALUE);
