@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.internal.v3.once;
 import dev.pinwheel.etcd.internal.v3.once.GuardObservation.Changed;
 import dev.pinwheel.etcd.internal.v3.once.GuardObservation.FirstChange;
 import dev.pinwheel.etcd.internal.v3.once.GuardObservation.Found;
+import dev.pinwheel.etcd.internal.v3.once.GuardObservation.Plain;
 import dev.pinwheel.etcd.internal.v3.once.WriteTask.Applied;
 import dev.pinwheel.etcd.internal.v3.once.WriteTask.Cause;
 import dev.pinwheel.etcd.internal.v3.once.WriteTask.NotApplied;
@@ -35,20 +36,17 @@ record WriteState(WriteTask task, long guardRevision, boolean isInDoubt, Cause c
 
     /** Returns the next state, given what was learned from the request for the current {@link #task}. */
     WriteState after(GuardObservation observation) {
-        if (observation instanceof Changed changed) {
-            return changed(changed);
-        } else if (observation instanceof Found found) {
-            return found(found);
-        } else if (observation instanceof FirstChange first) {
-            return first.mark() == GuardMark.MADE ? end(new Unknown(), 0) : settled(first.revision(), first.mark(), 0);
-        }
-        return switch ((GuardObservation.Plain) observation) {
-            case REFUSED -> refused();
-            case OUT_OF_SPACE -> outOfSpace();
-            case UNANSWERED -> new WriteState(task, guardRevision, isInDoubt || task == Request.WRITE, cause);
-            case RESTORED -> notApplied(0);
-            case COPIED -> isInDoubt ? end(new Unknown(), 0) : notApplied(0);
-            case COMPACTED -> end(new Unknown(), 0);
+        return switch (observation) {
+            case Changed changed -> changed(changed);
+            case Found found -> found(found);
+            case FirstChange(long revision, GuardMark mark) ->
+                mark == GuardMark.MADE ? end(new Unknown(), 0) : settled(revision, mark, 0);
+            case Plain.REFUSED -> refused();
+            case Plain.OUT_OF_SPACE -> outOfSpace();
+            case Plain.UNANSWERED -> new WriteState(task, guardRevision, isInDoubt || task == Request.WRITE, cause);
+            case Plain.RESTORED -> notApplied(0);
+            case Plain.COPIED -> isInDoubt ? end(new Unknown(), 0) : notApplied(0);
+            case Plain.COMPACTED -> end(new Unknown(), 0);
         };
     }
 
