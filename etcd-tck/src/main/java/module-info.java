@@ -1,6 +1,7 @@
 /** Certifies HTTP transports: extend {@code TransportTck}. */
 module dev.pinwheel.etcd.tck {
     requires dev.pinwheel.etcd.embedded;
+    requires dev.pinwheel.etcd.support;
     requires java.logging; // To search the logs of HTTP stacks.
     requires java.management;
     requires jdk.management; // For the number of file handles.

@@ -6,6 +6,7 @@ import dev.pinwheel.etcd.transport.apache.ApacheTransportFactory;
 module dev.pinwheel.etcd.transport.apache {
     requires transitive dev.pinwheel.etcd.api;
     requires transitive org.apache.httpcomponents.client5.httpclient5;
+    requires dev.pinwheel.etcd.support;
     requires org.apache.httpcomponents.core5.httpcore5;
     requires org.apache.httpcomponents.core5.httpcore5.h2;
     // HttpClient needs these, but has no descriptor that says so.

@@ -8,6 +8,7 @@ import dev.pinwheel.etcd.transport.jetty.JettyTransportFactory;
 module dev.pinwheel.etcd.transport.jetty {
     requires transitive dev.pinwheel.etcd.api;
     requires transitive org.eclipse.jetty.client;
+    requires dev.pinwheel.etcd.support;
     requires java.logging;
     // Jetty loads this module as a service, so jlink would omit it unless it is required here.
     requires org.eclipse.jetty.alpn.java.client;

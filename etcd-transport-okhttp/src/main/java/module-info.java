@@ -10,6 +10,7 @@ import dev.pinwheel.etcd.transport.okhttp.OkHttpTransportFactory;
 module dev.pinwheel.etcd.transport.okhttp {
     requires transitive dev.pinwheel.etcd.api;
     requires transitive okhttp3;
+    requires dev.pinwheel.etcd.support;
     requires static transitive org.jspecify;
 
     exports dev.pinwheel.etcd.transport.okhttp;

@@ -2,7 +2,6 @@ package dev.pinwheel.etcd.spi;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.pinwheel.etcd.spi.support.HttpUris;
 import java.net.URI;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import dev.pinwheel.etcd.Tls;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
-import dev.pinwheel.etcd.spi.support.ServerNames;
 import java.net.InetAddress;
 import java.net.URI;
 import java.util.Optional;

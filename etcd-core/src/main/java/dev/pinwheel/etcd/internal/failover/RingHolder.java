@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.internal.failover;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.pinwheel.etcd.spi.support.HttpUris;
+import dev.pinwheel.etcd.spi.HttpUris;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.internal.v2;
 
+import dev.pinwheel.etcd.spi.HttpUris;
 import dev.pinwheel.etcd.spi.ServerText;
-import dev.pinwheel.etcd.spi.support.HttpUris;
 import java.net.URI;
 import java.util.Optional;
 import java.util.regex.Matcher;

@@ -1,9 +1,9 @@
 package dev.pinwheel.etcd.tck.reference;
 
+import dev.pinwheel.etcd.spi.ServerNames;
 import dev.pinwheel.etcd.spi.TlsConfig;
 import dev.pinwheel.etcd.spi.TransportConfig;
 import dev.pinwheel.etcd.spi.support.CertificateNames;
-import dev.pinwheel.etcd.spi.support.ServerNames;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;

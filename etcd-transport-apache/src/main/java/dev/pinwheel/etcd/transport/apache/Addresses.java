@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.transport.apache;
 
-import dev.pinwheel.etcd.spi.support.HttpUris;
+import dev.pinwheel.etcd.spi.HttpUris;
 import dev.pinwheel.etcd.spi.support.RoutePools.Target;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.transport.apache;
 
 import dev.pinwheel.etcd.spi.HttpRequest;
-import dev.pinwheel.etcd.spi.support.HttpUris;
+import dev.pinwheel.etcd.spi.HttpUris;
 import java.net.URI;
 import org.apache.hc.core5.http.HttpHost;
 import org.apache.hc.core5.http.message.BasicHttpRequest;

@@ -1,14 +1,14 @@
 package dev.pinwheel.etcd.transport.jdk;
 
+import dev.pinwheel.etcd.spi.HttpUris;
+import dev.pinwheel.etcd.spi.ServerNames;
 import dev.pinwheel.etcd.spi.TlsConfig;
 import dev.pinwheel.etcd.spi.TransportConfig;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
 import dev.pinwheel.etcd.spi.support.CertificateNames;
 import dev.pinwheel.etcd.spi.support.ConnectFailures;
 import dev.pinwheel.etcd.spi.support.DefaultTls;
-import dev.pinwheel.etcd.spi.support.HttpUris;
 import dev.pinwheel.etcd.spi.support.NoHttp2Exception;
-import dev.pinwheel.etcd.spi.support.ServerNames;
 import dev.pinwheel.etcd.spi.support.Timeouts;
 import dev.pinwheel.etcd.spi.support.TransportFailures;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package dev.pinwheel.etcd.transport.jetty;
 
 import dev.pinwheel.etcd.spi.HttpRequest;
-import dev.pinwheel.etcd.spi.support.HttpUris;
+import dev.pinwheel.etcd.spi.HttpUris;
 import java.net.URI;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;

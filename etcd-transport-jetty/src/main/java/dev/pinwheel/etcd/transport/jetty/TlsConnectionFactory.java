@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.transport.jetty;
 
-import dev.pinwheel.etcd.spi.support.ServerNames;
+import dev.pinwheel.etcd.spi.ServerNames;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;

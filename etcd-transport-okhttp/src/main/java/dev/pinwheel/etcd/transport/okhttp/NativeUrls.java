@@ -1,6 +1,6 @@
 package dev.pinwheel.etcd.transport.okhttp;
 
-import dev.pinwheel.etcd.spi.support.HttpUris;
+import dev.pinwheel.etcd.spi.HttpUris;
 import java.net.URI;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

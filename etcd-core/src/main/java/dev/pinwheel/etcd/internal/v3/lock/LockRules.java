@@ -1,9 +1,9 @@
 package dev.pinwheel.etcd.internal.v3.lock;
 
 import dev.pinwheel.etcd.RefusedException;
-import dev.pinwheel.etcd.provider.LockKeys;
 import dev.pinwheel.etcd.provider.QueueRules;
 import dev.pinwheel.etcd.spi.ServerText;
+import dev.pinwheel.etcd.support.internal.LockKeys;
 import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.Get.SortKey;
 import dev.pinwheel.etcd.v3.kv.Get.SortOrder;

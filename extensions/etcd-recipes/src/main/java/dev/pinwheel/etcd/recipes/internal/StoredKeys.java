@@ -2,7 +2,7 @@ package dev.pinwheel.etcd.recipes.internal;
 
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.RefusedException;
-import dev.pinwheel.etcd.provider.LockKeys;
+import dev.pinwheel.etcd.support.internal.LockKeys;
 import dev.pinwheel.etcd.v3.kv.Condition;
 import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.KeyRange;

@@ -80,7 +80,7 @@ class PluginTest {
         List<URL> jars = new ArrayList<>();
         jars.add(Plugin.class.getProtectionDomain().getCodeSource().getLocation());
         for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
-            if (entry.matches(".*(etcd-(api|core|transport-jdk)|jackson-core).*")) {
+            if (entry.matches(".*(etcd-(api|core|support|transport-jdk)|jackson-core).*")) {
                 jars.add(Path.of(entry).toUri().toURL());
             }
         }

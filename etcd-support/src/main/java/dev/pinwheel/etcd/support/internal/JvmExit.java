@@ -1,4 +1,4 @@
-package dev.pinwheel.etcd.provider;
+package dev.pinwheel.etcd.support.internal;
 
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;

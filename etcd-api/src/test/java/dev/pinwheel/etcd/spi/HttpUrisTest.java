@@ -1,4 +1,4 @@
-package dev.pinwheel.etcd.spi.support;
+package dev.pinwheel.etcd.spi;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;

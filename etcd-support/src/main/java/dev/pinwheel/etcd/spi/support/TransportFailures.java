@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.spi.support;
 
+import dev.pinwheel.etcd.spi.HttpUris;
 import dev.pinwheel.etcd.spi.TransportException;
 import dev.pinwheel.etcd.spi.TransportException.Kind;
 import java.net.URI;

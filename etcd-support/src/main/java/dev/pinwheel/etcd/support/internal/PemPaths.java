@@ -1,4 +1,4 @@
-package dev.pinwheel.etcd.provider;
+package dev.pinwheel.etcd.support.internal;
 
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;

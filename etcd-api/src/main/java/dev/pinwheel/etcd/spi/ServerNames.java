@@ -1,6 +1,5 @@
-package dev.pinwheel.etcd.spi.support;
+package dev.pinwheel.etcd.spi;
 
-import dev.pinwheel.etcd.spi.ServerText;
 import java.util.List;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SNIServerName;

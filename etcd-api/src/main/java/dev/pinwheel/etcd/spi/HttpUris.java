@@ -1,4 +1,4 @@
-package dev.pinwheel.etcd.spi.support;
+package dev.pinwheel.etcd.spi;
 
 import java.net.URI;
 import java.util.regex.Matcher;

@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.spi.support;
 
 import dev.pinwheel.etcd.spi.HttpRequest;
+import dev.pinwheel.etcd.spi.HttpUris;
 import dev.pinwheel.etcd.spi.Route;
 import java.net.URI;
 import java.time.Duration;

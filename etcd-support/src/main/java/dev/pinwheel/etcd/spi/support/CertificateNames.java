@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.spi.support;
 
+import dev.pinwheel.etcd.spi.HttpUris;
 import dev.pinwheel.etcd.spi.ServerText;
 import java.net.InetAddress;
 import java.security.cert.Certificate;

@@ -1,4 +1,4 @@
-package dev.pinwheel.etcd.provider;
+package dev.pinwheel.etcd.support.internal;
 
 import dev.pinwheel.etcd.v3.kv.KeyValue;
 import java.nio.charset.StandardCharsets;
