@@ -8,6 +8,7 @@ final class HttpClientVersion {
     private static final String CORE = "org.apache.httpcomponents.core5:httpcore5";
     private static final String H2 = "org.apache.httpcomponents.core5:httpcore5-h2";
 
+    private static final String OLDEST_CORE = "5.4.4";
     private static final String NEWEST_CORE = "5.5";
 
     private HttpClientVersion() {}
@@ -20,11 +21,11 @@ final class HttpClientVersion {
      */
     static void check(ClassLoader loader) {
         StackVersions.find(CLIENT, loader).ifPresent(client -> {
-            StackVersions.require(CLIENT, client, "this transport", "5.6", "5.7");
-            require(CORE, "httpclient5 " + client, client.startsWith("5.6") ? "5.4" : "5.5", loader);
+            StackVersions.require(CLIENT, client, "this transport", "5.6.5", "5.7");
+            require(CORE, "httpclient5 " + client, client.startsWith("5.6") ? OLDEST_CORE : "5.5", loader);
         });
         StackVersions.find(H2, loader).ifPresent(h2 -> {
-            StackVersions.require(H2, h2, "this transport", "5.4", NEWEST_CORE);
+            StackVersions.require(H2, h2, "this transport", OLDEST_CORE, NEWEST_CORE);
             // httpcore5-h2 5.5 needs a class from HttpCore 5.5. Without it, the I/O thread dies.
             if (!h2.startsWith("5.4")
                     && StackVersions.find(CORE, loader).orElse("").startsWith("5.4")) {

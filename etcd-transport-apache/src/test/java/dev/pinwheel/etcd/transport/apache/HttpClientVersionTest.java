@@ -28,7 +28,7 @@ class HttpClientVersionTest {
     Path directory;
 
     @ParameterizedTest
-    @CsvSource({"5.6, 5.4", "5.6.5, 5.4.4", "5.6.6, 5.5", "5.7, 5.5.1"})
+    @CsvSource({"5.6.5, 5.4.4", "5.6.6, 5.5", "5.7, 5.5.1"})
     void supportedVersions_areAccepted(String client, String core) throws Exception {
         try (URLClassLoader loader = classPathWith(client, core, core)) {
             assertThatCode(() -> HttpClientVersion.check(loader)).doesNotThrowAnyException();
@@ -37,9 +37,10 @@ class HttpClientVersionTest {
 
     @ParameterizedTest
     @CsvSource({
-        "5.5.2, 5.3.6, '" + CLIENT + " 5.5.2 is on the class path, but this transport needs 5.6 to 5.7'",
+        "5.5.2, 5.3.6, '" + CLIENT + " 5.5.2 is on the class path, but this transport needs 5.6.5 to 5.7'",
+        "5.6.4, 5.4.4, '" + CLIENT + " 5.6.4 is on the class path, but this transport needs 5.6.5 to 5.7'",
         "5.8, 5.5, '" + CLIENT + " 5.8 is newer than'",
-        "5.6.5, 5.3.4, '" + CORE + " 5.3.4 is on the class path, but httpclient5 5.6.5 needs 5.4 to 5.5'",
+        "5.6.5, 5.4.3, '" + CORE + " 5.4.3 is on the class path, but httpclient5 5.6.5 needs 5.4.4 to 5.5'",
         "5.7, 5.4.4, '" + CORE + " 5.4.4 is on the class path, but httpclient5 5.7 needs 5.5'",
         "5.6.5, 5.6, '" + CORE + " 5.6 is newer than'"
     })
@@ -54,7 +55,7 @@ class HttpClientVersionTest {
     @ParameterizedTest
     @CsvSource({
         "5.5.1, '" + CORE + " 5.4.4 is on the class path, but httpcore5-h2 5.5.1 needs 5.5. '",
-        "5.3.6, '" + H2 + " 5.3.6 is on the class path, but this transport needs 5.4 to 5.5. '"
+        "5.4.3, '" + H2 + " 5.4.3 is on the class path, but this transport needs 5.4.4 to 5.5. '"
     })
     void h2ThatDoesNotMatch_isRefused(String h2, String message) throws Exception {
         try (URLClassLoader loader = classPathWith("5.6.5", "5.4.4", h2)) {
