@@ -116,7 +116,6 @@ class ResponseWindowsTest {
         assertThat(window.get()).isBetween((long) BODY_LIMIT, (long) INITIAL_WINDOW + BODY_LIMIT);
     }
 
-    /** HttpClient 5.5 opens a cancelled stream's window as far as HttpCore's count allows. */
     @Test
     void widenedResponseAfterCancel_leavesConnectionOpen_andWindowValid() throws Exception {
         Semaphore received = new Semaphore(0);
