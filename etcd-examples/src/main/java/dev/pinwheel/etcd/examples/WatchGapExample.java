@@ -24,10 +24,10 @@ public final class WatchGapExample {
         while (true) {
             try (Watcher watcher = etcd.kv().watch(KeyRange.prefix("users/"), options)) {
                 for (WatchEvent event : watcher) {
-                    if (event instanceof WatchEvent.Put put) {
-                        cache.remove(put.key());
-                    } else if (event instanceof WatchEvent.Delete delete) {
-                        cache.remove(delete.key());
+                    switch (event) {
+                        case WatchEvent.Put put -> cache.remove(put.key());
+                        case WatchEvent.Delete delete -> cache.remove(delete.key());
+                        case WatchEvent.Snapshot _ -> {} // These options never deliver a snapshot.
                     }
                 }
             } catch (WatchGapException gap) {

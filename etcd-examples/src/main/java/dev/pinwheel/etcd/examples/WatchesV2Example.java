@@ -31,10 +31,11 @@ public final class WatchesV2Example {
         }
         try (Watcher watcher = etcd.keys().watcher("/services", options)) {
             for (WatchEvent event : watcher) {
-                if (event instanceof WatchEvent.Change change) {
-                    System.out.println(change.action() + " " + change.node().key());
-                } else if (event instanceof WatchEvent.Gap gap) {
-                    System.out.println("may have missed changes; current state: " + gap.snapshot());
+                switch (event) {
+                    case WatchEvent.Change change ->
+                        System.out.println(change.action() + " " + change.node().key());
+                    case WatchEvent.Gap gap ->
+                        System.out.println("may have missed changes; current state: " + gap.snapshot());
                 }
                 // Replace the file atomically, so that killing the process cannot leave it empty.
                 Path next = Path.of(stored + ".new");

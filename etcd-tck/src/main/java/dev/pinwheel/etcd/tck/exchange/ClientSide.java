@@ -68,16 +68,14 @@ final class ClientSide {
 
     private HttpRequest request(URI uri) {
         Headers headers = Headers.of(RawServer.UNBUFFERED, "true");
-        if (!(script.body() instanceof ExchangeScript.WholeBody whole)) {
-            return HttpRequest.builder("POST", uri).headers(headers).openBody().build();
-        }
-        if (whole.bytes() == 0) {
-            return HttpRequest.builder("GET", uri).headers(headers).build();
-        }
-        return HttpRequest.builder("PUT", uri)
-                .headers(headers)
-                .body(nextPart(whole.bytes()))
-                .build();
+        return switch (script.body()) {
+            case ExchangeScript.OpenBody _ ->
+                HttpRequest.builder("POST", uri).headers(headers).openBody().build();
+            case ExchangeScript.WholeBody(var bytes) when bytes == 0 ->
+                HttpRequest.builder("GET", uri).headers(headers).build();
+            case ExchangeScript.WholeBody(var bytes) ->
+                HttpRequest.builder("PUT", uri).headers(headers).body(nextPart(bytes)).build();
+        };
     }
 
     /** Waits for the headers or a failure. Returns false if the exchange hangs. */
@@ -105,20 +103,20 @@ final class ClientSide {
     }
 
     private void play(Step step, Consumer<Step> server) throws InterruptedException {
-        if (step instanceof ExchangeScript.Request demand) {
-            listener.request(Math.min(demand.chunks(), maxDemand));
-        } else if (step instanceof ExchangeScript.Send send) {
-            sending.acquire();
-            sendAndRelease(send.bytes());
-        } else if (step instanceof ExchangeScript.Pause pause) {
-            timeouts.pause(scaled(pause.micros()));
-        } else if (step instanceof ExchangeScript.Cancel) {
-            cancel();
-        } else if (step instanceof ExchangeScript.Close) {
-            hasClosedTransport = true;
-            transport.close();
-        } else {
-            server.accept(step);
+        switch (step) {
+            case ExchangeScript.Request(var chunks) -> listener.request(Math.min(chunks, maxDemand));
+            case ExchangeScript.Send(var bytes) -> {
+                sending.acquire();
+                sendAndRelease(bytes);
+            }
+            case ExchangeScript.Pause(var micros) -> timeouts.pause(scaled(micros));
+            case ExchangeScript.Cancel _ -> cancel();
+            case ExchangeScript.Close _ -> {
+                hasClosedTransport = true;
+                transport.close();
+            }
+            case ExchangeScript.Write _, ExchangeScript.EndResponse _ -> server.accept(step);
+            case ExchangeScript.AwaitHead _ -> {} // The loop over the steps handles it, because a hang ends the loop.
         }
     }
 

@@ -13,10 +13,9 @@ final class ScriptText {
         if (script.isRefused()) {
             parts.add("refused connect");
         }
-        if (script.body() instanceof ExchangeScript.WholeBody whole) {
-            parts.add("body of " + whole.bytes());
-        } else if (script.body() instanceof ExchangeScript.OpenBody open) {
-            parts.add("open body, each callback sends " + open.bytesInSignal());
+        switch (script.body()) {
+            case ExchangeScript.WholeBody whole -> parts.add("body of " + whole.bytes());
+            case ExchangeScript.OpenBody open -> parts.add("open body, each callback sends " + open.bytesInSignal());
         }
         parts.add(script.framing().name());
         if (script.listener().microsInOnHeaders() > 0) {
@@ -30,24 +29,16 @@ final class ScriptText {
     }
 
     private static String describe(Step step) {
-        if (step instanceof ExchangeScript.Write write) {
-            return (write.flush() ? "server writes " : "server buffers ") + write.bytes();
-        }
-        if (step instanceof ExchangeScript.EndResponse last) {
-            return last.end().name();
-        }
-        if (step instanceof ExchangeScript.Request demand) {
-            return "request " + (demand.chunks() == Long.MAX_VALUE ? "all" : String.valueOf(demand.chunks()));
-        }
-        if (step instanceof ExchangeScript.Send send) {
-            return "send " + send.bytes();
-        }
-        if (step instanceof ExchangeScript.Pause pause) {
-            return "pause " + pause.micros() / 1_000.0 + " ms";
-        }
-        if (step instanceof ExchangeScript.AwaitHead) {
-            return "await headers";
-        }
-        return step instanceof ExchangeScript.Cancel ? "cancel" : "close transport";
+        return switch (step) {
+            case ExchangeScript.Write(var bytes, var flush) -> (flush ? "server writes " : "server buffers ") + bytes;
+            case ExchangeScript.EndResponse(var end) -> end.name();
+            case ExchangeScript.Request(var chunks) ->
+                "request " + (chunks == Long.MAX_VALUE ? "all" : String.valueOf(chunks));
+            case ExchangeScript.Send(var bytes) -> "send " + bytes;
+            case ExchangeScript.Pause(var micros) -> "pause " + micros / 1_000.0 + " ms";
+            case ExchangeScript.AwaitHead _ -> "await headers";
+            case ExchangeScript.Cancel _ -> "cancel";
+            case ExchangeScript.Close _ -> "close transport";
+        };
     }
 }

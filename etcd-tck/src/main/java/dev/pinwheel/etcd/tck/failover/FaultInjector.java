@@ -18,25 +18,22 @@ final class FaultInjector {
     }
 
     void apply(Step step) {
-        if (step instanceof Step.FailNext next) {
-            cluster.faults().next(next.requests()).on(member(next.member())).inject(next.fault().fault);
-        } else if (step instanceof Step.FailNextAnywhere next) {
-            cluster.faults().next(next.requests()).inject(next.fault().fault);
-        } else if (step instanceof Step.Isolate isolate) {
-            member(isolate.member()).isolate();
-        } else if (step instanceof Step.ResetConnections reset) {
-            resetIfRunning(member(reset.member()));
-        } else if (step instanceof Step.Refuse refuse) {
-            cluster.faults().always().on(member(refuse.member())).inject(Fault.refuse());
-        } else if (step instanceof Step.KillOrRestart kill) {
-            killOrRestart(member(kill.member()));
-        } else if (step instanceof Step.PauseOrResume pause) {
-            pauseOrResume(member(pause.member()));
-        } else if (step instanceof Step.Repair) {
-            cluster.faults().clear();
-            List.copyOf(killed).forEach(this::killOrRestart);
-            List.copyOf(paused).forEach(this::pauseOrResume);
-            cluster.heal();
+        switch (step) {
+            case Step.FailNext next ->
+                cluster.faults().next(next.requests()).on(member(next.member())).inject(next.fault().fault);
+            case Step.FailNextAnywhere next -> cluster.faults().next(next.requests()).inject(next.fault().fault);
+            case Step.Isolate isolate -> member(isolate.member()).isolate();
+            case Step.ResetConnections reset -> resetIfRunning(member(reset.member()));
+            case Step.Refuse refuse -> cluster.faults().always().on(member(refuse.member())).inject(Fault.refuse());
+            case Step.KillOrRestart kill -> killOrRestart(member(kill.member()));
+            case Step.PauseOrResume pause -> pauseOrResume(member(pause.member()));
+            case Step.Repair _ -> {
+                cluster.faults().clear();
+                List.copyOf(killed).forEach(this::killOrRestart);
+                List.copyOf(paused).forEach(this::pauseOrResume);
+                cluster.heal();
+            }
+            case Step.Calls _ -> {}
         }
     }
 

@@ -205,12 +205,16 @@ final class V3Workload implements Workload {
                     .orElseThrow(() -> new AssertionError(
                             "expected a watch to deliver every change, but it stalled before revision " + end));
             long previous = revision;
-            if (event instanceof WatchEvent.Put put) {
-                keys.put(put.entry().key(), put.entry());
-                revision = put.entry().modRevision();
-            } else if (event instanceof WatchEvent.Delete delete) {
-                keys.remove(delete.keyBytes().utf8());
-                revision = delete.revision();
+            switch (event) {
+                case WatchEvent.Put put -> {
+                    keys.put(put.entry().key(), put.entry());
+                    revision = put.entry().modRevision();
+                }
+                case WatchEvent.Delete delete -> {
+                    keys.remove(delete.keyBytes().utf8());
+                    revision = delete.revision();
+                }
+                case WatchEvent.Snapshot _ -> {} // Fails the check below.
             }
             check(
                     revision > previous,

@@ -40,39 +40,48 @@ final class FaultyExchange {
     }
 
     private void respondInstead(Fault fault) {
-        if (fault instanceof Fault.StallBeforeHead) {
-            hit.stall(exchange);
-        } else if (fault instanceof Fault.Answer answer) {
-            record.answered(answer.status());
-            exchange.respond(ResponseHead.of(answer.status(), answer.headers()), octets(answer.body()));
-        } else if (fault instanceof Fault.Garbage garbage) {
-            connection.writeRaw(octets(garbage.bytes()));
-            connection.close();
-        } else if (fault instanceof Fault.HugeBody huge) {
-            new HugeBodyWriter(exchange, record, huge).start();
-        } else {
-            connection.reset();
+        switch (fault) {
+            case Fault.StallBeforeHead _ -> hit.stall(exchange);
+            case Fault.Answer answer -> {
+                record.answered(answer.status());
+                exchange.respond(ResponseHead.of(answer.status(), answer.headers()), octets(answer.body()));
+            }
+            case Fault.Garbage garbage -> {
+                connection.writeRaw(octets(garbage.bytes()));
+                connection.close();
+            }
+            case Fault.HugeBody huge -> new HugeBodyWriter(exchange, record, huge).start();
+            // Of these, only ResetBeforeResponse reaches this method.
+            case Fault.ResetBeforeResponse _, Fault.OfConnection _, Fault.OfGrpc _, Fault.AfterRequest _ ->
+                connection.reset();
         }
     }
 
     private void applyToResponse(Response.Ready response, Fault.AfterRequest fault) {
-        if (fault instanceof Fault.SlowDrip drip) {
-            connection.slowDown(drip.bytes(), drip.interval());
-            new ResponseWriter(exchange, record).send(response);
-        } else if (fault instanceof Fault.TruncateBody truncation) {
-            truncate(response, truncation.framing());
-        } else if (fault instanceof Fault.Delay delay) {
-            connection.schedule(delay.time(), () -> new ResponseWriter(exchange, record).send(response));
-        } else {
-            endWatch(response);
-            if (fault instanceof Fault.ResetAfterApplying) {
+        switch (fault) {
+            case Fault.SlowDrip drip -> {
+                connection.slowDown(drip.bytes(), drip.interval());
+                new ResponseWriter(exchange, record).send(response);
+            }
+            case Fault.TruncateBody truncation -> truncate(response, truncation.framing());
+            case Fault.Delay delay ->
+                connection.schedule(delay.time(), () -> new ResponseWriter(exchange, record).send(response));
+            case Fault.ResetAfterApplying _ -> {
+                endWatch(response);
                 connection.reset();
-                return;
             }
-            if (fault instanceof Fault.StallInHead && !exchange.sharesConnection()) {
-                connection.writeRaw(octets(startOf(ResponseWriter.head(response))));
+            case Fault.StallInHead _ -> {
+                endWatch(response);
+                if (!exchange.sharesConnection()) {
+                    connection.writeRaw(octets(startOf(ResponseWriter.head(response))));
+                }
+                hit.stall(exchange);
             }
-            hit.stall(exchange);
+            // GoAway applies only to gRPC calls, so it never reaches this method.
+            case Fault.StallAfterApplying _, Fault.GoAway _ -> {
+                endWatch(response);
+                hit.stall(exchange);
+            }
         }
     }
 

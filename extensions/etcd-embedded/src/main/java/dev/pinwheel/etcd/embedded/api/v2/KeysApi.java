@@ -69,13 +69,13 @@ final class KeysApi {
 
     private Response watch(Key key, KeysParameters parameters) {
         WatchRequest watch = new WatchRequest(key, parameters.recursive(), parameters.stream(), parameters.waitIndex());
-        WatchResult result = replica.watch(watch);
-        if (result instanceof WatchResult.Refused refused) {
-            return failure(refused.error());
-        }
-        WatchResult.Started started = (WatchResult.Started) result;
-        Response response = withIndex(EventStream.of(started.events(), !parameters.stream()), started.index());
-        return withRaft(response, started.raftIndex(), started.raftTerm());
+        return switch (replica.watch(watch)) {
+            case WatchResult.Refused refused -> failure(refused.error());
+            case WatchResult.Started started -> {
+                Response response = withIndex(EventStream.of(started.events(), !parameters.stream()), started.index());
+                yield withRaft(response, started.raftIndex(), started.raftTerm());
+            }
+        };
     }
 
     private Response execute(Operation operation, KeysParameters parameters, RequestRecord record) {
@@ -136,18 +136,18 @@ final class KeysApi {
     }
 
     private Response response(AppliedResult applied, KeysParameters parameters) {
-        if (applied.result() instanceof OperationResult.Refused refused) {
-            return failure(refused.error());
-        }
-        OperationResult.Done done = (OperationResult.Done) applied.result();
-        Event event = done.event();
-        String body = parameters.noValueOnSuccess() && canOmitNodes(event.action())
-                ? KeysJson.actionOnly(event)
-                : KeysJson.of(event);
-        boolean isNew = event.action() == Action.CREATE
-                || (event.action() == Action.SET && event.previous().isEmpty());
-        Response response = withIndex(FullResponse.json(isNew ? 201 : 200, body), done.index());
-        return withRaft(response, applied.raftIndex(), applied.raftTerm());
+        return switch (applied.result()) {
+            case OperationResult.Refused refused -> failure(refused.error());
+            case OperationResult.Done(Event event, long index) -> {
+                String body = parameters.noValueOnSuccess() && canOmitNodes(event.action())
+                        ? KeysJson.actionOnly(event)
+                        : KeysJson.of(event);
+                boolean isNew = event.action() == Action.CREATE
+                        || (event.action() == Action.SET && event.previous().isEmpty());
+                Response response = withIndex(FullResponse.json(isNew ? 201 : 200, body), index);
+                yield withRaft(response, applied.raftIndex(), applied.raftTerm());
+            }
+        };
     }
 
     private static boolean canOmitNodes(Action action) {

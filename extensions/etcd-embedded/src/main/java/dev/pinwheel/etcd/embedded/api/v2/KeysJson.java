@@ -50,11 +50,10 @@ final class KeysJson {
         if (!node.key().equals(Key.ROOT)) {
             json.name("key").text(new Bytes(node.key().path()));
         }
-        if (node.content() instanceof Node.Value value) {
-            json.name("value").text(value.bytes());
-        }
-        if (node.content() instanceof Node.Directory) {
-            json.name("dir").literal("true");
+        switch (node.content()) {
+            case Node.Value value -> json.name("value").text(value.bytes());
+            case Node.Directory _ -> json.name("dir").literal("true");
+            case Node.Removed _ -> {}
         }
         node.timeToLive().ifPresent(timeToLive -> write(timeToLive, json));
         if (node.content() instanceof Node.Directory directory

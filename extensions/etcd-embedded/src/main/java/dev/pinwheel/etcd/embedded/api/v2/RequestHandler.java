@@ -70,12 +70,13 @@ final class RequestHandler implements Handler {
     // The future never fails: on timeout, it completes with the onTimeout response.
     @SuppressWarnings("FutureReturnValueIgnored")
     private static void await(Response response, ServerConnection connection, Consumer<Response.Ready> onResponse) {
-        if (response instanceof PendingResponse pending) {
-            pending.response()
-                    .thenAccept(later -> onServerThread(connection, () -> await(later, connection, onResponse)));
-            connection.schedule(pending.timeout(), () -> pending.response().complete(pending.onTimeout()));
-        } else {
-            onResponse.accept((Response.Ready) response);
+        switch (response) {
+            case PendingResponse pending -> {
+                pending.response()
+                        .thenAccept(later -> onServerThread(connection, () -> await(later, connection, onResponse)));
+                connection.schedule(pending.timeout(), () -> pending.response().complete(pending.onTimeout()));
+            }
+            case Response.Ready ready -> onResponse.accept(ready);
         }
     }
 

@@ -24,12 +24,13 @@ final class ResponseWriter {
 
     void send(Response.Ready response) {
         record.answered(response.status());
-        if (response instanceof EventStream stream) {
-            ResponseStream body = exchange.stream(head(response));
-            exchange.onClientGone(stream::close);
-            stream.events().onEvents(() -> writeSoon(stream, body));
-        } else {
-            exchange.respond(head(response), body((FullResponse) response));
+        switch (response) {
+            case EventStream stream -> {
+                ResponseStream body = exchange.stream(head(response));
+                exchange.onClientGone(stream::close);
+                stream.events().onEvents(() -> writeSoon(stream, body));
+            }
+            case FullResponse full -> exchange.respond(head(response), body(full));
         }
     }
 

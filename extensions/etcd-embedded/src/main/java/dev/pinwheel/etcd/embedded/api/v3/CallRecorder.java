@@ -6,6 +6,7 @@ import dev.pinwheel.etcd.embedded.request.Headers;
 import dev.pinwheel.etcd.embedded.request.ReceivedRequest;
 import dev.pinwheel.etcd.embedded.state.v3.DeleteRange;
 import dev.pinwheel.etcd.embedded.state.v3.Put;
+import dev.pinwheel.etcd.embedded.state.v3.Range;
 import dev.pinwheel.etcd.embedded.state.v3.RequestException;
 import dev.pinwheel.etcd.embedded.state.v3.Transaction;
 import dev.pinwheel.etcd.embedded.state.v3.TxnOperation;
@@ -59,16 +60,14 @@ record CallRecorder(String member, RequestJournal journal, Headers metadata) {
     }
 
     private static Stream<String> writtenKeys(TxnOperation<?> operation) {
-        if (operation instanceof Transaction transaction) {
-            return Stream.concat(transaction.success().stream(), transaction.failure().stream())
-                    .flatMap(CallRecorder::writtenKeys);
-        }
-        if (operation instanceof Put put) {
-            return Stream.of(put.key().toString());
-        }
-        return operation instanceof DeleteRange deletion
-                ? Stream.of(deletion.key().toString())
-                : Stream.empty();
+        return switch (operation) {
+            case Transaction transaction ->
+                Stream.concat(transaction.success().stream(), transaction.failure().stream())
+                        .flatMap(CallRecorder::writtenKeys);
+            case Put put -> Stream.of(put.key().toString());
+            case DeleteRange deletion -> Stream.of(deletion.key().toString());
+            case Range _ -> Stream.empty();
+        };
     }
 
     private static Map<String, String> read(ProtoMessage message, List<String> names) {

@@ -30,24 +30,30 @@ final class KvResponses {
     }
 
     private static void write(ProtoWriter message, TxnOperationResult result) {
-        if (result instanceof RangeResult range) {
-            keyValues(message, 2, range.keyValues());
-            message.flag(3, range.more()).number(4, range.count());
-        } else if (result instanceof PutResult put) {
-            put.previous().ifPresent(previous -> message.message(2, keyValue(previous)));
-        } else if (result instanceof DeleteRangeResult deletion) {
-            message.number(2, deletion.deleted());
-            keyValues(message, 3, deletion.previous());
-        } else if (result instanceof TransactionResult transaction) {
-            message.flag(2, transaction.succeeded());
-            transaction.results().forEach(inner -> message.message(3, response -> writeUnion(response, inner)));
+        switch (result) {
+            case RangeResult range -> {
+                keyValues(message, 2, range.keyValues());
+                message.flag(3, range.more()).number(4, range.count());
+            }
+            case PutResult put -> put.previous().ifPresent(previous -> message.message(2, keyValue(previous)));
+            case DeleteRangeResult deletion -> {
+                message.number(2, deletion.deleted());
+                keyValues(message, 3, deletion.previous());
+            }
+            case TransactionResult transaction -> {
+                message.flag(2, transaction.succeeded());
+                transaction.results().forEach(inner -> message.message(3, response -> writeUnion(response, inner)));
+            }
         }
     }
 
     private static void writeUnion(ProtoWriter union, TxnOperationResult result) {
-        int field = result instanceof RangeResult
-                ? 1
-                : result instanceof PutResult ? 2 : result instanceof DeleteRangeResult ? 3 : 4;
+        int field = switch (result) {
+            case RangeResult _ -> 1;
+            case PutResult _ -> 2;
+            case DeleteRangeResult _ -> 3;
+            case TransactionResult _ -> 4;
+        };
         // Like etcd, omit the revision from a nested transaction's header.
         Content header = field == 4 ? EMPTY_HEADER : inner -> inner.number(3, result.revision());
         union.message(field, of(header, result));

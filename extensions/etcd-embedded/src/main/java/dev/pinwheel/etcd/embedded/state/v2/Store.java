@@ -110,12 +110,14 @@ public final class Store {
     }
 
     private void record(Change change, List<Delivery> deliveries) {
-        if (change instanceof Change.Changed changed) {
-            index++;
-            history.add(changed.event());
-            deliveries.addAll(watchers.deliver(changed.event(), changed.removed()));
-        } else if (change instanceof Change.Refreshed) {
-            countInternalChange();
+        switch (change) {
+            case Change.Changed(var event, var removed) -> {
+                index++;
+                history.add(event);
+                deliveries.addAll(watchers.deliver(event, removed));
+            }
+            case Change.Refreshed _ -> countInternalChange();
+            case Change.Read _ -> {}
         }
     }
 

@@ -99,14 +99,12 @@ final class Http1Session implements Session {
     }
 
     private void handle(ParseResult result) {
-        if (result instanceof ParseResult.Complete complete) {
-            handler.handle(complete.request(), begin(complete.request()));
-        } else if (result instanceof ParseResult.BodyTooLarge tooLarge) {
-            handler.bodyTooLarge(tooLarge.request(), begin(tooLarge.request()));
-        } else if (result instanceof ParseResult.AwaitsContinue) {
-            connection.send(CONTINUE.getBytes(StandardCharsets.US_ASCII));
-        } else if (result instanceof ParseResult.Refused refused) {
-            refuse(refused.refusal());
+        switch (result) {
+            case ParseResult.Complete(var request) -> handler.handle(request, begin(request));
+            case ParseResult.BodyTooLarge(var request) -> handler.bodyTooLarge(request, begin(request));
+            case ParseResult.AwaitsContinue _ -> connection.send(CONTINUE.getBytes(StandardCharsets.US_ASCII));
+            case ParseResult.Refused(var refusal) -> refuse(refusal);
+            case ParseResult.Incomplete _ -> {}
         }
     }
 
@@ -118,13 +116,13 @@ final class Http1Session implements Session {
     }
 
     private void refuse(Refusal refusal) {
-        if (refusal instanceof Refusal.WithResponse response) {
-            connection.send(response.message());
-            connection.close();
-        } else if (refusal instanceof Refusal.Close) {
-            connection.close();
-        } else {
-            connection.reset();
+        switch (refusal) {
+            case Refusal.WithResponse response -> {
+                connection.send(response.message());
+                connection.close();
+            }
+            case Refusal.Close _ -> connection.close();
+            case Refusal.Reset _ -> connection.reset();
         }
     }
 

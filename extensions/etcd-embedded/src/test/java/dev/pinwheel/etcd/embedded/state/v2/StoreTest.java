@@ -142,8 +142,9 @@ final class StoreTest {
     }
 
     private static long index(Outcome outcome) {
-        return outcome.result() instanceof OperationResult.Done done
-                ? done.index()
-                : ((OperationResult.Refused) outcome.result()).error().index();
+        return switch (outcome.result()) {
+            case OperationResult.Done done -> done.index();
+            case OperationResult.Refused refused -> refused.error().index();
+        };
     }
 }

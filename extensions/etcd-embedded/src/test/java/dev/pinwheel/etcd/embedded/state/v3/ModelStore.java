@@ -48,22 +48,25 @@ final class ModelStore {
 
     private void apply(TxnOperation<?> operation, NavigableMap<Bytes, KeyValue> state) {
         long next = revision() + 1;
-        if (operation instanceof Transaction transaction) {
-            transaction.success().forEach(nested -> apply(nested, state));
-        } else if (operation instanceof Put put) {
-            Optional<KeyValue> old = Optional.ofNullable(state.get(put.key()));
-            long created = old.map(KeyValue::createRevision).orElse(next);
-            long version = old.map(KeyValue::version).orElse(0L) + 1;
-            KeyValue changed = new KeyValue(put.key(), put.value(), created, next, version, put.lease());
-            state.put(put.key(), changed);
-            changes.add(changed);
-        } else if (operation instanceof DeleteRange deletion) {
-            for (Bytes key : List.copyOf(state.keySet())) {
-                if (includes(deletion, key)) {
-                    state.remove(key);
-                    changes.add(KeyValue.deletion(key, next));
+        switch (operation) {
+            case Transaction transaction -> transaction.success().forEach(nested -> apply(nested, state));
+            case Put put -> {
+                Optional<KeyValue> old = Optional.ofNullable(state.get(put.key()));
+                long created = old.map(KeyValue::createRevision).orElse(next);
+                long version = old.map(KeyValue::version).orElse(0L) + 1;
+                KeyValue changed = new KeyValue(put.key(), put.value(), created, next, version, put.lease());
+                state.put(put.key(), changed);
+                changes.add(changed);
+            }
+            case DeleteRange deletion -> {
+                for (Bytes key : List.copyOf(state.keySet())) {
+                    if (includes(deletion, key)) {
+                        state.remove(key);
+                        changes.add(KeyValue.deletion(key, next));
+                    }
                 }
             }
+            case Range _ -> {}
         }
     }
 

@@ -34,13 +34,12 @@ final class Users {
 
     /** Returns the user that the caller's password or certificate authenticates, if any. */
     Optional<User> authenticated(Caller caller) {
-        if (caller instanceof Caller.Certified certified) {
-            return Optional.ofNullable(byName.get(certified.commonName()));
-        }
-        return caller instanceof Caller.Named named
-                ? Optional.ofNullable(byName.get(named.name()))
-                        .filter(user -> user.password().is(named.secret()))
-                : Optional.empty();
+        return switch (caller) {
+            case Caller.Certified(var commonName) -> Optional.ofNullable(byName.get(commonName));
+            case Caller.Named(var name, var secret) ->
+                Optional.ofNullable(byName.get(name)).filter(user -> user.password().is(secret));
+            case Caller.Guest _, Caller.Invalid _ -> Optional.empty();
+        };
     }
 
     User add(UserChange change) throws AuthException {
