@@ -238,23 +238,27 @@ final class WatchRun {
     /** Performs the watch's next action. Returns false if there was nothing to do. */
     private boolean client() {
         now = now.plusMillis(100);
-        Phase phase = watch.phase();
-        if (phase instanceof Phase.Opening opening) {
-            poll(opening.target());
-            return true;
-        }
-        if (phase instanceof Phase.Reading) {
-            boolean fails = losesNextRead;
-            losesNextRead = false;
-            check(watch.after(
-                    fails
-                            ? new ReadEnd.Failed()
-                            : cluster.read(endpoint, watch.scope().key())));
-            return true;
-        }
-        Optional<PollEnd.Event> event = phase instanceof Phase.Waiting ? cluster.take() : Optional.empty();
-        event.ifPresent(this::arrive);
-        return event.isPresent();
+        return switch (watch.phase()) {
+            case Phase.Opening opening -> {
+                poll(opening.target());
+                yield true;
+            }
+            case Phase.Reading _ -> {
+                boolean fails = losesNextRead;
+                losesNextRead = false;
+                check(watch.after(
+                        fails
+                                ? new ReadEnd.Failed()
+                                : cluster.read(endpoint, watch.scope().key())));
+                yield true;
+            }
+            case Phase.Waiting _ -> {
+                Optional<PollEnd.Event> event = cluster.take();
+                event.ifPresent(this::arrive);
+                yield event.isPresent();
+            }
+            case Phase.Ended _ -> false;
+        };
     }
 
     private void arrive(PollEnd.Event event) {

@@ -277,18 +277,20 @@ record ModelWorld(
     }
 
     private boolean isRight(WriteTask result, List<Effect> effects, ProtocolVariant variant) {
-        if (result instanceof Unknown) {
-            boolean isDeleted = past.contains(RareFault.GUARD_DELETED)
-                    || past.contains(RareFault.FENCE_REFUSED)
-                    || past.contains(RareFault.OUT_OF_SPACE);
-            return isDeleted && past.contains(RareFault.COMPACTED);
-        } else if (result instanceof Applied applied) {
-            return effects.size() == 1
-                    && effects.get(0).isOtherwise() == applied.isOtherwise()
-                    && (variant == ProtocolVariant.VERSIONS_INSTEAD_OF_REVISIONS
-                            || effects.get(0).revision() == applied.revision());
-        }
-        return effects.isEmpty();
+        return switch (result) {
+            case Unknown _ -> {
+                boolean isDeleted = past.contains(RareFault.GUARD_DELETED)
+                        || past.contains(RareFault.FENCE_REFUSED)
+                        || past.contains(RareFault.OUT_OF_SPACE);
+                yield isDeleted && past.contains(RareFault.COMPACTED);
+            }
+            case Applied applied ->
+                effects.size() == 1
+                        && effects.get(0).isOtherwise() == applied.isOtherwise()
+                        && (variant == ProtocolVariant.VERSIONS_INSTEAD_OF_REVISIONS
+                                || effects.get(0).revision() == applied.revision());
+            case NotApplied _, Request _ -> effects.isEmpty();
+        };
     }
 
     long fingerprint() {
@@ -315,12 +317,11 @@ record ModelWorld(
     }
 
     private static void add(WriteTask task, Fingerprint fingerprint) {
-        if (task instanceof Request request) {
-            fingerprint.add(request.ordinal());
-        } else if (task instanceof Applied applied) {
-            fingerprint.add(applied.isOtherwise() ? 11 : 10).add(applied.revision());
-        } else {
-            fingerprint.add(task instanceof Unknown ? 12 : 13);
+        switch (task) {
+            case Request request -> fingerprint.add(request.ordinal());
+            case Applied applied -> fingerprint.add(applied.isOtherwise() ? 11 : 10).add(applied.revision());
+            case Unknown _ -> fingerprint.add(12);
+            case NotApplied _ -> fingerprint.add(13);
         }
     }
 }

@@ -93,9 +93,11 @@ class KeyListenerTest {
     }
 
     private static String text(KeyChange change) {
-        String sign = change instanceof KeyChange.Updated updated
-                ? updated.previous().value() + ">"
-                : change instanceof KeyChange.Added ? "+" : "-";
+        String sign = switch (change) {
+            case KeyChange.Updated updated -> updated.previous().value() + ">";
+            case KeyChange.Added _ -> "+";
+            case KeyChange.Removed _ -> "-";
+        };
         return sign + change.key() + change.entry().value();
     }
 
@@ -181,11 +183,12 @@ class KeyListenerTest {
             KeyValue old = change instanceof KeyChange.Removed
                     ? entries.remove(change.key())
                     : entries.put(change.key(), change.entry());
-            assertThat(old)
-                    .isSameAs(
-                            change instanceof KeyChange.Updated updated
-                                    ? updated.previous()
-                                    : change instanceof KeyChange.Removed ? change.entry() : null);
+            KeyValue expected = switch (change) {
+                case KeyChange.Updated updated -> updated.previous();
+                case KeyChange.Removed removed -> removed.entry();
+                case KeyChange.Added _ -> null;
+            };
+            assertThat(old).isSameAs(expected);
         });
         return entries.keySet().stream().sorted().map(entries::get).toList();
     }

@@ -253,17 +253,16 @@ final class ModelCluster {
     }
 
     private void step(int number) {
-        if (state.task() instanceof WatchTask.Read read) {
-            read(read);
-        } else if (state.task() instanceof WatchTask.ReportGap gap) {
-            reported(gap);
-        } else if (current == NONE) {
-            create();
-        } else {
-            switch (number % 7) {
-                case 0, 1 -> stream.handle();
-                case 2 -> stream.sync(1 + number % 3, compacted);
-                default -> stream.send(number % 7 < 5, 1 + number % 5).ifPresent(this::receive);
+        switch (state.task()) {
+            case WatchTask.Read read -> read(read);
+            case WatchTask.ReportGap gap -> reported(gap);
+            case WatchTask.Receive _ when current == NONE -> create();
+            case WatchTask.Receive _ -> {
+                switch (number % 7) {
+                    case 0, 1 -> stream.handle();
+                    case 2 -> stream.sync(1 + number % 3, compacted);
+                    default -> stream.send(number % 7 < 5, 1 + number % 5).ifPresent(this::receive);
+                }
             }
         }
     }
@@ -378,19 +377,25 @@ final class ModelCluster {
     }
 
     private void delivered(WatchEvent event) {
-        if (event instanceof WatchEvent.Snapshot snapshot) {
-            assertThat(loss.isPresent()).isEqualTo(snapshot.afterGap());
-            if (snapshot.afterGap()) {
-                seen.add(Seen.SNAPSHOT_AFTER_GAP);
+        switch (event) {
+            case WatchEvent.Snapshot snapshot -> {
+                assertThat(loss.isPresent()).isEqualTo(snapshot.afterGap());
+                if (snapshot.afterGap()) {
+                    seen.add(Seen.SNAPSHOT_AFTER_GAP);
+                }
+                due(snapshot.position());
             }
-            due(snapshot.position());
-            return;
+            case WatchEvent.Put put -> deliveredChange(put, put.key(), put.entry().modRevision());
+            case WatchEvent.Delete delete -> deliveredChange(delete, delete.key(), delete.revision());
         }
+    }
+
+    private void deliveredChange(WatchEvent event, String key, long revision) {
         seen.add(Seen.EVENT);
         assertThat(loss).as("nothing is delivered across a gap").isEmpty();
-        passQuietRevisions(revisionOf(event));
+        passQuietRevisions(revision);
         List<String> keys = visible(dueRevision);
-        assertThat(describe(event)).isEqualTo(keys.get(dueChange) + "@" + dueRevision);
+        assertThat(key + "@" + revision).isEqualTo(keys.get(dueChange) + "@" + dueRevision);
         dueChange++;
         boolean isComplete = dueChange == keys.size();
         assertThat(event.position()).isEqualTo(position(isComplete ? dueRevision : dueRevision - 1));
@@ -401,14 +406,5 @@ final class ModelCluster {
             last = Optional.of(event.position());
             seen.add(Seen.TRANSACTION_IN_PARTS);
         }
-    }
-
-    private static long revisionOf(WatchEvent event) {
-        return event instanceof WatchEvent.Put put ? put.entry().modRevision() : ((WatchEvent.Delete) event).revision();
-    }
-
-    private static String describe(WatchEvent event) {
-        String key = event instanceof WatchEvent.Put put ? put.key() : ((WatchEvent.Delete) event).key();
-        return key + "@" + revisionOf(event);
     }
 }

@@ -117,14 +117,12 @@ class KvRequestsProperties {
     }
 
     private static DynamicMessage expected(Operation operation, boolean mayBeLocal) {
-        if (operation instanceof Get get) {
-            return message("RequestOp", Map.of("request_range", expected(get, mayBeLocal)));
-        } else if (operation instanceof Put put) {
-            return message("RequestOp", Map.of("request_put", expected(put)));
-        } else if (operation instanceof Delete delete) {
-            return message("RequestOp", Map.of("request_delete_range", expected(delete)));
-        }
-        return message("RequestOp", Map.of("request_txn", expected((Txn) operation)));
+        return switch (operation) {
+            case Get get -> message("RequestOp", Map.of("request_range", expected(get, mayBeLocal)));
+            case Put put -> message("RequestOp", Map.of("request_put", expected(put)));
+            case Delete delete -> message("RequestOp", Map.of("request_delete_range", expected(delete)));
+            case Txn txn -> message("RequestOp", Map.of("request_txn", expected(txn)));
+        };
     }
 
     private static DynamicMessage expected(Condition condition) {

@@ -1,7 +1,5 @@
 package dev.pinwheel.etcd.internal.v3.wire;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.DynamicMessage;
 import dev.pinwheel.etcd.v3.admin.Maintenance.Status;
@@ -117,19 +115,23 @@ record ResponseKind(String type, Decoder decoder, @Nullable Function<Expected, O
         DynamicMessage.Builder response = DynamicMessage.newBuilder(Reference.type("ResponseOp"));
         String field;
         DynamicMessage result;
-        if (operation instanceof Txn txn) {
-            field = "response_txn";
-            result = response(txn, random);
-        } else if (operation instanceof Get) {
-            field = "response_range";
-            result = RandomMessages.of("RangeResponse", random).build();
-        } else if (operation instanceof Put) {
-            field = "response_put";
-            result = RandomMessages.of("PutResponse", random).build();
-        } else {
-            assertThat(operation).isInstanceOf(Delete.class);
-            field = "response_delete_range";
-            result = RandomMessages.of("DeleteRangeResponse", random).build();
+        switch (operation) {
+            case Txn txn -> {
+                field = "response_txn";
+                result = response(txn, random);
+            }
+            case Get _ -> {
+                field = "response_range";
+                result = RandomMessages.of("RangeResponse", random).build();
+            }
+            case Put _ -> {
+                field = "response_put";
+                result = RandomMessages.of("PutResponse", random).build();
+            }
+            case Delete _ -> {
+                field = "response_delete_range";
+                result = RandomMessages.of("DeleteRangeResponse", random).build();
+            }
         }
         return response.setField(response.getDescriptorForType().findFieldByName(field), result)
                 .build();

@@ -111,9 +111,11 @@ public record Script(WorldOptions world, List<Step> steps, List<String> defaultC
     public long disruptionCount() {
         return steps.stream()
                 .map(Step::action)
-                .filter(action -> action instanceof InjectRequestFault
-                        || (action instanceof InjectFault injection
-                                && injection.fault().isDisruptive()))
+                .filter(action -> switch (action) {
+                    case InjectRequestFault _ -> true;
+                    case InjectFault injection -> injection.fault().isDisruptive();
+                    case StartWorkload _ -> false;
+                })
                 .count();
     }
 

@@ -1,12 +1,15 @@
 package dev.pinwheel.etcd.tests.simulation.world;
 
 import dev.pinwheel.etcd.embedded.state.Bytes;
+import dev.pinwheel.etcd.embedded.state.v3.Compaction;
 import dev.pinwheel.etcd.embedded.state.v3.DeleteRange;
 import dev.pinwheel.etcd.embedded.state.v3.Event;
+import dev.pinwheel.etcd.embedded.state.v3.Hash;
 import dev.pinwheel.etcd.embedded.state.v3.LeaseGrant;
 import dev.pinwheel.etcd.embedded.state.v3.LeaseRevocation;
 import dev.pinwheel.etcd.embedded.state.v3.Put;
 import dev.pinwheel.etcd.embedded.state.v3.Range;
+import dev.pinwheel.etcd.embedded.state.v3.Snapshot;
 import dev.pinwheel.etcd.embedded.state.v3.StoreRequest;
 import dev.pinwheel.etcd.embedded.state.v3.Transaction;
 import dev.pinwheel.etcd.embedded.state.v3.WatchMessage;
@@ -40,33 +43,33 @@ final class Descriptions {
     }
 
     static String of(StoreRequest<?> operation) {
-        if (operation instanceof Put put) {
-            return "put " + text(put.key()) + "=" + text(put.value())
-                    + (put.lease() == 0 ? "" : " lease " + Long.toHexString(put.lease()));
-        } else if (operation instanceof Range range) {
-            return "get " + range(range.key(), range.rangeEnd())
-                    + (range.revision() > 0 ? " at revision " + range.revision() : "");
-        } else if (operation instanceof DeleteRange deletion) {
-            return "delete " + range(deletion.key(), deletion.rangeEnd());
-        } else if (operation instanceof Transaction txn) {
-            return "if "
-                    + list(
-                            txn.comparisons(),
-                            one -> one.target() + " " + text(one.key()) + " " + one.relation() + " " + one.number())
-                    + " then " + list(txn.success(), Descriptions::of) + " else "
-                    + list(txn.failure(), Descriptions::of);
-        } else if (operation instanceof LeaseGrant grant) {
-            return "grant " + Long.toHexString(grant.id()) + " for " + grant.ttl() + " s";
-        } else if (operation instanceof LeaseRevocation revocation) {
-            return "revoke " + Long.toHexString(revocation.id());
-        }
-        return operation.toString();
+        return switch (operation) {
+            case Put put ->
+                "put " + text(put.key()) + "=" + text(put.value())
+                        + (put.lease() == 0 ? "" : " lease " + Long.toHexString(put.lease()));
+            case Range range ->
+                "get " + range(range.key(), range.rangeEnd())
+                        + (range.revision() > 0 ? " at revision " + range.revision() : "");
+            case DeleteRange deletion -> "delete " + range(deletion.key(), deletion.rangeEnd());
+            case Transaction txn ->
+                "if "
+                        + list(
+                                txn.comparisons(),
+                                one -> one.target() + " " + text(one.key()) + " " + one.relation() + " " + one.number())
+                        + " then " + list(txn.success(), Descriptions::of) + " else "
+                        + list(txn.failure(), Descriptions::of);
+            case LeaseGrant grant -> "grant " + Long.toHexString(grant.id()) + " for " + grant.ttl() + " s";
+            case LeaseRevocation revocation -> "revoke " + Long.toHexString(revocation.id());
+            case Compaction _, Hash _, Snapshot _ -> operation.toString();
+        };
     }
 
     static String of(Commit commit) {
-        String cause = commit.cause() instanceof Cause.Client client
-                ? "#" + client.request().number()
-                : (commit.cause() instanceof Cause.Expiry ? "expiry: " : "others: ") + of(commit.operation());
+        String cause = switch (commit.cause()) {
+            case Cause.Client client -> "#" + client.request().number();
+            case Cause.Expiry _ -> "expiry: " + of(commit.operation());
+            case Cause.Others _ -> "others: " + of(commit.operation());
+        };
         return cause
                 + (commit.result().isEmpty()
                         ? ", refused"

@@ -1,7 +1,9 @@
 package dev.pinwheel.etcd.tests.simulation.world;
 
 import dev.pinwheel.etcd.embedded.state.Bytes;
+import dev.pinwheel.etcd.embedded.state.v3.DeleteRange;
 import dev.pinwheel.etcd.embedded.state.v3.Put;
+import dev.pinwheel.etcd.embedded.state.v3.Range;
 import dev.pinwheel.etcd.embedded.state.v3.StoreRequest;
 import dev.pinwheel.etcd.embedded.state.v3.Transaction;
 import dev.pinwheel.etcd.embedded.state.v3.TxnOperation;
@@ -24,13 +26,12 @@ final class ProcessName {
     }
 
     private static TxnOperation<?> replace(TxnOperation<?> operation) {
-        if (operation instanceof Put put && put.value().equals(REAL)) {
-            return new Put(put.key(), SIMULATED, put.lease(), put.wantsPrevious(), put.keepsValue(), put.keepsLease());
-        }
-        if (operation instanceof Transaction txn) {
-            return new Transaction(txn.comparisons(), replace(txn.success()), replace(txn.failure()));
-        }
-        return operation;
+        return switch (operation) {
+            case Put put when put.value().equals(REAL) ->
+                new Put(put.key(), SIMULATED, put.lease(), put.wantsPrevious(), put.keepsValue(), put.keepsLease());
+            case Transaction txn -> new Transaction(txn.comparisons(), replace(txn.success()), replace(txn.failure()));
+            case Put _, Range _, DeleteRange _ -> operation;
+        };
     }
 
     private static List<TxnOperation<?>> replace(List<TxnOperation<?>> branch) {

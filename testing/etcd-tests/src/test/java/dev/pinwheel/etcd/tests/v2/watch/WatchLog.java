@@ -157,14 +157,15 @@ final class WatchLog implements Flow.Subscriber<WatchEvent> {
     public void onNext(WatchEvent event) {
         events.add(event);
         reached = event.index();
-        boolean isLast = event instanceof WatchEvent.Change change
-                ? change.node().value().equals(LAST)
-                : ((WatchEvent.Gap) event)
-                        .snapshot()
+        boolean isLast = switch (event) {
+            case WatchEvent.Change change -> change.node().value().equals(LAST);
+            case WatchEvent.Gap gap ->
+                gap.snapshot()
                         .filter(node -> node.value().equals(LAST)
                                 || node.nodes().stream()
                                         .anyMatch(child -> child.value().equals(LAST)))
                         .isPresent();
+        };
         if (isLast) {
             done.complete(this);
         }

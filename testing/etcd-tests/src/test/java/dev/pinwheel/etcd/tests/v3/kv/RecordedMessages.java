@@ -234,19 +234,23 @@ record RecordedMessages(long base) {
 
     private static void addActual(List<Object> said, OperationResult result) {
         said.add("succeeded " + (result instanceof Txn.Result txn && txn.succeeded()));
-        if (result instanceof Get.Result get) {
-            said.add("count " + get.count());
-            said.addAll(get.entries());
-        } else if (result instanceof Delete.Result delete) {
-            said.add("count " + delete.deleted());
-            said.addAll(delete.previous());
-        } else {
-            said.add("count 0");
-        }
-        if (result instanceof Put.Result put) {
-            put.previous().ifPresent(said::add);
-        } else if (result instanceof Txn.Result txn) {
-            txn.results().forEach(inner -> addActual(said, inner));
+        switch (result) {
+            case Get.Result get -> {
+                said.add("count " + get.count());
+                said.addAll(get.entries());
+            }
+            case Delete.Result delete -> {
+                said.add("count " + delete.deleted());
+                said.addAll(delete.previous());
+            }
+            case Put.Result put -> {
+                said.add("count 0");
+                put.previous().ifPresent(said::add);
+            }
+            case Txn.Result txn -> {
+                said.add("count 0");
+                txn.results().forEach(inner -> addActual(said, inner));
+            }
         }
     }
 

@@ -120,12 +120,11 @@ class RecordedScenariosTest {
     }
 
     static OperationResult send(Kv kv, Operation operation) {
-        if (operation instanceof Get get) {
-            return kv.get(get);
-        }
-        if (operation instanceof Put put) {
-            return kv.put(put);
-        }
-        return operation instanceof Delete delete ? kv.delete(delete) : kv.commit((Txn) operation);
+        return switch (operation) {
+            case Get get -> kv.get(get);
+            case Put put -> kv.put(put);
+            case Delete delete -> kv.delete(delete);
+            case Txn txn -> kv.commit(txn);
+        };
     }
 }

@@ -131,13 +131,13 @@ class WatchesUnderFaultsTest {
     }
 
     private static void apply(WatchEvent event, Map<String, String> seen) {
-        if (event instanceof WatchEvent.Put put) {
-            seen.put(put.key(), put.entry().value());
-        } else if (event instanceof WatchEvent.Delete delete) {
-            seen.remove(delete.key());
-        } else if (event instanceof WatchEvent.Snapshot snapshot) {
-            seen.clear();
-            snapshot.entries().forEach(one -> seen.put(one.key(), one.value()));
+        switch (event) {
+            case WatchEvent.Put put -> seen.put(put.key(), put.entry().value());
+            case WatchEvent.Delete delete -> seen.remove(delete.key());
+            case WatchEvent.Snapshot snapshot -> {
+                seen.clear();
+                snapshot.entries().forEach(one -> seen.put(one.key(), one.value()));
+            }
         }
     }
 

@@ -19,9 +19,11 @@ final class WriteHistory {
     /** A put or delete of one key. */
     record Change(String key, long revision, boolean isDelete) {
         static Change of(WatchEvent event) {
-            return event instanceof WatchEvent.Put put
-                    ? new Change(put.key(), put.entry().modRevision(), false)
-                    : new Change(((WatchEvent.Delete) event).key(), ((WatchEvent.Delete) event).revision(), true);
+            return switch (event) {
+                case WatchEvent.Put put -> new Change(put.key(), put.entry().modRevision(), false);
+                case WatchEvent.Delete delete -> new Change(delete.key(), delete.revision(), true);
+                case WatchEvent.Snapshot _ -> throw new IllegalArgumentException("a snapshot is not a change");
+            };
         }
     }
 
