@@ -13,10 +13,9 @@ import java.util.Optional;
  * {@link OnGap#RESYNC_WITH_DIFFERENCES}.
  *
  * <pre>{@code
- * if (event instanceof WatchEvent.Change change) {
- *     apply(change.action(), change.node());
- * } else if (event instanceof WatchEvent.Gap gap) {
- *     replaceAll(gap.snapshot());
+ * switch (event) {
+ *     case WatchEvent.Change change -> apply(change.action(), change.node());
+ *     case WatchEvent.Gap gap -> replaceAll(gap.snapshot());
  * }
  * }</pre>
  */

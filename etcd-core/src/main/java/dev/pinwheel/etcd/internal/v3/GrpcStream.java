@@ -8,6 +8,7 @@ import dev.pinwheel.etcd.internal.protocol.AttemptResult;
 import dev.pinwheel.etcd.internal.protocol.CallExceptions;
 import dev.pinwheel.etcd.internal.protocol.CallFailure;
 import dev.pinwheel.etcd.internal.protocol.CallResult;
+import dev.pinwheel.etcd.internal.protocol.FailedAttempt;
 import dev.pinwheel.etcd.internal.protocol.InternalFailure;
 import dev.pinwheel.etcd.internal.protocol.InvalidResponse;
 import dev.pinwheel.etcd.internal.protocol.NoCredentials;
@@ -211,22 +212,25 @@ public final class GrpcStream {
 
         @Override
         public void ended(MessageStream ended, AttemptResult result) {
-            if (result instanceof RefusedToken refused) {
-                renewToken(stream.request(), statusOf(refused.response()), refused.isOutdated(), GrpcStream.this::end);
-            } else if (result instanceof Response response) {
-                GrpcStatus status = statusOf(response);
-                end(
-                        status.isSuccess()
-                                ? new End(End.Kind.COMPLETED, () -> completed(response))
-                                : refused(stream.request(), status));
-            } else if (result instanceof InternalFailure) {
-                end(new End(End.Kind.REFUSED, () -> stream.exception(result)));
-            } else {
-                if (!isFinished) {
-                    reportFailedTarget();
+            switch (result) {
+                case RefusedToken refused ->
+                    renewToken(
+                            stream.request(), statusOf(refused.response()), refused.isOutdated(), GrpcStream.this::end);
+                case Response response -> {
+                    GrpcStatus status = statusOf(response);
+                    end(
+                            status.isSuccess()
+                                    ? new End(End.Kind.COMPLETED, () -> completed(response))
+                                    : refused(stream.request(), status));
                 }
-                End.Kind kind = result instanceof InvalidResponse ? End.Kind.INVALID : End.Kind.LOST;
-                end(new End(kind, () -> stream.exception(result)));
+                case InternalFailure _ -> end(new End(End.Kind.REFUSED, () -> stream.exception(result)));
+                case InvalidResponse _, FailedAttempt _ -> {
+                    if (!isFinished) {
+                        reportFailedTarget();
+                    }
+                    End.Kind kind = result instanceof InvalidResponse ? End.Kind.INVALID : End.Kind.LOST;
+                    end(new End(kind, () -> stream.exception(result)));
+                }
             }
         }
 

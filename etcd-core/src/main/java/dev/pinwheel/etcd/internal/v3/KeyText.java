@@ -5,6 +5,7 @@ import dev.pinwheel.etcd.v3.kv.Delete;
 import dev.pinwheel.etcd.v3.kv.Get;
 import dev.pinwheel.etcd.v3.kv.KeyRange;
 import dev.pinwheel.etcd.v3.kv.Operation;
+import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.kv.Txn;
 import java.util.List;
 import java.util.function.Function;
@@ -33,21 +34,19 @@ public final class KeyText {
     }
 
     private static String of(Operation operation, int depth) {
-        if (operation instanceof Get get) {
-            return "get " + of(get.range());
-        } else if (operation instanceof Delete delete) {
-            return "delete " + of(delete.range());
-        } else if (operation instanceof Txn txn) {
-            if (depth > MAX_SHOWN_DEPTH) {
-                return "transaction: ...";
+        return switch (operation) {
+            case Get get -> "get " + of(get.range());
+            case Put put -> put.toString();
+            case Delete delete -> "delete " + of(delete.range());
+            case Txn _ when depth > MAX_SHOWN_DEPTH -> "transaction: ...";
+            case Txn txn -> {
+                Function<Operation, String> inner = nested -> of(nested, depth + 1);
+                List<Operation> otherwise = txn.otherwiseBranch();
+                yield "transaction: when " + abbreviate(txn.conditions(), KeyText::of)
+                        + " then " + abbreviate(txn.thenBranch(), inner)
+                        + (otherwise.isEmpty() ? "" : " otherwise " + abbreviate(otherwise, inner));
             }
-            Function<Operation, String> inner = nested -> of(nested, depth + 1);
-            List<Operation> otherwise = txn.otherwiseBranch();
-            return "transaction: when " + abbreviate(txn.conditions(), KeyText::of)
-                    + " then " + abbreviate(txn.thenBranch(), inner)
-                    + (otherwise.isEmpty() ? "" : " otherwise " + abbreviate(otherwise, inner));
-        }
-        return operation.toString();
+        };
     }
 
     private static String of(Condition condition) {

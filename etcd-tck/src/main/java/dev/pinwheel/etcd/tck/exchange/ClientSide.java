@@ -71,10 +71,13 @@ final class ClientSide {
         return switch (script.body()) {
             case ExchangeScript.OpenBody _ ->
                 HttpRequest.builder("POST", uri).headers(headers).openBody().build();
-            case ExchangeScript.WholeBody(var bytes) when bytes == 0 ->
-                HttpRequest.builder("GET", uri).headers(headers).build();
+            case ExchangeScript.WholeBody(var bytes)
+            when bytes == 0 -> HttpRequest.builder("GET", uri).headers(headers).build();
             case ExchangeScript.WholeBody(var bytes) ->
-                HttpRequest.builder("PUT", uri).headers(headers).body(nextPart(bytes)).build();
+                HttpRequest.builder("PUT", uri)
+                        .headers(headers)
+                        .body(nextPart(bytes))
+                        .build();
         };
     }
 

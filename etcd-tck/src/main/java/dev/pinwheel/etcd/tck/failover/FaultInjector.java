@@ -21,10 +21,12 @@ final class FaultInjector {
         switch (step) {
             case Step.FailNext next ->
                 cluster.faults().next(next.requests()).on(member(next.member())).inject(next.fault().fault);
-            case Step.FailNextAnywhere next -> cluster.faults().next(next.requests()).inject(next.fault().fault);
+            case Step.FailNextAnywhere next ->
+                cluster.faults().next(next.requests()).inject(next.fault().fault);
             case Step.Isolate isolate -> member(isolate.member()).isolate();
             case Step.ResetConnections reset -> resetIfRunning(member(reset.member()));
-            case Step.Refuse refuse -> cluster.faults().always().on(member(refuse.member())).inject(Fault.refuse());
+            case Step.Refuse refuse ->
+                cluster.faults().always().on(member(refuse.member())).inject(Fault.refuse());
             case Step.KillOrRestart kill -> killOrRestart(member(kill.member()));
             case Step.PauseOrResume pause -> pauseOrResume(member(pause.member()));
             case Step.Repair _ -> {

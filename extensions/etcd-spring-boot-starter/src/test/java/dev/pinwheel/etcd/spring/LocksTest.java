@@ -136,6 +136,20 @@ class LocksTest extends ApplicationFixture {
         assertThat(there.tryLock()).isTrue();
     }
 
+    @SuppressWarnings("rawtypes") // Applications that come from an older Spring Integration have no type argument.
+    record Injected(LockRegistry raw, LockRegistry<?> any, LockRegistry<Lock> typed) {}
+
+    @Test
+    void registry_isInjectedWithAndWithoutTypeArgument() {
+        sources.add(Injected.class);
+        ApplicationContext context = start(NAME, REGISTRY);
+        LockRegistry<?> locks = context.getBean(LockRegistry.class);
+
+        assertThat(context.getBean(Injected.class))
+                .extracting(Injected::raw, Injected::any, Injected::typed)
+                .containsOnly(locks);
+    }
+
     @Test
     void lock_guardsWritesAsInTheGuide() throws InterruptedException {
         shipAsInTheGuide(start(NAME, REGISTRY).getBean(LockRegistry.class));

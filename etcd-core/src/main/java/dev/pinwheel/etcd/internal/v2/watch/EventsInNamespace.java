@@ -13,22 +13,24 @@ import java.util.List;
 record EventsInNamespace(KeySpace space) {
 
     WatchEvent show(WatchEvent event) {
-        if (event instanceof WatchEvent.Change change) {
-            return new WatchEvent.Change(
-                    change.action(),
-                    show(change.node()),
-                    change.prevNode().map(this::show),
-                    change.position(),
-                    change.endpoint());
-        }
-        WatchEvent.Gap gap = (WatchEvent.Gap) event;
-        return new WatchEvent.Gap(
-                gap.from(),
-                gap.reason(),
-                gap.snapshot().map(this::show),
-                gap.differences().map(all -> all.stream().map(this::show).toList()),
-                gap.position(),
-                gap.endpoint());
+        return switch (event) {
+            case WatchEvent.Change change ->
+                new WatchEvent.Change(
+                        change.action(),
+                        show(change.node()),
+                        change.prevNode().map(this::show),
+                        change.position(),
+                        change.endpoint());
+            case WatchEvent.Gap gap ->
+                new WatchEvent.Gap(
+                        gap.from(),
+                        gap.reason(),
+                        gap.snapshot().map(this::show),
+                        gap.differences()
+                                .map(all -> all.stream().map(this::show).toList()),
+                        gap.position(),
+                        gap.endpoint());
+        };
     }
 
     private WatchEvent.Difference show(WatchEvent.Difference difference) {

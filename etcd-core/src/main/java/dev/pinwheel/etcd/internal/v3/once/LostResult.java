@@ -81,19 +81,23 @@ record LostResult(List<Operation> branch, Header header, boolean succeeded) {
 
     private Optional<Get> read(int index) {
         long before = header.revision() - 1;
-        if (branch.get(index) instanceof Put put) {
-            return put.returnsPrevious()
-                    ? Optional.of(Get.range(KeyRange.key(put.keyBytes())).atRevision(before))
-                    : Optional.empty();
-        } else if (branch.get(index) instanceof Delete delete) {
-            Get deleted = Get.range(delete.range()).atRevision(before);
-            Get counted =
-                    isWritten(delete.range(), branch.subList(0, index)) ? deleted.keysOnly() : deleted.countOnly();
-            return Optional.of(delete.returnsPrevious() ? deleted : counted);
-        }
-        Get get = (Get) branch.get(index);
-        boolean isAfter = isWritten(get.range(), branch.subList(0, index));
-        return Optional.of(get.revision() > 0 ? get : get.atRevision(isAfter ? header.revision() : before));
+        return switch (branch.get(index)) {
+            case Put put ->
+                put.returnsPrevious()
+                        ? Optional.of(Get.range(KeyRange.key(put.keyBytes())).atRevision(before))
+                        : Optional.empty();
+            case Delete delete -> {
+                Get deleted = Get.range(delete.range()).atRevision(before);
+                Get counted =
+                        isWritten(delete.range(), branch.subList(0, index)) ? deleted.keysOnly() : deleted.countOnly();
+                yield Optional.of(delete.returnsPrevious() ? deleted : counted);
+            }
+            case Get get -> {
+                boolean isAfter = isWritten(get.range(), branch.subList(0, index));
+                yield Optional.of(get.revision() > 0 ? get : get.atRevision(isAfter ? header.revision() : before));
+            }
+            case Txn _ -> throw new IllegalStateException("cannot rebuild a nested transaction");
+        };
     }
 
     private Txn.Result result(List<OperationResult> found) {
@@ -107,18 +111,21 @@ record LostResult(List<Operation> branch, Header header, boolean succeeded) {
     }
 
     private OperationResult result(Operation operation, List<Operation> earlier, Optional<Get.Result> read) {
-        if (operation instanceof Put) {
-            return new Put.Result(header, read.flatMap(Get.Result::first));
-        }
-        Get.Result found = read.orElseThrow();
-        if (operation instanceof Delete delete) {
-            List<KeyValue> own = remaining(earlier, found.entries());
-            long count = found.count() - (found.entries().size() - own.size());
-            return new Delete.Result(header, count, delete.returnsPrevious() ? own : List.of());
-        }
-        boolean isPast = ((Get) operation).revision() > 0;
-        return new Get.Result(
-                header, found.entries(), found.count(), found.hasMore(), isPast ? found.revision() : header.revision());
+        return switch (operation) {
+            case Put _ -> new Put.Result(header, read.flatMap(Get.Result::first));
+            case Delete delete -> {
+                Get.Result found = read.orElseThrow();
+                List<KeyValue> own = remaining(earlier, found.entries());
+                long count = found.count() - (found.entries().size() - own.size());
+                yield new Delete.Result(header, count, delete.returnsPrevious() ? own : List.of());
+            }
+            case Get get -> {
+                Get.Result found = read.orElseThrow();
+                long revision = get.revision() > 0 ? found.revision() : header.revision();
+                yield new Get.Result(header, found.entries(), found.count(), found.hasMore(), revision);
+            }
+            case Txn _ -> throw new IllegalStateException("cannot rebuild a nested transaction");
+        };
     }
 
     /** Omits the entries that an earlier deletion of the branch has removed, because deletions can overlap. */

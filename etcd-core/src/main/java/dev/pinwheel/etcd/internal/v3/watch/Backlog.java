@@ -156,15 +156,17 @@ final class Backlog {
 
     /** Adds an event's estimated memory to the counts if {@code sign} is 1, and subtracts it if {@code sign} is -1. */
     private void count(WatchEvent event, int sign) {
-        if (event instanceof WatchEvent.Put put) {
-            count(put.entry(), sign);
-            put.previous().ifPresent(previous -> count(previous, sign));
-        } else if (event instanceof WatchEvent.Delete delete) {
-            reserve(sign * (OVERHEAD_BYTES + delete.keyBytes().length()));
-            delete.previous().ifPresent(previous -> count(previous, sign));
-        } else {
+        switch (event) {
+            case WatchEvent.Put put -> {
+                count(put.entry(), sign);
+                put.previous().ifPresent(previous -> count(previous, sign));
+            }
+            case WatchEvent.Delete delete -> {
+                reserve(sign * (OVERHEAD_BYTES + delete.keyBytes().length()));
+                delete.previous().ifPresent(previous -> count(previous, sign));
+            }
             // Ignore the size of a snapshot's entries, because at most one snapshot is ever queued.
-            reserve(sign * OVERHEAD_BYTES);
+            case WatchEvent.Snapshot _ -> reserve(sign * OVERHEAD_BYTES);
         }
     }
 

@@ -134,7 +134,11 @@ final class MirrorStore implements Source.Listener<WatchEvent> {
     }
 
     private static long revision(WatchEvent event) {
-        return event instanceof WatchEvent.Put put ? put.entry().modRevision() : ((WatchEvent.Delete) event).revision();
+        return switch (event) {
+            case WatchEvent.Put put -> put.entry().modRevision();
+            case WatchEvent.Delete delete -> delete.revision();
+            case WatchEvent.Snapshot snapshot -> snapshot.position().revision();
+        };
     }
 
     private void change(SortedEntries entries, WatchPosition position, boolean isSnapshot) {

@@ -92,15 +92,13 @@ final class RestoreDetector {
      * qualifies only if it is the last change of its revision, because the same transaction could delete the key again.
      */
     private static Optional<KeyValue> storedEntry(WatchEvent event, boolean hasDeletes) {
-        if (event instanceof WatchEvent.Snapshot snapshot) {
-            return snapshot.entries().stream().max(Comparator.comparingLong(KeyValue::modRevision));
-        }
-        if (event instanceof WatchEvent.Put put
-                && hasDeletes
-                && put.position().revision() == put.entry().modRevision()) {
-            return Optional.of(put.entry());
-        }
-        return Optional.empty();
+        return switch (event) {
+            case WatchEvent.Snapshot snapshot ->
+                snapshot.entries().stream().max(Comparator.comparingLong(KeyValue::modRevision));
+            case WatchEvent.Put put
+            when hasDeletes && put.position().revision() == put.entry().modRevision() -> Optional.of(put.entry());
+            case WatchEvent.Put _, WatchEvent.Delete _ -> Optional.empty();
+        };
     }
 
     private synchronized void remember(Sample sample, int lossesAtStart) {

@@ -86,10 +86,10 @@ final class SortedEntries extends AbstractList<KeyValue> implements RandomAccess
     SortedEntries after(List<WatchEvent> changes) {
         List<KeyValue[]> changed = new ArrayList<>(Arrays.asList(blocks));
         for (WatchEvent change : changes) {
-            if (change instanceof WatchEvent.Put put) {
-                put(changed, put.entry());
-            } else {
-                remove(changed, ((WatchEvent.Delete) change).keyBytes());
+            switch (change) {
+                case WatchEvent.Put put -> put(changed, put.entry());
+                case WatchEvent.Delete delete -> remove(changed, delete.keyBytes());
+                case WatchEvent.Snapshot _ -> throw new IllegalArgumentException("a snapshot is not a change");
             }
         }
         return new SortedEntries(changed.toArray(KeyValue[][]::new));

@@ -319,7 +319,8 @@ record ModelWorld(
     private static void add(WriteTask task, Fingerprint fingerprint) {
         switch (task) {
             case Request request -> fingerprint.add(request.ordinal());
-            case Applied applied -> fingerprint.add(applied.isOtherwise() ? 11 : 10).add(applied.revision());
+            case Applied applied ->
+                fingerprint.add(applied.isOtherwise() ? 11 : 10).add(applied.revision());
             case Unknown _ -> fingerprint.add(12);
             case NotApplied _ -> fingerprint.add(13);
         }

@@ -385,7 +385,8 @@ final class ModelCluster {
                 }
                 due(snapshot.position());
             }
-            case WatchEvent.Put put -> deliveredChange(put, put.key(), put.entry().modRevision());
+            case WatchEvent.Put put ->
+                deliveredChange(put, put.key(), put.entry().modRevision());
             case WatchEvent.Delete delete -> deliveredChange(delete, delete.key(), delete.revision());
         }
     }

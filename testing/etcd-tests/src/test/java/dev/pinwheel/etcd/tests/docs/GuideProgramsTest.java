@@ -37,8 +37,8 @@ class GuideProgramsTest {
     void firstProgramOfReadme_writesAndReads() throws Exception {
         Matcher block = Pattern.compile("(?s)```java\n(.*?)```").matcher(Files.readString(Project.file("README.md")));
         assertThat(block.find()).as("the README has a program").isTrue();
-        String source = "import dev.pinwheel.etcd.v3.EtcdClient; class First { public static void main(String[] args) {"
-                + block.group(1).replace("\"http://localhost:2379\"", "args") + "} }";
+        String source = "import dev.pinwheel.etcd.v3.EtcdClient; void main(String[] args) {"
+                + block.group(1).replace("\"http://localhost:2379\"", "args") + "}";
         Path program = Files.writeString(dir.resolve("First.java"), source);
 
         try (EmbeddedEtcd cluster = EmbeddedEtcd.start(1)) {

@@ -27,7 +27,8 @@ final class ProcessName {
 
     private static TxnOperation<?> replace(TxnOperation<?> operation) {
         return switch (operation) {
-            case Put put when put.value().equals(REAL) ->
+            case Put put
+            when put.value().equals(REAL) ->
                 new Put(put.key(), SIMULATED, put.lease(), put.wantsPrevious(), put.keepsValue(), put.keepsLease());
             case Transaction txn -> new Transaction(txn.comparisons(), replace(txn.success()), replace(txn.failure()));
             case Put _, Range _, DeleteRange _ -> operation;

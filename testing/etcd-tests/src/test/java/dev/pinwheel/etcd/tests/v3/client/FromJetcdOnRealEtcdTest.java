@@ -170,10 +170,10 @@ class FromJetcdOnRealEtcdTest {
         while (true) {
             try (Watcher changes = etcd.kv().watch(KeyRange.prefix("a/"), options)) {
                 for (WatchEvent event : changes) {
-                    if (event instanceof WatchEvent.Put put) {
-                        cache.remove(put.key());
-                    } else if (event instanceof WatchEvent.Delete delete) {
-                        cache.remove(delete.key());
+                    switch (event) {
+                        case WatchEvent.Put put -> cache.remove(put.key());
+                        case WatchEvent.Delete delete -> cache.remove(delete.key());
+                        case WatchEvent.Snapshot _ -> {} // These options never deliver a snapshot.
                     }
                 }
             } catch (WatchGapException gap) {

@@ -58,12 +58,15 @@ class KeyChangesTest {
             // watches.md begins
             workers.onKeyChanges(changes -> {
                 for (KeyChange change : changes.keys()) {
-                    if (change instanceof KeyChange.Removed) {
-                        log.add("fail over " + change.key());
-                    } else if (change instanceof KeyChange.Updated updated) {
-                        log.add(change.key() + " was " + updated.previous().value());
-                    } else if (!changes.isInitial()) {
-                        log.add("welcome " + change.key());
+                    switch (change) {
+                        case KeyChange.Removed _ -> log.add("fail over " + change.key());
+                        case KeyChange.Updated updated ->
+                            log.add(change.key() + " was " + updated.previous().value());
+                        case KeyChange.Added _ -> {
+                            if (!changes.isInitial()) {
+                                log.add("welcome " + change.key());
+                            }
+                        }
                     }
                 }
             });

@@ -37,7 +37,8 @@ final class Users {
         return switch (caller) {
             case Caller.Certified(var commonName) -> Optional.ofNullable(byName.get(commonName));
             case Caller.Named(var name, var secret) ->
-                Optional.ofNullable(byName.get(name)).filter(user -> user.password().is(secret));
+                Optional.ofNullable(byName.get(name))
+                        .filter(user -> user.password().is(secret));
             case Caller.Guest _, Caller.Invalid _ -> Optional.empty();
         };
     }
