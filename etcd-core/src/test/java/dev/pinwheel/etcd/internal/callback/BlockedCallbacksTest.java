@@ -124,7 +124,7 @@ class BlockedCallbacksTest {
             CompletableFuture<?> all = runStages(client, 100, () -> {
                 release.join();
                 CompletableFuture<Boolean> snapshot = new CompletableFuture<>();
-                var unused = client.async()
+                var _ = client.async()
                         .kv()
                         .watch(KeyRange.key("a"), WatchOptions.fromSnapshot(), event -> snapshot.complete(true));
                 snapshot.join();

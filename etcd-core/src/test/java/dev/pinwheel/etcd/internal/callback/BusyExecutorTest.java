@@ -86,7 +86,7 @@ class BusyExecutorTest {
         try (EtcdClient client = etcd.builder().callbackExecutor(full).build()) {
             AsyncKv hasty = client.withDeadline(ScriptedClients.SHORT).async().kv();
             CompletableFuture<Boolean> isBlocked = new CompletableFuture<>();
-            var unused = hasty.put("a", "1").whenComplete((value, failure) -> {
+            var _ = hasty.put("a", "1").whenComplete((value, failure) -> {
                 isBlocked.complete(true);
                 join(release);
             });

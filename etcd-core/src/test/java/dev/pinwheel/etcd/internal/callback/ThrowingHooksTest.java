@@ -64,7 +64,7 @@ public class ThrowingHooksTest {
                 new ScriptedEtcd().builder().callbackExecutor(executor).build()) {
             client.kv().put("a1", "1");
             client.kv().put("a2", "2");
-            var unused = subscribe(client.async().kv().scan(Get.prefix("a")), () -> {
+            var _ = subscribe(client.async().kv().scan(Get.prefix("a")), () -> {
                 calls.incrementAndGet();
                 raise(checked);
             });

@@ -29,7 +29,7 @@ class WriteGateTest {
                 }
                 bodies.add(new String(request.body().orElseThrow(), UTF_8));
                 if (bodies.size() == 1) {
-                    var unused = client.async().keys().set("/foo", "3");
+                    var _ = client.async().keys().set("/foo", "3");
                 }
                 return bar("set");
             });

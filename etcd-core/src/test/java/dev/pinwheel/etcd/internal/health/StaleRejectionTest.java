@@ -87,7 +87,7 @@ class StaleRejectionTest extends SlowScenarios {
                 .quorumProbeInterval(ofSeconds(2))
                 .build()) {
             for (int i = 0; i < 8; i++) {
-                var unused = client.call(RawRequest.of(method, path));
+                var _ = client.call(RawRequest.of(method, path));
                 pass(ofMillis(500));
             }
 

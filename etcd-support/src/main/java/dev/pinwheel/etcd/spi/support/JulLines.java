@@ -32,7 +32,7 @@ final class JulLines {
         // The configured handlers are created on first use, which can block: SocketHandler connects then. Do it while
         // the first client is built. The default can wait, so that it sees a later System.setErr.
         if (!ConsoleHandler.class.getName().equals(LogManager.getLogManager().getProperty("handlers"))) {
-            var unused = handlers();
+            var _ = handlers();
         }
     }
 

@@ -81,7 +81,7 @@ public final class ReportFile {
                 Files.createDirectories(directory);
                 try (FileChannel file =
                         FileChannel.open(directory.resolve(factory.name() + ".results"), CREATE, READ, WRITE)) {
-                    var unused = file.lock(); // Closing the channel releases it.
+                    var _ = file.lock(); // Closing the channel releases it.
                     Properties stored = new Properties();
                     stored.load(Channels.newInputStream(file));
                     if (!build.equals(stored.setProperty(BUILD, build))) {

@@ -41,7 +41,7 @@ final class ClassicConnection extends DefaultBHttpClientConnection implements Ma
     }
 
     private ClassicConnection(Http1Config limits, WholeHeads heads) {
-        super(limits, null, null, null, null, NoResponseOutOfOrderStrategy.INSTANCE, null, unused -> heads);
+        super(limits, null, null, null, null, NoResponseOutOfOrderStrategy.INSTANCE, null, _ -> heads);
         this.heads = heads;
     }
 

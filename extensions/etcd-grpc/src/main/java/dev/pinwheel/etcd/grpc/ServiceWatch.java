@@ -100,7 +100,7 @@ final class ServiceWatch {
         mirror = opened;
         try {
             // The future isn't needed, because age() throws once the mirror has ended.
-            var unused = opened.onKeyChanges(changes -> context.execute(() -> onChanges(opened, changes)));
+            var _ = opened.onKeyChanges(changes -> context.execute(() -> onChanges(opened, changes)));
         } catch (RuntimeException ended) {
             onMirrorEnded(ended);
         }

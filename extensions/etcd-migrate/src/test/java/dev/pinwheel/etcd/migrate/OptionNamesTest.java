@@ -91,7 +91,7 @@ class OptionNamesTest extends WithCluster {
     void queuedCall_doesNotMentionMaxConcurrentCalls() {
         try (EtcdV2Client client = builder().maxConcurrentCalls(1).build()) {
             stallWrites();
-            var unused = client.async().keys().set("/first", "v");
+            var _ = client.async().keys().set("/first", "v");
 
             assertRewritten(failureOfWrite(client.withDeadline(SHORT)), "maxConcurrentCalls", "behind other calls");
         }

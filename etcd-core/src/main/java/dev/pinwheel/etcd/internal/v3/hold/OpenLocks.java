@@ -41,7 +41,7 @@ public final class OpenLocks {
      * such as the threads that own reentrant locks.
      */
     public <T> T ofRecipes(Class<T> type, Supplier<T> first) {
-        return type.cast(ofRecipes.computeIfAbsent(type, unused -> first.get()));
+        return type.cast(ofRecipes.computeIfAbsent(type, _ -> first.get()));
     }
 
     void add(Hold hold) {

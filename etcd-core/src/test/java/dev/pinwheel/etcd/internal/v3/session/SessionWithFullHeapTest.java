@@ -66,7 +66,7 @@ class SessionWithFullHeapTest {
             CompletableFuture<State> next = new CompletableFuture<>();
             try (EtcdClient client = ScriptedEtcd.inRealTime().client()) {
                 ManagedSession session = open(client);
-                var unused = CompletableFuture.runAsync(() -> session.listen(state -> {
+                var _ = CompletableFuture.runAsync(() -> session.listen(state -> {
                     if (state != State.ALIVE) {
                         next.complete(state);
                         return;

@@ -103,7 +103,7 @@ class KeyListenerTest {
 
     @Test
     void listenerThatIsALittleBehind_getsEachRevision() {
-        var unused = listen(heard::add);
+        var _ = listen(heard::add);
         put("a", "2");
         put("a", "3");
         delete("a");
@@ -116,7 +116,7 @@ class KeyListenerTest {
     @Test
     void emptyRange_stillHasAFirstCall() {
         delete("b");
-        var unused = listen(heard::add);
+        var _ = listen(heard::add);
 
         assertThat(heard).containsExactly(new Mirror.Changes(List.of(), true, position()));
     }
@@ -127,7 +127,7 @@ class KeyListenerTest {
         put("d", "3");
         put("e", "4");
         List<KeyValue> before = store.state().entries();
-        var unused = listen(heard::add);
+        var _ = listen(heard::add);
         KeyValue updated = new KeyValue(Bytes.utf8("b"), Bytes.utf8("7"), 1, 7, 2, 0);
         KeyValue createdAgain = new KeyValue(Bytes.utf8("c"), Bytes.utf8("2"), 8, 8, 1, 0);
         KeyValue[] after = {KeyValue.of("a", "9"), updated, createdAgain, before.get(2)};
@@ -140,7 +140,7 @@ class KeyListenerTest {
     @Test
     @Tag("slow")
     void stalledListener_keepsLittleAndGetsTheDifference() {
-        var unused = listen(heard::add);
+        var _ = listen(heard::add);
         String large = "x".repeat(100_000);
         for (int i = 0; i < 1000; i++) {
             put("a", large);
@@ -160,7 +160,7 @@ class KeyListenerTest {
     @Tag(Sampled.TAG)
     void anyChangesAndStalls_leadToTheEntriesOfTheCopy() {
         Random random = new Random(1);
-        var unused = listen(heard::add);
+        var _ = listen(heard::add);
         for (int round = 0; round < Sampled.count(20); round++) {
             for (int i = random.nextInt(3000); i > 0; i--) {
                 String key = "key" + random.nextInt(2000);
@@ -195,7 +195,7 @@ class KeyListenerTest {
 
     @Test
     void changesDuringTheFirstCall_comeAfterIt() {
-        var unused = listen(changes -> {
+        var _ = listen(changes -> {
             if (changes.isInitial()) {
                 put("a", "2");
                 runCallbacks();
@@ -212,7 +212,7 @@ class KeyListenerTest {
             throw new IllegalStateException("broken");
         };
         assertThatThrownBy(() -> listen(broken).join()).hasMessage("broken");
-        var unused = listen(
+        var _ = listen(
                 changes -> (changes.isInitial() ? (Consumer<Mirror.Changes>) heard::add : broken).accept(changes));
         put("a", "2");
         put("a", "3");
@@ -225,7 +225,7 @@ class KeyListenerTest {
     void cancellationOfDerivedFuture_removesOnlyItsListener() {
         List<Mirror.Changes> removed = new ArrayList<>();
         CompletableFuture<Void> end = listen(removed::add);
-        var unused = listen(heard::add);
+        var _ = listen(heard::add);
         put("a", "2");
         end.thenRun(() -> {}).cancel(true);
         put("a", "3");
@@ -257,7 +257,7 @@ class KeyListenerTest {
 
     @Test // V5.12
     void whenHandled_afterRestore_waitsForTheReload() {
-        var unused = listen(heard::add);
+        var _ = listen(heard::add);
         revision = 100;
         put("a", "1");
         runCallbacks();
@@ -273,7 +273,7 @@ class KeyListenerTest {
 
     @Test // V5.12
     void whenHandled_afterGapWithoutDifference_needsNoCall() {
-        var unused = listen(heard::add);
+        var _ = listen(heard::add);
         snapshot(KeyValue.of("b", "1"));
 
         assertThat(store.progress().whenHandled(store.version(), revision)).isCompleted();
@@ -281,7 +281,7 @@ class KeyListenerTest {
 
     @Test // V5.12
     void whenHandled_withFullQueue_waitsForThePostponedChanges() {
-        var unused = listen(heard::add);
+        var _ = listen(heard::add);
         put("a", "x".repeat(5 << 20));
         put("c", "1");
 

@@ -63,7 +63,7 @@ class MirrorLifecycleTest {
 
     private void listen(boolean wantsKeys, AtomicInteger calls) {
         if (wantsKeys) {
-            var unused = client.kv().mirror(RANGE).onKeyChanges(changes -> calls.incrementAndGet());
+            var _ = client.kv().mirror(RANGE).onKeyChanges(changes -> calls.incrementAndGet());
         } else {
             client.kv().mirror(RANGE).onChange(entries -> calls.incrementAndGet());
         }

@@ -242,7 +242,7 @@ class MirrorListenersTest {
         if (kind == Kind.ON_CHANGE) {
             mirror.onChange(entries -> action.run());
         } else {
-            var unused = mirror.onKeyChanges(changes -> action.run());
+            var _ = mirror.onKeyChanges(changes -> action.run());
         }
     }
 

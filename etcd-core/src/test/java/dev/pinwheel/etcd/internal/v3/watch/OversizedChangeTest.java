@@ -67,7 +67,7 @@ class OversizedChangeTest {
             settle();
             try (Watcher second = client.kv().watch(KEY, WatchOptions.after(2))) {
                 next(server);
-                var unused = busy.thenRun(
+                var _ = busy.thenRun(
                         () -> { // This runs inside the first watch's onNext, so that watch cannot end yet.
                             byte[] large = puts(FIRST, "a", 1_000, List.of(3L));
                             server.send(large, created(FIRST + 1, 4), put(FIRST, 4));

@@ -151,7 +151,7 @@ class WatchBehindProxyTest {
 
     @Test // V1.5
     void watchOfARegistration_afterALostStream_startsFromANewRead() throws InterruptedException {
-        var unused = client.leases().register(Put.of("a", "1"), Duration.ofMinutes(10));
+        var _ = client.leases().register(Put.of("a", "1"), Duration.ofMinutes(10));
         ScriptedStream first = proxy();
         long start = next(first).number();
         client.kv().put("other", "");

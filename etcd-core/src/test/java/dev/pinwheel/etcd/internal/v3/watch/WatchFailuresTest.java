@@ -67,7 +67,7 @@ class WatchFailuresTest {
 
     @Test // E13
     void consumerThatThrows_isReportedAndGoesOn() throws InterruptedException {
-        var unused = client.async().kv().watch(KeyRange.all(), WatchOptions.after(1), event -> raise());
+        var _ = client.async().kv().watch(KeyRange.all(), WatchOptions.after(1), event -> raise());
         requested(etcd).send(created(FIRST, 1), put(FIRST, 2), put(FIRST, 3));
         await().untilAsserted(() -> assertThat(reported).containsExactly(thrown, thrown));
     }

@@ -42,7 +42,7 @@ class WatchStartTest {
     @Test // V6
     void watchFromNow_startsBeforeTheNextWrite() throws InterruptedException {
         try (EtcdClient client = client(Duration.ofSeconds(1))) {
-            var unused = watch(client, WatchOptions.fromNow());
+            var _ = watch(client, WatchOptions.fromNow());
             long written = client.kv().put("a", "1").position().revision();
             assertThat(next(etcd.transport().stream()).number()).isLessThanOrEqualTo(written);
         }
@@ -51,7 +51,7 @@ class WatchStartTest {
     @Test // V6
     void writeThatWaits_endsAtItsDeadlineUnsent() {
         try (EtcdClient client = client(Duration.ofMinutes(1))) {
-            var unused = watch(client, WatchOptions.fromNow());
+            var _ = watch(client, WatchOptions.fromNow());
             assertTakes(
                     50,
                     () -> assertThatThrownBy(() -> client.withDeadline(Duration.ofMillis(50))
@@ -80,7 +80,7 @@ class WatchStartTest {
     void closedClient_endsWritesThatWait() {
         CompletableFuture<Put.Result> write;
         try (EtcdClient client = client(Duration.ofMinutes(1))) {
-            var unused = watch(client, WatchOptions.fromNow());
+            var _ = watch(client, WatchOptions.fromNow());
             write = client.async().kv().put("a", "1");
         }
         join(write.handle((result, failure) -> true), SOON);
@@ -89,7 +89,7 @@ class WatchStartTest {
     @Test // The write does not have to wait, because it will appear either in the snapshot or as a later event.
     void watchFromSnapshot_delaysNoWrite() {
         try (EtcdClient client = client(Duration.ofMinutes(1))) {
-            var unused = watch(client, WatchOptions.fromSnapshot());
+            var _ = watch(client, WatchOptions.fromSnapshot());
             assertTakes(0, () -> join(client.async().kv().put("a", "1"), SOON));
         }
     }

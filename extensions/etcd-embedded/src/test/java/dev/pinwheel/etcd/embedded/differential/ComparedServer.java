@@ -51,7 +51,7 @@ final class ComparedServer {
                 CompletableFuture<String> own = watches.get(i).body();
                 CompletableFuture<String> others = other.watches().get(i).body();
                 if (endsWithin(CompletableFuture.anyOf(own, others), MAX_WATCH)) {
-                    var unused = endsWithin(CompletableFuture.allOf(own, others), MAX_WAIT);
+                    var _ = endsWithin(CompletableFuture.allOf(own, others), MAX_WAIT);
                 } else {
                     own.obtrudeValue("nothing");
                     others.obtrudeValue("nothing");

@@ -26,7 +26,7 @@ final class LocalQueues {
      */
     static LocalQueues until(CompletableFuture<?> closing) {
         LocalQueues queues = new LocalQueues();
-        var unused = closing.thenRun(queues::close);
+        var _ = closing.thenRun(queues::close);
         return queues;
     }
 
@@ -58,7 +58,7 @@ final class LocalQueues {
         Place place = new Place();
         Place first;
         synchronized (this) {
-            Deque<Place> queue = queues.computeIfAbsent(name, unused -> new ArrayDeque<>());
+            Deque<Place> queue = queues.computeIfAbsent(name, _ -> new ArrayDeque<>());
             queue.add(place);
             first = isClosed ? place : queue.element();
         }
@@ -70,7 +70,7 @@ final class LocalQueues {
         Place first;
         synchronized (this) {
             Deque<Place> queue = queues.computeIfPresent(
-                    name, (unused, known) -> known.remove(place) && known.isEmpty() ? null : known);
+                    name, (_, known) -> known.remove(place) && known.isEmpty() ? null : known);
             first = queue == null ? null : queue.element();
         }
         if (first != null) {

@@ -120,7 +120,7 @@ final class CallLoop {
             // Only attach a callback to a pending future. On a completed future, it would run inline and recurse.
             if (!counted.isDone()) {
                 int next = number;
-                var unused = counted.thenRun(() -> chain(caller, next));
+                var _ = counted.thenRun(() -> chain(caller, next));
                 return;
             }
         }
@@ -141,7 +141,7 @@ final class CallLoop {
                 LockSupport.parkNanos(due - System.nanoTime());
             }
             if (mode == Mode.ASYNC) {
-                var unused = start(number, number, due).thenRun(ended::release);
+                var _ = start(number, number, due).thenRun(ended::release);
             } else {
                 threads.execute(() -> {
                     make(number, number, due);

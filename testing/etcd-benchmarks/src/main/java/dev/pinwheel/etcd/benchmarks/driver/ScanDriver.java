@@ -43,7 +43,7 @@ public final class ScanDriver {
 
     private static long fill(Kv kv, String prefix, boolean isTree, int keys) {
         for (int first = 0; first < keys; first += BATCH) {
-            var unused = kv.commit(Txn.when()
+            var _ = kv.commit(Txn.when()
                     .then(IntStream.range(first, Math.min(keys, first + BATCH))
                             .mapToObj(number -> Put.of(prefix + name(number, isTree), VALUE))
                             .toArray(Put[]::new)));

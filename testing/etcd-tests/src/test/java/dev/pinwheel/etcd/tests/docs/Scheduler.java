@@ -54,7 +54,7 @@ class Scheduler {
     /** Schedules jobs whenever this instance is the leader, until the thread is interrupted. */
     void run(EtcdClient etcd, String instance) {
         try (Mirror jobs = etcd.kv().mirror(KeyRange.prefix("jobs/"))) {
-            var unused = jobs.onKeyChanges(this::update);
+            var _ = jobs.onKeyChanges(this::update);
             etcd.elections().lead("scheduler", instance, leadership -> {
                 Kv guarded = etcd.kv().guardedBy(leadership).exactlyOnce();
                 while (true) {
@@ -109,7 +109,7 @@ class Scheduler {
 
     private static void start(Kv guarded, Cached next) {
         String running = JSON.writeValueAsString(new Job(next.job().team(), State.RUNNING));
-        var unused = guarded.commit(Txn.when(Condition.unchanged(next.entry()))
+        var _ = guarded.commit(Txn.when(Condition.unchanged(next.entry()))
                 .then(Put.of(next.key(), running), Put.of("runs/" + UUID.randomUUID(), next.key())));
     }
 }

@@ -61,7 +61,7 @@ class SchedulerTest {
             Injection lost =
                     cluster.faults().next(1).matching(Requests.write("jobs/a")).inject(Fault.resetAfterApplying());
 
-            var unused = threads.submit(() -> new Scheduler().run(etcd, "test"));
+            var _ = threads.submit(() -> new Scheduler().run(etcd, "test"));
             await().until(() -> lost.hits() == 1);
             etcd.kv().exactlyOnce().put("jobs/b", "{\"team\":\"blue\",\"state\":\"WAITING\"}");
 

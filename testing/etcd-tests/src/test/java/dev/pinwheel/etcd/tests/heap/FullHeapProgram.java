@@ -96,7 +96,7 @@ final class FullHeapProgram {
                 case "observer" -> {
                     // Write the candidate's key directly, because a real leader could lose its lease meanwhile.
                     var lease = writer.leases().grant(Duration.ofHours(1));
-                    var unused = lease.detach();
+                    var _ = lease.detach();
                     String candidate = key + "/" + Long.toHexString(lease.id());
                     try (var observation = etcd.elections().observe(key, this::record)) {
                         expectChangeOrEnd(
@@ -182,7 +182,7 @@ final class FullHeapProgram {
     /** A logger's first timestamp can run out of memory in a class initializer, which the JVM never retries. */
     private static void breakDateFormatting() {
         try {
-            var unused = ChronoField.values();
+            var _ = ChronoField.values();
         } catch (Error expected) {
             // The class is now unusable.
         }
@@ -193,7 +193,7 @@ final class FullHeapProgram {
         List<Operation> operations = new ArrayList<>(Collections.nCopies(100, Get.prefix("e")));
         operations.add(Put.of(key, "applied"));
         try {
-            var unused = etcd.kv().commit(Txn.when().then(operations));
+            var _ = etcd.kv().commit(Txn.when().then(operations));
             throw new AssertionError("the entries fit into the heap");
         } catch (CallCancelledException failure) {
             if (failure.outcome() != Outcome.UNKNOWN || !(failure.getCause() instanceof OutOfMemoryError)) {
@@ -242,7 +242,7 @@ final class FullHeapProgram {
 
     private static boolean fails(Supplier<?> read) {
         try {
-            var unused = read.get();
+            var _ = read.get();
             return false;
         } catch (CallCancelledException ended) {
             return true;

@@ -63,7 +63,7 @@ class BlockedLoggerTest {
                     .start();
             assertThat(running.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
             // This lease is lost first, so its warning blocks the logger before the lock is lost.
-            var unused = etcd.leases().grant(Duration.ofSeconds(3));
+            var _ = etcd.leases().grant(Duration.ofSeconds(3));
 
             cluster.members().forEach(EmbeddedMember::kill);
 

@@ -141,7 +141,7 @@ final class Registrar implements SmartLifecycle, ApplicationListener<Availabilit
                 if (failures.add(e) && !isStopped) {
                     LOG.warn("failed to register " + key + ", will retry: " + failures.reason(e));
                 }
-                boolean unused = changes.tryAcquire(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+                var _ = changes.tryAcquire(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
                 return;
             }
             knownUntil = System.nanoTime() + TimeUnit.NANOSECONDS.convert(properties.shutdownDelay());

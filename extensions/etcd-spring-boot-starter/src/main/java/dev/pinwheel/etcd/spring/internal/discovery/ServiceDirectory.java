@@ -110,7 +110,7 @@ final class ServiceDirectory implements AutoCloseable {
     }
 
     private void follow(Mirror mirror) throws InterruptedException {
-        var unused = mirror.onKeyChanges(revision -> changes.addAll(revision.keys()));
+        var _ = mirror.onKeyChanges(revision -> changes.addAll(revision.keys()));
         if (failures.clear()) {
             known.outage(System.nanoTime());
             LOG.info("service discovery can read " + prefix + " again");

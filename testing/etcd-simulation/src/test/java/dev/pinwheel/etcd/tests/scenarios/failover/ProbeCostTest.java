@@ -35,7 +35,7 @@ class ProbeCostTest {
             }
         };
         World.run(WorldOptions.of(millis), world -> {
-            var unused = watch(world, world.client("client", builder -> builder.listener(counting)));
+            var _ = watch(world, world.client("client", builder -> builder.listener(counting)));
             world.cluster().put("other", "value"); // The member responds to progress requests only after a write.
             world.network().slowDown(ofMillis(millis));
 
@@ -81,7 +81,7 @@ class ProbeCostTest {
     @ValueSource(ints = {1, 2, 3})
     void registration_withoutAQuorum_backsOff_andIsSoonBack(int seed) {
         World.run(WorldOptions.of(seed), world -> {
-            var unused = world.client("client").leases().register(Put.of("service", "here"), ofSeconds(5));
+            var _ = world.client("client").leases().register(Put.of("service", "here"), ofSeconds(5));
             world.cluster().stop(1);
             world.cluster().stop(2);
             world.sleep(ofSeconds(20));

@@ -65,7 +65,7 @@ final class InterceptedExchange implements SerialExchange.Stack {
     }
 
     void start() {
-        var unused = far.end.whenComplete((trailers, failure) -> traffic.scheduler.post(() -> end(trailers, failure)));
+        var _ = far.end.whenComplete((trailers, failure) -> traffic.scheduler.post(() -> end(trailers, failure)));
         if (request.hasOpenBody()) {
             connect();
         }
@@ -107,7 +107,7 @@ final class InterceptedExchange implements SerialExchange.Stack {
             fail(aborted);
         } else {
             // Fail the exchange even if the response completes before the cancellation takes effect.
-            var unused = far.end.thenRun(() -> traffic.scheduler.post(() -> fail(aborted)));
+            var _ = far.end.thenRun(() -> traffic.scheduler.post(() -> fail(aborted)));
         }
     }
 

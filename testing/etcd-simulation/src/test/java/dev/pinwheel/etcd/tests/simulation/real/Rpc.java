@@ -70,7 +70,7 @@ final class Rpc implements ResponseListener {
     }
 
     void cancel() {
-        var unused = exchange.thenAccept(Exchange::cancel);
+        var _ = exchange.thenAccept(Exchange::cancel);
     }
 
     @Override

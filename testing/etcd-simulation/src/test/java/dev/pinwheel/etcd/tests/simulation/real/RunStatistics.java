@@ -13,7 +13,7 @@ final class RunStatistics {
     }
 
     synchronized void add(String group, Object name, long count) {
-        groups.computeIfAbsent(group, unused -> new TreeMap<>()).merge(name.toString(), count, Long::sum);
+        groups.computeIfAbsent(group, _ -> new TreeMap<>()).merge(name.toString(), count, Long::sum);
     }
 
     @Override

@@ -72,7 +72,7 @@ public final class Search {
 
     /** Returns whether this is the first run that breaks the rule. */
     private synchronized boolean addFailure(String rule, String replay) {
-        List<String> failed = failedRuns.computeIfAbsent(rule, unused -> new ArrayList<>());
+        List<String> failed = failedRuns.computeIfAbsent(rule, _ -> new ArrayList<>());
         failed.add(replay.substring(replay.indexOf('=') + 1));
         return failed.size() == 1;
     }

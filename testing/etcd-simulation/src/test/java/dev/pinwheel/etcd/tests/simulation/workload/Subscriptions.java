@@ -15,7 +15,7 @@ public final class Subscriptions {
     public static <T> CompletableFuture<Void> consume(Flow.Publisher<T> publisher, Consumer<T> consumer) {
         CompletableFuture<Void> end = new CompletableFuture<>();
         CompletableFuture<Flow.Subscription> subscribed = new CompletableFuture<>();
-        var unused = end.whenComplete((value, failure) ->
+        var _ = end.whenComplete((value, failure) ->
                 subscribed.thenAccept(Flow.Subscription::cancel).isDone());
         publisher.subscribe(new Flow.Subscriber<T>() {
             @Override

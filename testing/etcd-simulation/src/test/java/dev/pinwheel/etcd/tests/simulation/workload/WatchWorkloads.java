@@ -185,7 +185,7 @@ final class WatchWorkloads {
                                     throwsAlways, event.position().revision());
                         }));
         actor.journal.watches.add(watch);
-        var unused = end.whenComplete((value, failure) -> {
+        var _ = end.whenComplete((value, failure) -> {
             watch.failure = Optional.ofNullable(failure).filter(thrown -> !(thrown instanceof CancellationException));
             watch.closing = actor.run.now();
         });

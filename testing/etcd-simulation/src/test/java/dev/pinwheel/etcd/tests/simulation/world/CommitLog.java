@@ -61,7 +61,7 @@ public final class CommitLog {
         watches = new Watches(store);
         changes = watches.open();
         changes.create(new WatchRequest(ALL, ALL, 0, 0, false, false, true, false, false));
-        var unused = changes.poll(); // Discard the "watch created" response.
+        var _ = changes.poll(); // Discard the "watch created" response.
     }
 
     /** Returns the whole log, including lease grants, compactions and operations that changed nothing. */

@@ -53,7 +53,7 @@ class WatchAboveBodyLimitTest {
                 writer.keys().set("/large", "x".repeat(2_000));
 
                 await().until(() -> {
-                    var unused = watcher.next(Duration.ofMillis(50)); // The watch polls only on demand.
+                    var _ = watcher.next(Duration.ofMillis(50)); // The watch polls only on demand.
                     return log.warningsContaining("is stuck").size() == 2;
                 });
             }

@@ -53,7 +53,7 @@ class CallsThroughProxyTest {
                         .build()) {
             direct.kv().put("a", "old");
             // The proxy caches the result, just like that of a batched get.
-            var unused = reader.kv().commit(Txn.when().then(Get.key("a")));
+            var _ = reader.kv().commit(Txn.when().then(Get.key("a")));
             direct.kv().put("a", "new");
             reader.kv().get("other");
 

@@ -57,7 +57,7 @@ class CustomHeadersTest {
                 .build()) {
             etcd.kv().mirror(KeyRange.prefix("a")).close();
             etcd.health();
-            var unused = etcd.leases().register(Put.of("a", "1"), Duration.ofSeconds(3));
+            var _ = etcd.leases().register(Put.of("a", "1"), Duration.ofSeconds(3));
 
             await().untilAsserted(() -> assertThat(sent)
                     .extracting(request -> request.uri().getPath().replaceAll(".*/", ""))
@@ -87,7 +87,7 @@ class CustomHeadersTest {
         URI member = cluster.endpoints().get(1);
         cluster.members().get(1).pause();
         try (EtcdClient etcd = builder.build()) {
-            var unused = CompletableFuture.runAsync(() -> etcd.maintenance().defragment(member));
+            var _ = CompletableFuture.runAsync(() -> etcd.maintenance().defragment(member));
             awaitProbeOf(member);
 
             assertThat(sentTo(member)).allMatch(CustomHeadersTest::hasKey);
@@ -115,7 +115,7 @@ class CustomHeadersTest {
 
             // A slow call makes the client probe its server.
             other.members().get(0).pause();
-            var unused = CompletableFuture.runAsync(() -> etcd.maintenance().defragment(stranger));
+            var _ = CompletableFuture.runAsync(() -> etcd.maintenance().defragment(stranger));
             awaitProbeOf(stranger);
 
             assertThat(sentTo(stranger)).noneMatch(CustomHeadersTest::hasKey);

@@ -41,7 +41,7 @@ class LargeSessionTest {
                 Session session = etcd.leases().openSession(Duration.ofSeconds(60))) {
             session.onState(states::add);
             IntStream.range(0, THREADS)
-                    .mapToObj(first -> etcd.async().call(unused -> register(session, first)))
+                    .mapToObj(first -> etcd.async().call(_ -> register(session, first)))
                     .toList()
                     .forEach(CompletableFuture::join);
             long lease = onlyLeaseWithAllKeys(etcd);

@@ -158,7 +158,7 @@ class WatchesThroughProxyTest {
 
     @Test // V1.5
     void deletedRegistration_returns() {
-        var unused = client.leases().register(Put.of("me", "up"), Duration.ofMinutes(1));
+        var _ = client.leases().register(Put.of("me", "up"), Duration.ofMinutes(1));
 
         direct.kv().delete("me");
 
