@@ -107,7 +107,7 @@ public final class Bytes implements Comparable<Bytes> {
         try {
             UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes));
             return true;
-        } catch (CharacterCodingException e) {
+        } catch (CharacterCodingException _) {
             return false;
         }
     }

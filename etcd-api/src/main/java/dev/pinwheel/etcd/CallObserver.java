@@ -56,7 +56,7 @@ public interface CallObserver {
     @FunctionalInterface
     interface Observation {
         /** An observation that does nothing. */
-        Observation NONE = result -> {};
+        Observation NONE = _ -> {};
 
         /**
          * Called exactly once on any thread, before the application gets the result. Also called if the call is

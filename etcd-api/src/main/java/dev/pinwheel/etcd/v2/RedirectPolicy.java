@@ -20,11 +20,11 @@ public interface RedirectPolicy {
 
     /** Returns the default policy, which follows all redirects that the client can follow. */
     static RedirectPolicy always() {
-        return (from, to, count) -> true;
+        return (_, _, _) -> true;
     }
 
     /** Returns a policy that never follows a redirect. etcd 2.0 and later do not redirect this client's requests. */
     static RedirectPolicy never() {
-        return (from, to, count) -> false;
+        return (_, _, _) -> false;
     }
 }

@@ -20,7 +20,7 @@ final class DiscardedTasks {
     static Predicate<Task> missingFrom(Executor executor) {
         if (!(executor instanceof ThreadPoolExecutor pool)
                 || !POLICIES.contains(pool.getRejectedExecutionHandler().getClass())) {
-            return task -> false;
+            return _ -> false;
         }
         if (pool.getClass() == ThreadPoolExecutor.class) {
             Set<Runnable> queued = new HashSet<>(pool.getQueue());
@@ -28,6 +28,6 @@ final class DiscardedTasks {
         }
         // A subclass may wrap its tasks, so only an empty queue and an idle thread show that a task is gone.
         boolean isIdle = pool.getQueue().isEmpty() && pool.getActiveCount() < pool.getMaximumPoolSize();
-        return task -> isIdle;
+        return _ -> isIdle;
     }
 }

@@ -28,7 +28,7 @@ public final class AutoSyncLoop implements AutoSync {
     void round() {
         Futures.whenDone(
                 sync.run(),
-                (endpoints, failure) -> {
+                (_, failure) -> {
                     if (closed) {
                         return;
                     }

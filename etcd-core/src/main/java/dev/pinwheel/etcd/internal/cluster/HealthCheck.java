@@ -27,7 +27,7 @@ record HealthCheck(Calls calls, ClusterProtocol protocol, Probes probes) {
     /** Checks endpoints at the same time. */
     CompletableFuture<List<EndpointHealth>> check(List<URI> endpoints, Optional<Deadline> deadline) {
         Optional<Deadline> until = deadline.map(Deadline::withReserve);
-        return prepared(until).thenCompose(ready -> Futures.forAll(endpoints, endpoint -> check(endpoint, until)));
+        return prepared(until).thenCompose(_ -> Futures.forAll(endpoints, endpoint -> check(endpoint, until)));
     }
 
     /** Waits for DNS resolution and the cluster ID, but for at most a quarter of the remaining time. */
@@ -76,7 +76,7 @@ record HealthCheck(Calls calls, ClusterProtocol protocol, Probes probes) {
         return until.map(time -> there.within(time.left()))
                 .orElse(there)
                 .start(alarms)
-                .handle((found, failure) -> found == null || found.isEmpty()
+                .handle((found, _) -> found == null || found.isEmpty()
                         ? health
                         : new EndpointHealth(
                                 health.endpoint(),

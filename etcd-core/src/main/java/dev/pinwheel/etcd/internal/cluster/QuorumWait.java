@@ -53,7 +53,7 @@ public final class QuorumWait {
     private boolean isAnswered() {
         Protocol protocol = calls.context().protocol();
         ApiCall<EndpointHealth> probe =
-                new ApiCall<>(protocol.probe(Probe.QUORUM), (request, response) -> protocol.health(response));
+                new ApiCall<>(protocol.probe(Probe.QUORUM), (_, response) -> protocol.health(response));
         Deadline until = calls.newDeadline()
                 .filter(usual -> usual.allowed().compareTo(deadline.left()) < 0)
                 .orElse(deadline);

@@ -339,7 +339,7 @@ public record CallContext(
         // The user may set other endpoints during the wait, and those need their own preparation. So check again.
         return gate.isOpen()
                 ? CompletableFuture.completedFuture(true)
-                : gate.end().thenCompose(ended -> prepare());
+                : gate.end().thenCompose(_ -> prepare());
     }
 
     /** Checks that the client is not closed. */

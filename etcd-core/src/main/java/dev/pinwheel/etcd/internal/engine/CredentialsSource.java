@@ -11,7 +11,7 @@ public interface CredentialsSource {
 
     /** Returns a source whose credentials never change. */
     static CredentialsSource of(Credentials fixed) {
-        return pauses -> CompletableFuture.completedFuture(new Secret.Password(fixed));
+        return _ -> CompletableFuture.completedFuture(new Secret.Password(fixed));
     }
 
     /**

@@ -45,13 +45,13 @@ public final class PasswordRetryLimit {
         private RetryPermit() {}
 
         private void begin() {
-            Futures.onSuccess(environment.pauses().completeAfter(MAX_HOLD_TIME, over, true), yes -> permit.release());
+            Futures.onSuccess(environment.pauses().completeAfter(MAX_HOLD_TIME, over, true), _ -> permit.release());
             maySend.complete(true);
         }
 
         /** Runs the action when the request may be sent: now, or on the thread that ends the wait. */
         public void whenBegun(Runnable send) {
-            Futures.onSuccess(maySend, yes -> send.run());
+            Futures.onSuccess(maySend, _ -> send.run());
         }
 
         /**

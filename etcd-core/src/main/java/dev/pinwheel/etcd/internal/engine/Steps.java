@@ -19,7 +19,7 @@ public interface Steps<T> {
 
     /** Returns a final step, which sends nothing and yields this result. */
     static <T> Steps<T> done(T result) {
-        return context -> CompletableFuture.completedFuture(result);
+        return _ -> CompletableFuture.completedFuture(result);
     }
 
     /** Returns an operation that runs this one and then converts its result. */

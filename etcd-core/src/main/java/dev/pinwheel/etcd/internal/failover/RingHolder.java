@@ -80,7 +80,7 @@ public final class RingHolder {
 
     /** Gives each IP address of these hostnames its own entry in the ring, and in any ring that replaces it (F18). */
     public void useAddresses(Map<String, Addresses> byName) {
-        if (changeAll(before -> Map.copyOf(byName), now -> now)) {
+        if (changeAll(_ -> Map.copyOf(byName), now -> now)) {
             whenAddressesChanged.run();
         }
     }

@@ -82,7 +82,7 @@ final class CongestionCheck {
                 context.probing(connection.target(), Purpose.MONITOR_PROBE, TIMEOUT),
                 context.protocol().localProbe(),
                 Optional.of(connection));
-        Futures.onSuccess(later.start(), result -> {
+        Futures.onSuccess(later.start(), _ -> {
             wasOvertaken = true;
             if (round < OVERTAKES_NEEDED) {
                 schedule(round + 1);
@@ -90,6 +90,6 @@ final class CongestionCheck {
                 quorum.ruleOutCongestion(probeSentAt, context.runtime().nanoTime() - round * headStart);
             }
         });
-        Futures.onSuccess(probeEnded, ended -> later.cancel("the quorum probe has ended"));
+        Futures.onSuccess(probeEnded, _ -> later.cancel("the quorum probe has ended"));
     }
 }

@@ -30,7 +30,7 @@ final class ForeignMembers implements Health.Membership {
     private volatile Optional<ForeignMembers> sibling = Optional.empty();
     // Matches targets that are the only member of their cluster, for as long as the latest FirstProbes vote is
     // undecided.
-    private volatile Predicate<URI> isUnconfirmedLoneMember = target -> false;
+    private volatile Predicate<URI> isUnconfirmedLoneMember = _ -> false;
 
     /**
      * The foreign cluster ID that a target reported. The mark is valid only while the client's own cluster identity

@@ -42,7 +42,7 @@ public final class Caller implements Interruptible {
      * interrupted (E1).
      */
     public <T> T await(CompletableFuture<T> work) {
-        Futures.whenDone(work, (value, thrown) -> {
+        Futures.whenDone(work, (_, thrown) -> {
             failure = thrown;
             isOver = true;
             wake();

@@ -73,7 +73,7 @@ public final class Futures {
     public static <A, T> CompletableFuture<List<T>> forAll(List<A> items, Function<A, CompletableFuture<T>> work) {
         List<CompletableFuture<T>> futures = items.stream().map(work).toList();
         return CompletableFuture.allOf(futures.toArray(CompletableFuture<?>[]::new))
-                .thenApply(all -> futures.stream().map(CompletableFuture::join).toList());
+                .thenApply(_ -> futures.stream().map(CompletableFuture::join).toList());
     }
 
     /** Completes a future with the failure, or with the value if there is none. */

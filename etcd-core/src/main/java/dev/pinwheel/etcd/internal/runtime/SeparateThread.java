@@ -11,7 +11,7 @@ public final class SeparateThread {
     private SeparateThread() {}
 
     public static <T> CompletableFuture<T> run(ThreadFactory threads, Supplier<T> work) {
-        return run(threads, work, late -> {});
+        return run(threads, work, _ -> {});
     }
 
     /** Like the other overload, but passes the work's value to {@code discard} if the future has already ended. */
@@ -31,7 +31,7 @@ public final class SeparateThread {
             }
         };
         Thread thread = threads.newThread(() -> Futures.guard(task, result::completeExceptionally));
-        Futures.whenDone(result, (value, failure) -> {
+        Futures.whenDone(result, (_, _) -> {
             if (!hasReturned.get()) {
                 thread.interrupt();
             }

@@ -31,7 +31,7 @@ public final class SingleFlight<T> {
         CompletableFuture<T> earlier = running.get();
         return earlier == null
                 ? startOrJoin(work)
-                : earlier.handle((value, failure) -> work).thenCompose(this::startOrJoin);
+                : earlier.handle((_, _) -> work).thenCompose(this::startOrJoin);
     }
 
     public boolean isRunning() {

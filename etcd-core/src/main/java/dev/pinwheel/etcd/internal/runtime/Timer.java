@@ -41,7 +41,7 @@ public final class Timer implements AutoCloseable {
 
         /** Cancels the task when the future ends in any way. */
         default void cancelWhenDone(CompletableFuture<?> future) {
-            Futures.whenDone(future, (value, failure) -> cancel());
+            Futures.whenDone(future, (_, _) -> cancel());
         }
     }
 

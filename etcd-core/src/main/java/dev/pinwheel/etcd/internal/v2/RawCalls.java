@@ -21,8 +21,7 @@ public final class RawCalls {
                 .orElse(null);
         return new ApiCall<>(
                 new Request(request.method(), target[0], target.length > 1 ? target[1] : "", body, kind(request)),
-                (asked, answer) ->
-                        new RawResponse(answer.endpoint(), answer.status(), answer.headers(), answer.body()));
+                (_, answer) -> new RawResponse(answer.endpoint(), answer.status(), answer.headers(), answer.body()));
     }
 
     private static CallKind kind(RawRequest request) {

@@ -28,7 +28,7 @@ public record IssuedToken(String value) implements Secret {
     public Login proof(Protocol protocol) {
         Request read = protocol.probe(Probe.QUORUM);
         Request check = new Request(read.method(), read.path(), read.query(), read.body(), read.kind(), this, 0);
-        return new Login(check, (sent, response) -> accepted(response));
+        return new Login(check, (_, response) -> accepted(response));
     }
 
     /** Returns the token unless etcd rejected it. "Permission denied" still means that the token is valid. */

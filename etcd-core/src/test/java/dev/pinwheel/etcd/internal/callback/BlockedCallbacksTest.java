@@ -76,7 +76,7 @@ class BlockedCallbacksTest {
                 CompletableFuture<?> inner = client.async()
                         .kv()
                         .get("a")
-                        .thenCompose(read -> client.async().kv().get("a"));
+                        .thenCompose(_ -> client.async().kv().get("a"));
                 (isJoined ? inner : CompletableFuture.allOf(inner)).join();
             });
             await().atMost(SOON).until(() -> threads.size() == 128);
@@ -126,7 +126,7 @@ class BlockedCallbacksTest {
                 CompletableFuture<Boolean> snapshot = new CompletableFuture<>();
                 var _ = client.async()
                         .kv()
-                        .watch(KeyRange.key("a"), WatchOptions.fromSnapshot(), event -> snapshot.complete(true));
+                        .watch(KeyRange.key("a"), WatchOptions.fromSnapshot(), _ -> snapshot.complete(true));
                 snapshot.join();
             });
             await().atMost(SOON).until(() -> threads.size() >= 64);
@@ -164,7 +164,7 @@ class BlockedCallbacksTest {
             await().atMost(SOON).until(() -> etcd.transport().sent().size() == 401);
 
             assertDeadlineFires(client);
-            assertThat(late(client).exceptionallyCompose(failure -> late(client)))
+            assertThat(late(client).exceptionallyCompose(_ -> late(client)))
                     .failsWithin(SOON)
                     .withThrowableThat()
                     .withCauseInstanceOf(DeadlineExceededException.class);
@@ -185,7 +185,7 @@ class BlockedCallbacksTest {
      * completing early and running their stages on the test thread.
      */
     private List<CompletableFuture<Void>> startStages(EtcdClient client, int count, Runnable stage) {
-        etcd.then(request -> ScriptedTransport.silence());
+        etcd.then(_ -> ScriptedTransport.silence());
         CompletableFuture<?> first = client.async().kv().get("a");
         Runnable counted = () -> {
             threads.add(Thread.currentThread());
@@ -204,7 +204,7 @@ class BlockedCallbacksTest {
     }
 
     private CompletableFuture<Put.Result> late(EtcdClient client) {
-        etcd.transport().onAny(request -> ScriptedTransport.silence());
+        etcd.transport().onAny(_ -> ScriptedTransport.silence());
         return client.withDeadline(ScriptedClients.SHORT).async().kv().put("a", "1");
     }
 

@@ -63,7 +63,7 @@ class BusyExecutorTest {
         CompletableFuture<?> read;
         CompletableFuture<String> scan;
         try (EtcdClient client = etcd.builder().callbackExecutor(single).build()) {
-            etcd.then(request -> ScriptedTransport.silence());
+            etcd.then(_ -> ScriptedTransport.silence());
             read = client.async().kv().get("a");
             scan = subscribe(client.async().kv().scan(Get.prefix("a")), () -> {});
         }
@@ -82,11 +82,11 @@ class BusyExecutorTest {
                     case "discards" -> new ThreadPoolExecutor.DiscardPolicy();
                     default -> new ThreadPoolExecutor.CallerRunsPolicy();
                 });
-        etcd.transport().onAny(request -> ScriptedTransport.silence());
+        etcd.transport().onAny(_ -> ScriptedTransport.silence());
         try (EtcdClient client = etcd.builder().callbackExecutor(full).build()) {
             AsyncKv hasty = client.withDeadline(ScriptedClients.SHORT).async().kv();
             CompletableFuture<Boolean> isBlocked = new CompletableFuture<>();
-            var _ = hasty.put("a", "1").whenComplete((value, failure) -> {
+            var _ = hasty.put("a", "1").whenComplete((_, _) -> {
                 isBlocked.complete(true);
                 join(release);
             });

@@ -43,7 +43,7 @@ class DiscardingExecutorTest {
     @Test
     void customRejectionHandler_keepsItsCallbacks() {
         List<Runnable> postponed = new ArrayList<>();
-        ThreadPoolExecutor pool = pool((task, full) -> postponed.add(task));
+        ThreadPoolExecutor pool = pool((task, _) -> postponed.add(task));
         try (Callbacks callbacks = new Callbacks(Optional.of(pool), runtime())) {
             submitThree(callbacks);
             pool.getQueue().remove().run();
@@ -57,8 +57,7 @@ class DiscardingExecutorTest {
     @Test
     void poolThatWrapsTasks_keepsCallbacksUntilItsQueueIsEmpty() {
         ThreadPoolExecutor pool =
-                new ThreadPoolExecutor(
-                        1, 1, 0, SECONDS, new ArrayBlockingQueue<>(1), task -> null, new DiscardPolicy()) {
+                new ThreadPoolExecutor(1, 1, 0, SECONDS, new ArrayBlockingQueue<>(1), _ -> null, new DiscardPolicy()) {
                     @Override
                     public void execute(Runnable task) {
                         super.execute(newTaskFor(task, true));
@@ -80,6 +79,6 @@ class DiscardingExecutorTest {
     }
 
     private static ThreadPoolExecutor pool(RejectedExecutionHandler handler) {
-        return new ThreadPoolExecutor(1, 1, 0, SECONDS, new ArrayBlockingQueue<>(1), task -> null, handler);
+        return new ThreadPoolExecutor(1, 1, 0, SECONDS, new ArrayBlockingQueue<>(1), _ -> null, handler);
     }
 }

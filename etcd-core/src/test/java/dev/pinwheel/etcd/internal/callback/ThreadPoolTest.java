@@ -56,10 +56,10 @@ class ThreadPoolTest {
             block();
         };
 
-        IntStream.range(0, MAX_THREADS - 1).forEach(i -> callbacks.execute(blocking));
+        IntStream.range(0, MAX_THREADS - 1).forEach(_ -> callbacks.execute(blocking));
         callbacks.execute(other::countDown);
         await().until(() -> begun.get() == MAX_THREADS - 1 && other.getCount() == 0);
-        IntStream.range(0, MAX_THREADS).forEach(i -> callbacks.execute(blocking));
+        IntStream.range(0, MAX_THREADS).forEach(_ -> callbacks.execute(blocking));
         await().until(() -> begun.get() == MAX_THREADS);
         end.complete(true);
 
@@ -85,10 +85,10 @@ class ThreadPoolTest {
     void brokenTask_leavesNothingToTheNext() {
         Queue<Boolean> interrupted = new ConcurrentLinkedQueue<>();
         Queue<Throwable> thrown = new ConcurrentLinkedQueue<>();
-        IntStream.range(0, MAX_THREADS - 1).forEach(i -> callbacks.execute(this::block)); // Block all but one thread.
+        IntStream.range(0, MAX_THREADS - 1).forEach(_ -> callbacks.execute(this::block)); // Block all but one thread.
         callbacks.execute(() -> {
             Thread thread = Thread.currentThread();
-            thread.setUncaughtExceptionHandler((where, failure) -> thrown.add(failure));
+            thread.setUncaughtExceptionHandler((_, failure) -> thrown.add(failure));
             callbacks.execute(() -> interrupted.add(Thread.currentThread().isInterrupted()));
             thread.interrupt();
             throw new IllegalStateException("broken");

@@ -35,7 +35,7 @@ public class ThrowingHooksTest {
     public void curlListener_changesNothing() {
         transport.on("a", bar("get"));
         try (EtcdV2Client client =
-                clientOf(transport, "a").curlListener(line -> raise(checked)).build()) {
+                clientOf(transport, "a").curlListener(_ -> raise(checked)).build()) {
             assertThat(client.keys().get("/foo").node().value()).isEqualTo("bar");
         }
     }
@@ -44,7 +44,7 @@ public class ThrowingHooksTest {
     public void redirectPolicy_refusesTheRedirect() {
         transport.on("a", ScriptedTransport.redirect(307, "http://b:2379/x"));
         try (EtcdV2Client client = clientOf(transport, "a")
-                .redirectPolicy((from, to, count) -> raise(checked))
+                .redirectPolicy((_, _, _) -> raise(checked))
                 .build()) {
             assertThatThrownBy(() -> client.keys().get("/foo")).hasMessageContaining("policy threw " + checked);
         }
@@ -56,7 +56,7 @@ public class ThrowingHooksTest {
         Executor executor = task -> {
             // FutureTask swallows exceptions, so the handler sees only those that the client reports explicitly.
             Thread thread = runtime().threads("mine").newThread(new FutureTask<>(task, true));
-            thread.setUncaughtExceptionHandler((where, thrown) -> reported.complete(thrown));
+            thread.setUncaughtExceptionHandler((_, thrown) -> reported.complete(thrown));
             thread.start();
         };
         AtomicInteger calls = new AtomicInteger();

@@ -72,8 +72,8 @@ class ControlCharactersTest {
 
     @Test
     void rejectedLogin_makesTheUserNamePrintable() {
-        etcd.then(request -> grpcError(3, "etcdserver: user name is empty"))
-                .then(request -> grpcError(3, "etcdserver: authentication failed, invalid user ID or password"));
+        etcd.then(_ -> grpcError(3, "etcdserver: user name is empty"))
+                .then(_ -> grpcError(3, "etcdserver: authentication failed, invalid user ID or password"));
 
         try (EtcdClient stranger = etcd.builder().credentials(TEXT, "wrong").build()) {
             assertPrintable(() -> stranger.kv().get("key"));

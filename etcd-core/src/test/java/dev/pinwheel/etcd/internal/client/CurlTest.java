@@ -70,7 +70,7 @@ class CurlTest {
     void throwingListener_changesNothing() {
         transport.on("a", bar("get"));
         try (EtcdV2Client client = clientOf(transport, "a")
-                .curlListener(line -> {
+                .curlListener(_ -> {
                     throw new IllegalStateException("mine");
                 })
                 .build()) {

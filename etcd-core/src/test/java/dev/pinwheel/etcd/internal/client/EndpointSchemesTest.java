@@ -93,7 +93,7 @@ class EndpointSchemesTest {
     @Test // F10
     void callToOneMember_overHttp_carriesNoCredentials() {
         FakeMember member = new FakeMember();
-        FakeNetwork network = new FakeNetwork(at -> member);
+        FakeNetwork network = new FakeNetwork(_ -> member);
         URI http = URI.create("http://a:1");
         try (EtcdClient client = network.client("https://a:1")
                 .tls(tls)

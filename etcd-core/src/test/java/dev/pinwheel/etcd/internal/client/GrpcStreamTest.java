@@ -93,7 +93,7 @@ class GrpcStreamTest {
 
     @Test // K4
     void refusedToken_isReplacedForTheNextStream() throws InterruptedException {
-        etcd.then(login -> new Reaction.Grpc(TOKEN, Headers.of("grpc-status", "0")));
+        etcd.then(_ -> new Reaction.Grpc(TOKEN, Headers.of("grpc-status", "0")));
         GrpcStreams streams = streams(builder -> (V3ClientBuilder) builder.credentials("ann:1", "secret"));
         open(streams).fetch(1);
         etcd.transport().stream().end(16, "etcdserver: invalid auth token");

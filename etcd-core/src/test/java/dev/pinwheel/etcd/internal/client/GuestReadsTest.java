@@ -92,6 +92,6 @@ class GuestReadsTest {
     private void assertFailsWith(Class<?> type, CompletableFuture<?> read) {
         runCallbacks();
         assertThat(read).isDone();
-        assertThat(read.handle((response, failure) -> failure).join()).isInstanceOf(type);
+        assertThat(read.handle((_, failure) -> failure).join()).isInstanceOf(type);
     }
 }

@@ -72,7 +72,7 @@ class SecondErrorTest {
 
     @Test // V1
     void v2Poll_whoseTimeoutIsLost_isSentAgain() throws InterruptedException {
-        ScriptedTransport transport = new ScriptedTransport().onAny(request -> ScriptedTransport.silence());
+        ScriptedTransport transport = new ScriptedTransport().onAny(_ -> ScriptedTransport.silence());
         try (EtcdV2Client client = new V2ClientBuilder(failingRuntime())
                         .transport(transport)
                         .endpoints("http://a:1")
@@ -122,7 +122,7 @@ class SecondErrorTest {
     private ClientRuntime failingRuntime() {
         ClientRuntime real = runtime();
         return (ClientRuntime) Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {ClientRuntime.class}, (proxy, method, arguments) -> {
+                getClass().getClassLoader(), new Class<?>[] {ClientRuntime.class}, (_, method, arguments) -> {
                     if (isFull && isScheduling()) {
                         throw full;
                     }

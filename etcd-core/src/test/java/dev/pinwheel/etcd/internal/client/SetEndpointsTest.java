@@ -143,8 +143,7 @@ class SetEndpointsTest {
         AtomicInteger lookups = new AtomicInteger();
         old.setAll(State.DOWN);
         try (EtcdClient client = builder()
-                .discoverWith(
-                        (requiresHttps, random) -> lookups.incrementAndGet() == 1 ? balancerOf(old) : join(records))
+                .discoverWith((_, _) -> lookups.incrementAndGet() == 1 ? balancerOf(old) : join(records))
                 .build()) {
             assertThatThrownBy(() -> client.kv().get("key")).isInstanceOf(ClusterException.class);
             await().until(() -> lookups.get() == 2);

@@ -37,9 +37,7 @@ class TlsCopiesTest {
         Path file = Files.write(dir.resolve("ca.der"), anyCa);
         List<Object> configured = new ArrayList<>();
         Object builder = Proxy.newProxyInstance(
-                ClientBuilder.class.getClassLoader(),
-                new Class<?>[] {ClientBuilder.class},
-                (proxy, method, arguments) -> {
+                ClientBuilder.class.getClassLoader(), new Class<?>[] {ClientBuilder.class}, (proxy, _, arguments) -> {
                     configured.add(arguments[0]);
                     return proxy;
                 });

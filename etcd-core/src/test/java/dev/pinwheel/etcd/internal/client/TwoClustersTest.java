@@ -90,7 +90,7 @@ class TwoClustersTest {
             if (random.nextBoolean()) {
                 builder.endpoints(someEndpointsOf(first));
             } else {
-                builder.discoverWith((requiresHttps, order) -> lookUp(first));
+                builder.discoverWith((_, _) -> lookUp(first));
             }
             if (random.nextBoolean()) {
                 builder.keepEndpointOrder();
@@ -210,7 +210,7 @@ class TwoClustersTest {
             grant();
             start("sync", client::sync);
             for (CompletableFuture<?> work : started.subList(first, started.size())) {
-                Throwable failure = join(work.handle((result, thrown) -> thrown));
+                Throwable failure = join(work.handle((_, thrown) -> thrown));
                 assertThat(failure).as(this::history).isNull();
                 if (work.join() instanceof Lease lease) {
                     awaitRequest("renew", Long.toString(lease.id()));

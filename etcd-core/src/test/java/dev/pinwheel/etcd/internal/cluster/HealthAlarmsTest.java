@@ -49,7 +49,7 @@ class HealthAlarmsTest {
     }
 
     private EndpointHealth health(Reaction status, Reaction alarms) {
-        FakeNetwork network = new FakeNetwork(at -> request -> {
+        FakeNetwork network = new FakeNetwork(_ -> request -> {
             if (FakeMember.is(request, "Status")) {
                 return status;
             }

@@ -23,7 +23,7 @@ class SyncOverHttpsTest {
     private static final URI SEED = URI.create("https://seed:2379");
 
     private final ScriptedTransport transport =
-            new ScriptedTransport().onAny(request -> text(200, "application/json", "{\"etcdserver\":\"3.4.23\"}"));
+            new ScriptedTransport().onAny(_ -> text(200, "application/json", "{\"etcdserver\":\"3.4.23\"}"));
 
     @Test
     void sync_whenMembersAdvertiseOnlyHttp_failsAndSaysWhy() {
@@ -51,7 +51,7 @@ class SyncOverHttpsTest {
     @Test
     void sync_withHttpFromTheMapping_skipsIt() {
         transport.onPath("seed", "/v2/members", members("https://a:2379"));
-        try (EtcdV2Client client = secure().memberEndpoints(member -> List.of(URI.create("http://a.outside:2379")))
+        try (EtcdV2Client client = secure().memberEndpoints(_ -> List.of(URI.create("http://a.outside:2379")))
                 .build()) {
             assertThatThrownBy(client::sync).hasMessageContaining("http://a.outside:2379 is not https");
         }

@@ -86,7 +86,7 @@ class CallLimitTest {
         CallLimit limit = new CallLimit(1);
         CallLimit.Permit first = taken(limit, "first");
         int[] depth = new int[2];
-        IntStream.range(0, 500).forEach(i -> {
+        IntStream.range(0, 500).forEach(_ -> {
             CallLimit.Permit permit = limit.permit();
             permit.acquire(() -> started.add("at once"), () -> {
                 depth[1] = Math.max(depth[1], ++depth[0]);

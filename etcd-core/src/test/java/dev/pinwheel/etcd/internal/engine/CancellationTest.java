@@ -108,11 +108,11 @@ class CancellationTest {
     @MethodSource("ends")
     void cancellationOfAComposition_abortsItsSecondCall(End end, boolean isObserved) {
         try (EtcdClient client = client(isObserved)) {
-            etcd.then(etcd::answer).then(request -> ScriptedTransport.silence());
+            etcd.then(etcd::answer).then(_ -> ScriptedTransport.silence());
             CompletableFuture<?> both = client.async()
                     .kv()
                     .get("a")
-                    .thenCompose(read -> client.async().kv().put("a", "1"))
+                    .thenCompose(_ -> client.async().kv().put("a", "1"))
                     .thenApply(String::valueOf);
             await().until(() -> etcd.transport().sent().size() == 2);
 
@@ -124,7 +124,7 @@ class CancellationTest {
 
     @Test
     void longComposition_endsWithoutOverflowingTheStack() {
-        etcd.then(request -> ScriptedTransport.silence());
+        etcd.then(_ -> ScriptedTransport.silence());
         try (EtcdClient client = etcd.client()) {
             CompletableFuture<?> last = client.async().kv().get("a");
             for (int i = 0; i < 50_000; i++) {
@@ -138,11 +138,11 @@ class CancellationTest {
 
     @Test
     void stageAfterACancellation_findsTheCallAborted() {
-        etcd.then(request -> ScriptedTransport.silence());
+        etcd.then(_ -> ScriptedTransport.silence());
         try (EtcdClient client = etcd.client()) {
             CompletableFuture<?> put = client.async().kv().put("a", "1");
             CompletableFuture<Integer> aborted =
-                    put.handle((value, failure) -> etcd.transport().aborted());
+                    put.handle((_, _) -> etcd.transport().aborted());
 
             put.cancel(false);
 
@@ -172,7 +172,7 @@ class CancellationTest {
         CompletableFuture<String> thread = new CompletableFuture<>();
         try (EtcdClient client = etcd.builder().callbackExecutor(mine).build()) {
             client.async()
-                    .call(blocking -> join(isAttached))
+                    .call(_ -> join(isAttached))
                     .thenRun(() -> thread.complete(Thread.currentThread().getName()));
             isAttached.complete("yes");
 
@@ -183,7 +183,7 @@ class CancellationTest {
     private EtcdClient client(boolean isObserved) {
         EtcdClient.Builder builder =
                 etcd.builder().responseTimeout(ScriptedClients.LONG).deadline(Duration.ofMinutes(5));
-        return (isObserved ? builder.observer(call -> result -> {}) : builder).build();
+        return (isObserved ? builder.observer(_ -> _ -> {}) : builder).build();
     }
 
     private void assertAborts(End end, Supplier<CompletableFuture<?>> call) {

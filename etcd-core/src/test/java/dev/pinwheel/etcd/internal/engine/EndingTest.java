@@ -194,7 +194,7 @@ class EndingTest {
 
     @Test // F11
     void requestIsLateAtTheTransport_responseStillHasItsTime() {
-        transport.onAny(request -> {
+        transport.onAny(_ -> {
             pass(ScriptedClients.SHORT.multipliedBy(3));
             return bar("get");
         });

@@ -28,7 +28,7 @@ class FailureCauseTest {
     @Test
     void deadlineBetweenRounds_reportsWhyTheLastEndpointFailed() {
         FakeNetwork network =
-                new FakeNetwork(at -> request -> at.equals("a") ? grpcError(14, "etcdserver: no leader") : refuse());
+                new FakeNetwork(at -> _ -> at.equals("a") ? grpcError(14, "etcdserver: no leader") : refuse());
         try (EtcdClient client = network.client("http://a:1", "http://b:1").build()) {
             DeadlineExceededException late = catchThrowableOfType(
                     DeadlineExceededException.class,
@@ -44,8 +44,8 @@ class FailureCauseTest {
     @Test
     void deadlineAtTheStartOfARound_keepsThePreviousRoundsFailures() {
         AtomicInteger reads = new AtomicInteger();
-        FakeNetwork network = new FakeNetwork(at -> request ->
-                reads.getAndIncrement() == 0 ? grpcError(14, "etcdserver: no leader") : silenceWhileConnecting());
+        FakeNetwork network = new FakeNetwork(_ ->
+                _ -> reads.getAndIncrement() == 0 ? grpcError(14, "etcdserver: no leader") : silenceWhileConnecting());
         try (EtcdClient client = network.client("http://a:1").build()) {
             DeadlineExceededException late = catchThrowableOfType(
                     DeadlineExceededException.class,
@@ -60,7 +60,7 @@ class FailureCauseTest {
     @ParameterizedTest
     @CsvSource({"14, etcdserver: no leader", "8, etcdserver: too many requests"})
     void errorFromEtcd_isNotReportedAsSilence(int code, String error) {
-        FakeNetwork network = new FakeNetwork(at -> request -> grpcError(code, error));
+        FakeNetwork network = new FakeNetwork(_ -> _ -> grpcError(code, error));
         try (EtcdClient client = network.client("http://a:1").build()) {
             assertThatThrownBy(() -> client.kv().get("k"))
                     .isInstanceOf(ClusterException.class)
@@ -87,7 +87,7 @@ class FailureCauseTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void memberThatHangsBeforeTheRequestIsSent_mentionsTheHandshake(boolean hasResponseTimeout) {
-        EtcdClient.Builder builder = new FakeNetwork(at -> request -> silenceWhileConnecting())
+        EtcdClient.Builder builder = new FakeNetwork(_ -> _ -> silenceWhileConnecting())
                 .client("http://a:1")
                 .deadline(ofSeconds(30));
         try (EtcdClient client = (hasResponseTimeout ? builder.responseTimeout(ofSeconds(25)) : builder).build()) {

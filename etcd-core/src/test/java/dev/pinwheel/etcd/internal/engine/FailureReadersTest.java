@@ -38,7 +38,7 @@ class FailureReadersTest {
     @Test // F5.1
     void writeAbortedByAnElection_doesNotMoveThePin() {
         FakeNetwork network =
-                new FakeNetwork(at -> request -> FakeMember.is(request, "Put") ? silence() : member.apply(request));
+                new FakeNetwork(_ -> request -> FakeMember.is(request, "Put") ? silence() : member.apply(request));
         try (EtcdClient client = network.client("http://a:1", "http://b:1").build()) {
             client.kv().get("k");
             member.term = 3;
@@ -56,8 +56,7 @@ class FailureReadersTest {
     @Test // F18
     void failureAtOneAddress_isRecognizedByTheLog() {
         URI endpoint = URI.create("http://two-addresses:1");
-        FakeNetwork network =
-                new FakeNetwork(at -> request -> refuse()).name("two-addresses", "127.0.0.1", "127.0.0.2");
+        FakeNetwork network = new FakeNetwork(_ -> _ -> refuse()).name("two-addresses", "127.0.0.1", "127.0.0.2");
         List<String> lines = new CopyOnWriteArrayList<>();
         Logger log = Logger.getLogger("dev.pinwheel.etcd");
         try (EtcdClient client = network.client(endpoint.toString()).build()) {
@@ -86,7 +85,7 @@ class FailureReadersTest {
     @CsvSource({"14, etcdserver: request timed out", "8, etcdserver: mvcc: database space exceeded"})
     void leaseGrantInDoubt_doesNotClaimThatThePutMayHaveBeenApplied(int code, String error) {
         FakeNetwork network = new FakeNetwork(
-                at -> request -> FakeMember.is(request, "LeaseGrant") ? grpcError(code, error) : member.apply(request));
+                _ -> request -> FakeMember.is(request, "LeaseGrant") ? grpcError(code, error) : member.apply(request));
         try (EtcdClient client = network.client("http://a:1").build()) {
             EtcdException failure = catchThrowableOfType(
                     EtcdException.class, () -> client.kv().put(Put.of("k", "v").withTtl(ofSeconds(60))));
@@ -101,7 +100,7 @@ class FailureReadersTest {
 
     @Test // E2
     void restatedHeadline_keepsTheMessage_andListsEachEndpointOnce() {
-        FakeNetwork network = new FakeNetwork(at -> request -> refuse());
+        FakeNetwork network = new FakeNetwork(_ -> _ -> refuse());
         try (EtcdClient client = network.client("http://a:1", "http://b:1").build()) {
             ClusterException failure = catchThrowableOfType(
                     ClusterException.class, () -> client.kv().put("two\nlines", "v"));

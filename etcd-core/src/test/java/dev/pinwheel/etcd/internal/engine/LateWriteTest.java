@@ -60,7 +60,7 @@ class LateWriteTest {
         try (EtcdClient client = etcd.builder().deadline(TIMEOUT).build()) {
             client.kv().put("a", "old");
             var read = client.kv().get("a").orElseThrow();
-            etcd.then(request -> afterStall(wasSent ? ScriptedTransport.reset() : ScriptedTransport.refuse()));
+            etcd.then(_ -> afterStall(wasSent ? ScriptedTransport.reset() : ScriptedTransport.refuse()));
 
             assertExpired(
                     outcome,
@@ -74,7 +74,7 @@ class LateWriteTest {
     @Test
     void v2Redirect_afterDeadline_isNotFollowed() {
         ScriptedTransport transport = new ScriptedTransport()
-                .onAny(request -> afterStall(ScriptedTransport.redirect(307, "http://b:2379/v2/keys/foo")))
+                .onAny(_ -> afterStall(ScriptedTransport.redirect(307, "http://b:2379/v2/keys/foo")))
                 .on("b", ScriptedTransport.bar("set"));
         try (EtcdV2Client client =
                 ScriptedClients.warm(ScriptedClients.clientOf(transport, "a").deadline(TIMEOUT))) {
@@ -104,7 +104,7 @@ class LateWriteTest {
 
             assertThat(join(earlier.get(9)).header().revision()).isEqualTo(revision);
             assertThat(etcd.store().entries()).containsKey("inTime").doesNotContainKey("late");
-            assertExpired(Outcome.NOT_APPLIED, join(late.handle((result, failure) -> failure)));
+            assertExpired(Outcome.NOT_APPLIED, join(late.handle((_, failure) -> failure)));
         }
     }
 

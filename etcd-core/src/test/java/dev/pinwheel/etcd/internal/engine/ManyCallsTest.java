@@ -53,11 +53,11 @@ class ManyCallsTest {
         script.on("a", bar("get"));
         try (EtcdV2Client client = oneAtATime(callerRuns, "a").build()) {
             List<CompletableFuture<KeysResponse>> blocking = IntStream.range(0, 100)
-                    .mapToObj(i ->
+                    .mapToObj(_ ->
                             CompletableFuture.supplyAsync(() -> client.keys().get("/foo"), VirtualTime::start))
                     .toList();
             List<CompletableFuture<KeysResponse>> futures = IntStream.range(0, 100)
-                    .mapToObj(i -> client.async().keys().get("/foo"))
+                    .mapToObj(_ -> client.async().keys().get("/foo"))
                     .toList();
 
             for (CompletableFuture<KeysResponse> call : blocking) {
@@ -171,7 +171,7 @@ class ManyCallsTest {
         EtcdV2Client client = oneAtATime(callerRuns, "a").build();
         CompletableFuture<KeysResponse> first = client.async().keys().get("/foo");
         List<CompletableFuture<KeysResponse>> inLine = IntStream.range(0, 5_000)
-                .mapToObj(i -> client.async().keys().get("/foo"))
+                .mapToObj(_ -> client.async().keys().get("/foo"))
                 .toList();
         CompletableFuture<Throwable> blocking =
                 inBackground(() -> catchThrowable(() -> client.keys().get("/foo")));

@@ -17,7 +17,7 @@ class ObservedFutureTest {
     void lateCancellation_findsTheResult() {
         CompletableFuture<Void> isInObserver = new CompletableFuture<>();
         CompletableFuture<Void> mayLeave = new CompletableFuture<>();
-        Observers slow = new Observers(List.of(call -> result -> {
+        Observers slow = new Observers(List.of(_ -> _ -> {
             isInObserver.complete(null);
             mayLeave.join();
         }));
@@ -38,7 +38,7 @@ class ObservedFutureTest {
     @Test // O1.1
     void failureOfAbortedWork_leavesObserversToTheCancellingThread() {
         CompletableFuture<Thread> notifier = new CompletableFuture<>();
-        Observers observers = new Observers(List.of(call -> result -> notifier.complete(Thread.currentThread())));
+        Observers observers = new Observers(List.of(_ -> _ -> notifier.complete(Thread.currentThread())));
         CompletableFuture<Void> isAborted = new CompletableFuture<>();
         CompletableFuture<Boolean> hasFailed = new CompletableFuture<>();
         CallFuture<String> work = new CallFuture<>(() -> {
@@ -62,7 +62,7 @@ class ObservedFutureTest {
     void endedWork_isNotKeptByItsFuture(boolean isCancelled, boolean fails) {
         StringBuilder request = new StringBuilder();
         WeakReference<Object> kept = new WeakReference<>(request);
-        Observers observers = new Observers(List.of(call -> result -> {}));
+        Observers observers = new Observers(List.of(_ -> _ -> {}));
         CallFuture<String> work = new CallFuture<>(request::trimToSize, request::trimToSize);
         CompletableFuture<String> future = new ObservedFuture<>(work, new ObservedCall(observers, "KV/Put", request));
         request = null;

@@ -35,7 +35,7 @@ class ReadinessTest {
     @ParameterizedTest // F21.4, F21.6
     @EnumSource(names = {"TLS", "OTHER"})
     void transportErrorAfterSending_endsAcquire(Kind kind) {
-        etcd.transport().onAny(request -> new Reaction.Fail(kind, false));
+        etcd.transport().onAny(_ -> new Reaction.Fail(kind, false));
         try (EtcdClient client = etcd.builder().waitForReady().build()) {
             CompletableFuture<?> lock = client.async().locks().acquire("lock");
 

@@ -23,7 +23,7 @@ class StaleReadsTest {
     private final FakeMember current = new FakeMember();
     private final FakeMember stale = new FakeMember();
     private final AtomicBoolean isNextStale = new AtomicBoolean();
-    private final FakeNetwork network = new FakeNetwork(address -> this::respond);
+    private final FakeNetwork network = new FakeNetwork(_ -> this::respond);
 
     StaleReadsTest() {
         stale.revision = 90;

@@ -15,7 +15,7 @@ class StepsTest {
     }
 
     private final Queue<CompletableFuture<Integer>> running = new ArrayDeque<>();
-    private final Steps<Integer> step = context -> {
+    private final Steps<Integer> step = _ -> {
         CompletableFuture<Integer> started = new CompletableFuture<>();
         running.add(started);
         return started;

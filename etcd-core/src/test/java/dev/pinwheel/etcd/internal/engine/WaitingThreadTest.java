@@ -101,7 +101,7 @@ class WaitingThreadTest {
 
     @Test // F12
     void closeDuringAnElection_endsTheCall() {
-        etcd.transport().onAny(request -> grpcError(14, "etcdserver: no leader"));
+        etcd.transport().onAny(_ -> grpcError(14, "etcdserver: no leader"));
         CompletableFuture<Void> allHaveFailed = new CompletableFuture<>();
         ClientListener listener = new ClientListener() {
             @Override
@@ -122,7 +122,7 @@ class WaitingThreadTest {
 
     @Test // E13
     void executorThatRefusesTasks_onceWriteStillEnds() {
-        Executor full = task -> {
+        Executor full = _ -> {
             throw new RejectedExecutionException("full");
         };
         try (EtcdClient client = etcd.builder().callbackExecutor(full).build()) {
@@ -138,7 +138,7 @@ class WaitingThreadTest {
             Kv once =
                     isJoined ? client.kv().exactlyOnce().joined() : client.kv().exactlyOnce();
             once.put("guard", "is made");
-            etcd.then(request -> ScriptedTransport.silence());
+            etcd.then(_ -> ScriptedTransport.silence());
             CompletableFuture<?> withPermit = client.async().kv().get("a");
             CompletableFuture<CallCancelledException> thrown = new CompletableFuture<>();
             Thread caller = start(() ->

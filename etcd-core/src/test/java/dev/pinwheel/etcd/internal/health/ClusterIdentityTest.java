@@ -249,11 +249,11 @@ class ClusterIdentityTest {
     @Test
     void foreignMemberBehindBalancer_isLeft() {
         AtomicInteger chosen = new AtomicInteger();
-        FakeNetwork balanced = new FakeNetwork(at -> chosen.getAndIncrement() < 3 ? a : b);
+        FakeNetwork balanced = new FakeNetwork(_ -> chosen.getAndIncrement() < 3 ? a : b);
         try (EtcdClient client = balanced.client("http://etcd:1").build()) {
             client.kv().get("k");
             a.cluster = FakeMember.FOREIGN;
-            assertThat(await().ignoreException(ClusterException.class).until(() -> clusterOf(client), id -> true))
+            assertThat(await().ignoreException(ClusterException.class).until(() -> clusterOf(client), _ -> true))
                     .isEqualTo("a");
         }
     }
@@ -307,7 +307,7 @@ class ClusterIdentityTest {
     void monotonicReads_behindBalancerOfRequests_neverGoBack() {
         b.revision = 90;
         FakeNetwork balanced = new FakeNetwork(
-                at -> request -> (request.headers().first("hasleader").isPresent() ? a : b).apply(request));
+                _ -> request -> (request.headers().first("hasleader").isPresent() ? a : b).apply(request));
         try (EtcdClient client =
                 balanced.client("http://etcd:1").monotonicReads().build()) {
             client.kv().get("k");

@@ -26,7 +26,7 @@ class CongestedProbeTest extends SlowScenarios {
 
     @Test
     void probe_thatIsOvertakenOnceAndTimesOut_movesClient() {
-        try (EtcdClient client = client(probe -> silence(), check -> new Reaction.Late(ofSeconds(3), check))) {
+        try (EtcdClient client = client(_ -> silence(), check -> new Reaction.Late(ofSeconds(3), check))) {
             keepBusy(client, ofSeconds(10));
 
             assertThat(client.endpoints().get(0)).hasHost("b");
@@ -47,7 +47,7 @@ class CongestedProbeTest extends SlowScenarios {
 
     @Test
     void probe_thatIsRejected_movesClient() {
-        try (EtcdClient client = client(probe -> grpcError(14, "etcdserver: no leader"), check -> check)) {
+        try (EtcdClient client = client(_ -> grpcError(14, "etcdserver: no leader"), check -> check)) {
             keepBusy(client, ofSeconds(2));
 
             assertThat(client.endpoints().get(0)).hasHost("b");
@@ -69,7 +69,7 @@ class CongestedProbeTest extends SlowScenarios {
 
     @Test
     void probe_thatIsOverdueBeforeDataArrives_movesClient() {
-        try (EtcdClient client = client(probe -> silence(), check -> check)) {
+        try (EtcdClient client = client(_ -> silence(), check -> check)) {
             client.kv().get(LOCAL);
             pass(ofMillis(300));
             keepBusy(client, ofSeconds(2));
@@ -80,7 +80,7 @@ class CongestedProbeTest extends SlowScenarios {
 
     @Test
     void get_afterCompletedLookup_failsOverWithoutExtraWait() {
-        try (EtcdClient client = client(read -> silence(), check -> check)) {
+        try (EtcdClient client = client(_ -> silence(), check -> check)) {
             client.members().list();
 
             client.withDeadline(ofMillis(840)).kv().get("k");

@@ -34,7 +34,7 @@ class DeadConnectionTest {
 
     @Test
     void read_onForgottenConnection_goesOnWithNewOne() {
-        FakeNetwork network = new FakeNetwork(at -> member);
+        FakeNetwork network = new FakeNetwork(_ -> member);
         try (EtcdClient client = network.client("http://etcd:1").build()) {
             client.kv().get("k");
             network.forgetConnections();
@@ -44,7 +44,7 @@ class DeadConnectionTest {
 
     @Test
     void write_onForgottenConnection_isNotRepeated() {
-        FakeNetwork network = new FakeNetwork(at -> member);
+        FakeNetwork network = new FakeNetwork(_ -> member);
         try (EtcdClient client = network.client("http://etcd:1").build()) {
             client.kv().get("k");
             network.forgetConnections();
@@ -59,7 +59,7 @@ class DeadConnectionTest {
     @ParameterizedTest // F19.6
     @CsvSource({"100, false", "100, true", "600, false", "1500, false", "10000, false"})
     void abandonedWrite_onForgottenConnection_letsTheTransportCloseIt(int deadlineMillis, boolean wasJustProbed) {
-        FakeNetwork network = new FakeNetwork(at -> request -> FakeMember.is(request, "Put") && wasJustProbed
+        FakeNetwork network = new FakeNetwork(_ -> request -> FakeMember.is(request, "Put") && wasJustProbed
                 ? new Reaction.Late(Duration.ofMillis(400), member.apply(request))
                 : member.apply(request));
         ScriptedTransport transport = network.transport();
@@ -88,7 +88,7 @@ class DeadConnectionTest {
 
     @Test
     void longResponseTimeout_doesNotDelayTheNewConnection() {
-        FakeNetwork network = new FakeNetwork(at -> member);
+        FakeNetwork network = new FakeNetwork(_ -> member);
         try (EtcdClient client = network.client("http://etcd:1")
                 .responseTimeout(Duration.ofMinutes(1))
                 .build()) {
@@ -100,7 +100,7 @@ class DeadConnectionTest {
 
     @Test
     void defragment_onForgottenConnection_ends() {
-        FakeNetwork network = new FakeNetwork(at -> member);
+        FakeNetwork network = new FakeNetwork(_ -> member);
         try (EtcdClient client = network.client("http://etcd:1").build()) {
             client.kv().get("k");
             network.forgetConnections();
@@ -115,7 +115,7 @@ class DeadConnectionTest {
 
     @Test
     void callsWithShortDeadlines_alsoGetNewConnection() {
-        FakeNetwork network = new FakeNetwork(at -> member);
+        FakeNetwork network = new FakeNetwork(_ -> member);
         try (EtcdClient client = network.client("http://etcd:1").build()) {
             client.kv().get("k");
             network.forgetConnections();
@@ -128,7 +128,7 @@ class DeadConnectionTest {
     @Test
     void slowCall_whileProbesAreAnswered_keepsConnection() {
         FakeNetwork network = new FakeNetwork(
-                at -> request -> FakeMember.is(request, "Range") ? ScriptedTransport.silence() : member.apply(request));
+                _ -> request -> FakeMember.is(request, "Range") ? ScriptedTransport.silence() : member.apply(request));
         try (EtcdClient client = network.client("http://etcd:1")
                 .responseTimeout(Duration.ofSeconds(5))
                 .build()) {
@@ -142,7 +142,7 @@ class DeadConnectionTest {
 
     @Test
     void read_whileNewConnectionsAreSilentToo_keepsWaiting() {
-        FakeNetwork network = new FakeNetwork(at -> member);
+        FakeNetwork network = new FakeNetwork(_ -> member);
         try (EtcdClient client = network.client("http://etcd:1").build()) {
             client.kv().get("k");
             member.hangs = true;
@@ -158,7 +158,7 @@ class DeadConnectionTest {
     @Test // F11
     void write_whileTheOnlyMemberStandsStill_succeeds() {
         Duration end = Duration.ofSeconds(3);
-        FakeNetwork network = new FakeNetwork(at -> request -> {
+        FakeNetwork network = new FakeNetwork(_ -> request -> {
             Duration left = end.minus(VirtualTime.elapsed());
             boolean isStalled = member.count("Range") > 0 && !left.isNegative();
             return isStalled ? new Reaction.Late(left, member.apply(request)) : member.apply(request);
@@ -175,7 +175,7 @@ class DeadConnectionTest {
     void read_atAMemberThatLivesButServesNothing_takesANewConnection() {
         AtomicInteger chosen = new AtomicInteger();
         AtomicBoolean isBlocked = new AtomicBoolean();
-        FakeNetwork network = new FakeNetwork(at -> chosen.getAndIncrement() > 0
+        FakeNetwork network = new FakeNetwork(_ -> chosen.getAndIncrement() > 0
                 ? member
                 : request -> isBlocked.get() && FakeMember.is(request, "Range")
                         ? ScriptedTransport.silence()
@@ -193,7 +193,7 @@ class DeadConnectionTest {
     void unsentWrite_atTheOnlyEndpoint_getsFiveMoreTries(int refusals, boolean isApplied) {
         AtomicInteger left = new AtomicInteger();
         FakeNetwork network = new FakeNetwork(
-                at -> request -> left.getAndDecrement() > 0 ? ScriptedTransport.refuse() : member.apply(request));
+                _ -> request -> left.getAndDecrement() > 0 ? ScriptedTransport.refuse() : member.apply(request));
         try (EtcdClient client = network.client("http://balancer:1").build()) {
             client.kv().get("k");
             left.set(refusals);
@@ -208,9 +208,9 @@ class DeadConnectionTest {
     @Test // F19.3
     void silentConnections_onASlowNetwork_costSevenSecondsEach() {
         AtomicInteger chosen = new AtomicInteger();
-        FakeNetwork network = new FakeNetwork(at -> chosen.getAndIncrement() % 6 == 0
+        FakeNetwork network = new FakeNetwork(_ -> chosen.getAndIncrement() % 6 == 0
                 ? request -> new Reaction.Late(Duration.ofMillis(600), member.apply(request))
-                : request -> ScriptedTransport.silence());
+                : _ -> ScriptedTransport.silence());
         try (EtcdClient client = network.client("http://balancer:1")
                 .deadline(Duration.ofMinutes(2))
                 .build()) {
@@ -230,7 +230,7 @@ class DeadConnectionTest {
         FakeMember useless = new FakeMember();
         useless.refusal = refusal;
         AtomicInteger chosen = new AtomicInteger();
-        FakeNetwork network = new FakeNetwork(at -> chosen.getAndIncrement() == 0 ? useless : member);
+        FakeNetwork network = new FakeNetwork(_ -> chosen.getAndIncrement() == 0 ? useless : member);
         try (EtcdClient client = network.client("http://etcd:1").build()) {
             await().ignoreException(ClusterException.class)
                     .until(() -> client.kv().put("k", "v").header().revision() > 0);
@@ -245,7 +245,7 @@ class DeadConnectionTest {
         AtomicInteger chosen = new AtomicInteger();
         FakeNetwork network = new FakeNetwork(at -> {
             if (at.equals("down")) {
-                return request -> ScriptedTransport.refuse();
+                return _ -> ScriptedTransport.refuse();
             }
             return chosen.getAndIncrement() == 0 ? useless : member;
         });

@@ -60,7 +60,7 @@ class FirstProbesTest {
         return switch (kind) {
             case "ours" -> ours;
             case "empty" -> empty;
-            case "down" -> request -> ScriptedTransport.refuse();
+            case "down" -> _ -> ScriptedTransport.refuse();
             case "slow" -> request -> onlyFirst(request, new Reaction.Late(Duration.ofSeconds(3), ours.apply(request)));
             default -> request -> onlyFirst(request, ScriptedTransport.silence());
         };

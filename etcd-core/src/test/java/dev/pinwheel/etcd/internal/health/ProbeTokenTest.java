@@ -32,7 +32,7 @@ class ProbeTokenTest {
 
     private final FakeMember member = new FakeMember();
     private final List<String> tokensOfProbes = new CopyOnWriteArrayList<>();
-    private final FakeNetwork network = new FakeNetwork(at -> this::react);
+    private final FakeNetwork network = new FakeNetwork(_ -> this::react);
     private volatile Function<HttpRequest, Reaction> probeWithToken = member;
     private final AtomicInteger logins = new AtomicInteger();
 
@@ -56,7 +56,7 @@ class ProbeTokenTest {
 
     @Test
     void tokenThatHangs_raisesNoSuspicion() throws NoSuchAlgorithmException {
-        probeWithToken = request -> silence();
+        probeWithToken = _ -> silence();
         try (EtcdClient client = withCertificate()) {
             readForSevenSeconds(client);
             assertThat(client.endpoints()).first().isEqualTo(URI.create("https://a:1"));

@@ -35,7 +35,7 @@ class SeveralAddressesTest {
     private final FakeMember third = new FakeMember();
     private final Map<String, FakeMember> members = Map.of("127.0.0.1", first, "127.0.0.2", second, "127.0.0.3", third);
     private final FakeNetwork network = new FakeNetwork(
-                    at -> members.containsKey(at) ? members.get(at) : request -> ScriptedTransport.refuse())
+                    at -> members.containsKey(at) ? members.get(at) : _ -> ScriptedTransport.refuse())
             .name("etcd", "127.0.0.1", "127.0.0.2");
     private final List<String> events = new CopyOnWriteArrayList<>();
 
@@ -114,7 +114,7 @@ class SeveralAddressesTest {
     @Test
     void firstIpVersionDropsPackets_otherOneIsUsed() {
         FakeNetwork dual = new FakeNetwork(
-                        at -> at.contains(":") ? second : request -> ScriptedTransport.silenceWhileConnecting())
+                        at -> at.contains(":") ? second : _ -> ScriptedTransport.silenceWhileConnecting())
                 .name("etcd", "127.0.0.1", "::1");
         try (EtcdClient client = dual.client(ENDPOINT.toString()).build()) {
             client.kv().get("k");
@@ -126,7 +126,7 @@ class SeveralAddressesTest {
     @ParameterizedTest // F18.1
     @ValueSource(strings = {"localhost", "etcd.localhost"})
     void localhost_isLeftToTheTransport(String name) {
-        FakeNetwork local = new FakeNetwork(at -> first).name(name, "::1", "127.0.0.1");
+        FakeNetwork local = new FakeNetwork(_ -> first).name(name, "::1", "127.0.0.1");
         try (EtcdClient client = local.client("http://" + name + ":1").build()) {
             client.kv().get("k");
         }
@@ -137,7 +137,7 @@ class SeveralAddressesTest {
 
     @Test
     void slowRead_hasItsWholeDeadlineAtOneAddress() {
-        FakeNetwork slow = new FakeNetwork(at -> request -> ScriptedTransport.silence())
+        FakeNetwork slow = new FakeNetwork(_ -> _ -> ScriptedTransport.silence())
                 .name("etcd", "127.0.0.1", "127.0.0.2", "127.0.0.3");
         EtcdClient.Builder builder = slow.client(ENDPOINT.toString())
                 .livenessProbeAfter(Duration.ZERO)

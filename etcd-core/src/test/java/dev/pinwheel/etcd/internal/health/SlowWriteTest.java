@@ -23,7 +23,7 @@ class SlowWriteTest {
 
     private final FakeMember member = new FakeMember();
     private final FakeNetwork network = new FakeNetwork(
-            at -> request -> FakeMember.is(request, "Put") ? ScriptedTransport.silence() : member.apply(request));
+            _ -> request -> FakeMember.is(request, "Put") ? ScriptedTransport.silence() : member.apply(request));
 
     @Test
     void healthyMember_isAwaitedUntilDeadline() {

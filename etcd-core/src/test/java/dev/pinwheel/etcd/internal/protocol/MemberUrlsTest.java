@@ -41,7 +41,7 @@ class MemberUrlsTest {
         String json = "{'members':[{'id':'1','name':'','peerURLs':['%s'],'clientURLs':['%s']}]}"
                 .formatted(MALFORMED, CLIENT_URL)
                 .replace('\'', '"');
-        ScriptedTransport transport = new ScriptedTransport().onAny(request -> ScriptedTransport.etcd(200, json));
+        ScriptedTransport transport = new ScriptedTransport().onAny(_ -> ScriptedTransport.etcd(200, json));
         try (EtcdV2Client client = ScriptedClients.clientOf(transport, "a").build()) {
             assertThat(client.members().list().get(0).peerUrls()).isEmpty();
             client.sync();
@@ -55,7 +55,7 @@ class MemberUrlsTest {
         String member = "\10\1\32" + withLength(MALFORMED) + "\42" + withLength(CLIENT_URL.toString());
         byte[] body = ("\0\0\0\0" + withLength("\22" + withLength(member))).getBytes(ISO_8859_1);
         ScriptedEtcd etcd = new ScriptedEtcd();
-        etcd.transport().onAny(request -> new Reaction.Grpc(body, Headers.of("grpc-status", "0")));
+        etcd.transport().onAny(_ -> new Reaction.Grpc(body, Headers.of("grpc-status", "0")));
         try (EtcdClient client = etcd.client()) {
             assertThat(client.members().list().get(0).peerUrls()).isEmpty();
             client.sync();

@@ -16,7 +16,7 @@ class EndedSubscriptionTest {
     @ValueSource(strings = {"cancelled", "completed", "failed"})
     void endedSubscription_doesNotKeepItsSource(String end) {
         EventSubscription<String> subscription =
-                new EventSubscription<>(Runnable::run, runtime(), listener -> open(), new IdleSubscriber());
+                new EventSubscription<>(Runnable::run, runtime(), _ -> open(), new IdleSubscriber());
         subscription.start();
 
         switch (end) {

@@ -248,7 +248,7 @@ class PasswordRetryLimitTest {
     }
 
     private static void awaitEnd(List<CompletableFuture<KeysResponse>> calls) {
-        calls.forEach(call -> join(call.handle((response, failure) -> true)));
+        calls.forEach(call -> join(call.handle((_, _) -> true)));
     }
 
     private static void assertAllFail(

@@ -168,7 +168,7 @@ class RedirectTest {
     @Test // F9
     void throwingPolicy_endsTheCall() {
         transport.on("a", redirect(307, "http://b:2379/x"));
-        RedirectPolicy broken = (from, to, count) -> {
+        RedirectPolicy broken = (_, _, _) -> {
             throw new IllegalStateException("broken policy");
         };
         try (EtcdV2Client client =

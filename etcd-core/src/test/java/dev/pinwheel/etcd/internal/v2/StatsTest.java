@@ -177,7 +177,7 @@ class StatsTest {
 
     @Test
     void cancelledLeaderSearch_abortsAllRequests() {
-        transport.onAny(request -> silence());
+        transport.onAny(_ -> silence());
         CompletableFuture<LeaderStats> search = client.async().stats().leader();
         VirtualTime.pass(Duration.ofMillis(300));
 

@@ -14,7 +14,7 @@ class RefusalsTest {
 
     @Test
     void newMember_whileOneIsDown_advisesToRemoveThatOne() {
-        etcd.transport().onAny(request -> grpcError(14, "etcdserver: unhealthy cluster"));
+        etcd.transport().onAny(_ -> grpcError(14, "etcdserver: unhealthy cluster"));
         try (EtcdClient client = etcd.client()) {
             assertThatThrownBy(() -> client.members().addLearner("http://d:2380"))
                     .isInstanceOf(RefusedException.class)

@@ -55,10 +55,10 @@ class RefusedStreamTest {
 
     @Test
     void read_thatIsRefused_isRepeatedOnce() {
-        etcd.then(request -> REFUSED);
+        etcd.then(_ -> REFUSED);
         try (EtcdClient client = oneEndpoint().build()) {
             assertThat(client.kv().get("k")).isEmpty();
-            etcd.then(request -> REFUSED).then(request -> REFUSED);
+            etcd.then(_ -> REFUSED).then(_ -> REFUSED);
             assertThatThrownBy(() -> client.kv().get("k")).isInstanceOf(ClusterException.class);
         }
     }
@@ -66,8 +66,8 @@ class RefusedStreamTest {
     @Test
     void write_afterManyGoAways_isApplied() {
         AtomicInteger left = new AtomicInteger(5);
-        TransportFactory factory = failing(
-                request -> left.getAndDecrement() > 0 ? TransportException.afterGoAway("going away", null) : null);
+        TransportFactory factory =
+                failing(_ -> left.getAndDecrement() > 0 ? TransportException.afterGoAway("going away", null) : null);
         try (EtcdClient client = oneEndpoint().transport(factory).build()) {
             client.kv().put("k", "v");
         }
@@ -78,7 +78,7 @@ class RefusedStreamTest {
     @Test
     void endlessGoAways_endAtDeadlineAfterFewRequests() {
         AtomicInteger sent = new AtomicInteger();
-        TransportFactory factory = failing(request -> {
+        TransportFactory factory = failing(_ -> {
             sent.incrementAndGet();
             return TransportException.afterGoAway("going away", null);
         });
@@ -95,7 +95,7 @@ class RefusedStreamTest {
     @Test
     void errorWhileResponseIsRead_isTheCause() {
         OutOfMemoryError full = new OutOfMemoryError("scripted");
-        TransportFactory factory = failing(request -> new TransportException(Kind.LISTENER, false, "threw", full));
+        TransportFactory factory = failing(_ -> new TransportException(Kind.LISTENER, false, "threw", full));
         try (EtcdClient client =
                 etcd.builder().transport(factory).maxConcurrentCalls(1).build()) {
             assertThat(catchThrowableOfType(
@@ -113,7 +113,7 @@ class RefusedStreamTest {
     void transportThatThrows_endsCallAndFreesPermit() {
         AtomicBoolean isFirst = new AtomicBoolean(true);
         StackOverflowError thrown = new StackOverflowError();
-        TransportFactory factory = failing(request -> {
+        TransportFactory factory = failing(_ -> {
             if (isFirst.getAndSet(false)) {
                 throw thrown;
             }

@@ -67,7 +67,7 @@ final class ExampleExchange implements SerialExchange.Stack, HttpResponse.BodySu
         }
         CompletableFuture<HttpResponse<Void>> future = client.sendAsync(request, this::onHead);
         response = future;
-        future.whenComplete((response, failure) -> {
+        future.whenComplete((_, failure) -> {
             if (failure != null) {
                 onError(failure);
             }

@@ -31,7 +31,7 @@ final class ExchangeLimiter {
             return true;
         }
         running.merge(origin, -1, Integer::sum);
-        waiting.computeIfAbsent(origin, any -> new ArrayDeque<>()).add(task);
+        waiting.computeIfAbsent(origin, _ -> new ArrayDeque<>()).add(task);
         return false;
     }
 

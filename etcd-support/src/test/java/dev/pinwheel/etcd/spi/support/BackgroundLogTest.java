@@ -66,7 +66,7 @@ class BackgroundLogTest {
         List<Object> seen = new CopyOnWriteArrayList<>();
 
         BackgroundLog.submit(() -> {
-            Thread.currentThread().setUncaughtExceptionHandler((thread, thrown) -> {
+            Thread.currentThread().setUncaughtExceptionHandler((_, thrown) -> {
                 seen.add(thrown);
                 throw new IllegalStateException("on purpose, too");
             });

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class Recorder implements ResponseListener {
     final List<String> signals = new CopyOnWriteArrayList<>();
 
-    private Consumer<String> reaction = signal -> {};
+    private Consumer<String> reaction = _ -> {};
     private @Nullable Exchange exchange;
     private @Nullable TransportException failure;
 

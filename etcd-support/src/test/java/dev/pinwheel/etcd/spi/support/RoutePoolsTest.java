@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** Tests that each route has its own connection pool (T9.1), and that outdated pools are closed (T9.3). */
 class RoutePoolsTest {
     private final OpenExchanges open = new OpenExchanges();
-    private final RoutePools<Counting> pools = new RoutePools<>(Duration.ZERO, Runnable::run, target -> new Counting());
+    private final RoutePools<Counting> pools = new RoutePools<>(Duration.ZERO, Runnable::run, _ -> new Counting());
 
     private static final class Counting implements RoutePools.Pool {
         int idleCloses;
@@ -79,7 +79,7 @@ class RoutePoolsTest {
 
     @Test
     void poolUnusedBeyondIdleTimeout_isForgotten() {
-        RoutePools<Counting> brief = new RoutePools<>(Duration.ofMillis(1), Runnable::run, target -> new Counting());
+        RoutePools<Counting> brief = new RoutePools<>(Duration.ofMillis(1), Runnable::run, _ -> new Counting());
         Counting busy = use(brief, "http://busy/", 0).pool();
         Counting gone = use(brief, "http://gone/", 0).ended();
         for (int generation = 0; !gone.isClosed; generation++) {
@@ -90,7 +90,7 @@ class RoutePoolsTest {
 
     @Test
     void close_reachesPoolsWhoseClosingNeverRan() {
-        RoutePools<Counting> lazy = new RoutePools<>(Duration.ZERO, task -> {}, target -> new Counting());
+        RoutePools<Counting> lazy = new RoutePools<>(Duration.ZERO, _ -> {}, _ -> new Counting());
         Counting old = use(lazy, "http://etcd/", 0).ended();
         use(lazy, "http://etcd/", 1).ended();
         lazy.close();
@@ -102,10 +102,10 @@ class RoutePoolsTest {
     void exchangeAfterClose_closesItsPoolWithoutExecutor() {
         RoutePools<Counting> stopped = new RoutePools<>(
                 Duration.ZERO,
-                task -> {
+                _ -> {
                     throw new RejectedExecutionException();
                 },
-                target -> new Counting());
+                _ -> new Counting());
         stopped.close();
         assertThat(use(stopped, "http://etcd/", 0).ended().isClosed).isTrue();
     }

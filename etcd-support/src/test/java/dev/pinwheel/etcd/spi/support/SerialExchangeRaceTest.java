@@ -50,7 +50,7 @@ class SerialExchangeRaceTest {
         for (int round = 0; round < 500; round++) {
             Recorder racing = new Recorder();
             int[] inside = {0};
-            racing.reacting(signal -> {
+            racing.reacting(_ -> {
                 inside[0]++;
                 assertThat(inside[0]).isEqualTo(1);
                 inside[0]--;

@@ -163,7 +163,7 @@ class SerialExchangeTest {
         List<Integer> depths = new ArrayList<>();
         int[] depth = {0};
         SerialExchange exchange = begin(listener);
-        listener.reacting(signal -> {
+        listener.reacting(_ -> {
             depth[0]++;
             depths.add(depth[0]);
             listener.exchange().request(1);

@@ -53,7 +53,7 @@ public abstract class ConcurrentFailuresChapter {
     @Certifies({Rule.T2_4, Rule.T5_8})
     void manyDroppedConnects_endAllTheirWaiters(String scheme, Fixture fixture, Settings settings) throws Exception {
         Semaphore mayClose = new Semaphore(0);
-        RawServer dropping = fixture.plain((RawScript) connection -> {
+        RawServer dropping = fixture.plain((RawScript) _ -> {
             mayClose.acquire();
             mayClose.release();
         });
@@ -79,7 +79,7 @@ public abstract class ConcurrentFailuresChapter {
                         fixture.transport(),
                         Rule.T5_8,
                         "does one lost connection close the whole pool?");
-        batches.play(response, fixture::unlimited, exchanges -> {}, exchanges -> {
+        batches.play(response, fixture::unlimited, _ -> {}, exchanges -> {
             awaitEnds(
                     exchanges,
                     "does a failed exchange release its connection or stream, so that queued exchanges can start?");
@@ -123,7 +123,7 @@ public abstract class ConcurrentFailuresChapter {
             throw new IllegalStateException("thrown by the test");
         });
         new FailureBatches(fixture, settings, fixture.transport(), Rule.T2_7, "")
-                .play(Response.WHOLE, throwing, exchanges -> {}, exchanges -> {
+                .play(Response.WHOLE, throwing, _ -> {}, exchanges -> {
                     for (RecordingListener exchange : exchanges) {
                         exchange.as("one of many exchanges whose listeners throw from onHeaders")
                                 .awaitFailure(Kind.LISTENER);

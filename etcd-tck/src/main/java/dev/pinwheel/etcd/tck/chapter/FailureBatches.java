@@ -77,7 +77,7 @@ final class FailureBatches {
 
     /** Runs batches of requests whose connection attempts fail. */
     void playConnects(URI target, Step end) throws InterruptedException {
-        play(FEW, target, fixture::unlimited, exchanges -> {}, end);
+        play(FEW, target, fixture::unlimited, _ -> {}, end);
     }
 
     private void play(int batches, URI target, Supplier<RecordingListener> listeners, Step prepare, Step end)

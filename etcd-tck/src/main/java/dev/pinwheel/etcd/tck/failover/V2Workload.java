@@ -121,7 +121,7 @@ final class V2Workload implements Workload {
     private Optional<URI> answeredBy(Call call) {
         return cluster.journal().entries(requestsOf(call)).stream()
                 .filter(Entry::isAnswered)
-                .reduce((earlier, later) -> later)
+                .reduce((_, later) -> later)
                 .map(entry -> entry.request().member())
                 .flatMap(name -> cluster.members().stream()
                         .filter(member -> member.name().equals(name))

@@ -31,7 +31,7 @@ final class EchoServer implements AutoCloseable {
         server = HttpServer.start(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 ServerConfig.named("echo-server").withHttp2(EtcdVersion.V3_6, Echo::new),
-                (request, overHttp1) -> overHttp1.respond(ResponseHead.of(400, Headers.NONE), new byte[0]));
+                (_, overHttp1) -> overHttp1.respond(ResponseHead.of(400, Headers.NONE), new byte[0]));
     }
 
     InetSocketAddress address() {

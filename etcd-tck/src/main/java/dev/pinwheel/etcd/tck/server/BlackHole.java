@@ -40,7 +40,7 @@ public final class BlackHole implements AutoCloseable {
     public ServerConnection accept() throws IOException {
         Socket accepted = listening.accept();
         queue.add(accepted);
-        return new ServerConnection(accepted, Pacing.EVEN, request -> {});
+        return new ServerConnection(accepted, Pacing.EVEN, _ -> {});
     }
 
     /** Fills the queue, so that later connects get no answer; false if this kernel does not allow it. */

@@ -180,6 +180,6 @@ final class Connection {
     /** Closes the socket without a TLS close_notify, which could block behind another write. Thread-safe. */
     @SuppressWarnings("FutureReturnValueIgnored") // Closing does not throw.
     void close() {
-        sent.whenComplete((nothing, failure) -> Connector.closeQuietly(channel));
+        sent.whenComplete((_, _) -> Connector.closeQuietly(channel));
     }
 }

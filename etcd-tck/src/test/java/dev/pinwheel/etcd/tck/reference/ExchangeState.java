@@ -64,7 +64,7 @@ final class ExchangeState {
     /** Waits for the future's result, or throws if the exchange is aborted first. */
     @SuppressWarnings("FutureReturnValueIgnored") // The callback only wakes this thread.
     <T> T await(CompletableFuture<T> future) throws ExchangeAbortedException, InterruptedException, ExecutionException {
-        future.whenComplete((value, failure) -> wake());
+        future.whenComplete((_, _) -> wake());
         synchronized (this) {
             while (!future.isDone() && early == null) {
                 wait();

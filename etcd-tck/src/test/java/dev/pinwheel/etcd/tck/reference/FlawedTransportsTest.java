@@ -144,7 +144,7 @@ class FlawedTransportsTest {
                     .orElseThrow();
             if (thrown instanceof BrokenRuleError known) {
                 known.rules()
-                        .forEach(rule -> broken.computeIfAbsent(rule, any -> new TreeSet<>())
+                        .forEach(rule -> broken.computeIfAbsent(rule, _ -> new TreeSet<>())
                                 .add(nameOf(event)));
             } else {
                 otherFailures.add(nameOf(event) + ": " + thrown);

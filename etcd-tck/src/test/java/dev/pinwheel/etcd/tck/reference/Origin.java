@@ -36,13 +36,13 @@ record Origin(boolean secure, String host, int port, Route route) {
 
     /** Returns the IP address to connect to, if the route specifies one. */
     Optional<InetAddress> address(Flaws flaws) {
-        return route.address().filter(any -> !flaws.has(Flaw.IGNORES_ADDRESSES));
+        return route.address().filter(_ -> !flaws.has(Flaw.IGNORES_ADDRESSES));
     }
 
     /** Returns the name to use for SNI and hostname verification. */
     String tlsName(TransportConfig config, Flaws flaws) {
         return config.serverName()
-                .filter(any -> !flaws.has(Flaw.IGNORES_THE_SERVER_NAME))
+                .filter(_ -> !flaws.has(Flaw.IGNORES_THE_SERVER_NAME))
                 .orElse(host);
     }
 

@@ -155,7 +155,7 @@ final class Pool {
     }
 
     private PerOrigin at(Origin origin) {
-        return origins.computeIfAbsent(origin, any -> new PerOrigin());
+        return origins.computeIfAbsent(origin, _ -> new PerOrigin());
     }
 
     private int limit() {

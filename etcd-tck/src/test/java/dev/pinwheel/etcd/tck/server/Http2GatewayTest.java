@@ -21,7 +21,7 @@ class Http2GatewayTest {
             new ByteArrayInputStream(requestAndLargestWindowUpdate()),
             OutputStream.nullOutputStream(),
             FlowControl.UNLIMITED,
-            socket -> respond(),
+            _ -> respond(),
             () -> {});
 
     @Test

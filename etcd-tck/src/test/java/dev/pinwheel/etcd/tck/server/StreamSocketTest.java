@@ -14,7 +14,7 @@ class StreamSocketTest {
                 InputStream.nullInputStream(),
                 OutputStream.nullOutputStream(),
                 FlowControl.UNLIMITED,
-                script -> {},
+                _ -> {},
                 () -> {});
         try (StreamSocket socket = new StreamSocket(gateway)) {
             byte[] request = new byte[70_000];

@@ -73,7 +73,7 @@ final class ClassicClient {
         }.setMaxConnTotal(Integer.MAX_VALUE)
                 .setMaxConnPerRoute(config.maxConnectionsPerEndpoint())
                 .setTlsSocketStrategy(tls)
-                .setConnectionFactory(unconnected -> new ClassicConnection(NativeClient.http1()))
+                .setConnectionFactory(_ -> new ClassicConnection(NativeClient.http1()))
                 .setDefaultSocketConfig(
                         SocketConfig.custom().setSoTimeout(Timeout.DISABLED).build())
                 .setDefaultConnectionConfig(ConnectionConfig.custom()

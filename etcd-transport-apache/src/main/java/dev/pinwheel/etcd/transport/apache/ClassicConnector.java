@@ -97,8 +97,7 @@ final class ClassicConnector implements HttpClientConnectionOperator {
                 : timer.schedule(opening::late, nanos, TimeUnit.NANOSECONDS);
         TlsSocketStrategy handshake = "https".equals(there.getSchemeName()) ? opening.noting(tls) : null;
         try {
-            new DefaultHttpClientConnectionOperator(
-                            proxy -> opening.socket(), null, resolver.resolver(), scheme -> handshake)
+            new DefaultHttpClientConnectionOperator(_ -> opening.socket(), null, resolver.resolver(), _ -> handshake)
                     .connect(connection, there, null, Timeout.DISABLED, sockets, context);
             opening.ready();
         } catch (IOException failure) {

@@ -6,7 +6,7 @@ import org.apache.hc.client5.http.impl.classic.HttpClientBuilder;
 
 /** The users' changes to the builders of the native clients. */
 record Customizers(Consumer<HttpAsyncClientBuilder> asynchronous, Consumer<HttpClientBuilder> classic) {
-    static final Customizers NONE = new Customizers(builder -> {}, builder -> {});
+    static final Customizers NONE = new Customizers(_ -> {}, _ -> {});
 
     boolean hasAsynchronous() {
         return !asynchronous.equals(NONE.asynchronous);

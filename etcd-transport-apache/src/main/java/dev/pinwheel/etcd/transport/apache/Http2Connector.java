@@ -73,7 +73,7 @@ final class Http2Connector implements AsyncClientConnectionOperator {
         connector
                 .speaking(
                         session -> new Http2Connection(session, opening, config),
-                        (noExchange, step) -> opening.steps.setDependency(step))
+                        (_, step) -> opening.steps.setDependency(step))
                 .connect(initiator, origin, localAddress, null, attachment, opening);
     }
 

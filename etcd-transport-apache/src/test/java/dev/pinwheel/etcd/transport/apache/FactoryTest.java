@@ -51,10 +51,10 @@ class FactoryTest {
     void customize_runsInOrder_andLeavesTheFactoryUnchanged() throws Exception {
         List<String> seen = new ArrayList<>();
         ApacheTransportFactory plain = new ApacheTransportFactory();
-        ApacheTransportFactory custom = plain.customize(builder -> seen.add("first"))
-                .customize(builder -> seen.add("second"))
+        ApacheTransportFactory custom = plain.customize(_ -> seen.add("first"))
+                .customize(_ -> seen.add("second"))
                 .customize(builder -> builder.setUserAgent("asynchronous"))
-                .customizeClassic(builder -> seen.add("classic"))
+                .customizeClassic(_ -> seen.add("classic"))
                 .customizeClassic(builder -> builder.setUserAgent("classic"));
         plain.create(DEFAULTS).close();
         assertThat(seen).isEmpty();
@@ -72,7 +72,7 @@ class FactoryTest {
     @ParameterizedTest
     @CsvSource({"OFF, true", "PRIOR_KNOWLEDGE, false"})
     void customizeClassic_isApplicationCode_onlyIfTheClassicClientIsUsed(Http2 mode, boolean expected) {
-        ApacheTransportFactory custom = new ApacheTransportFactory().customizeClassic(builder -> {});
+        ApacheTransportFactory custom = new ApacheTransportFactory().customizeClassic(_ -> {});
 
         try (Transport transport =
                 custom.create(ApacheFixtures.config().http2(mode).build())) {

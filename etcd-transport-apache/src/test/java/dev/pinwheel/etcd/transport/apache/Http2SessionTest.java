@@ -33,7 +33,7 @@ class Http2SessionTest {
             (ProtocolIOSession) Proxy.newProxyInstance(
                     getClass().getClassLoader(),
                     new Class<?>[] {ProtocolIOSession.class},
-                    (proxy, method, arguments) -> answer(method, arguments)),
+                    (_, method, arguments) -> answer(method, arguments)),
             () -> false);
 
     private @Nullable Object answer(Method method, Object[] arguments) {

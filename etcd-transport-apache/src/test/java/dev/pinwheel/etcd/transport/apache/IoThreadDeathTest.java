@@ -63,7 +63,7 @@ class IoThreadDeathTest {
     private ApacheTransportFactory factory() {
         return new ApacheTransportFactory().customize(builder -> {
             customizations.incrementAndGet();
-            builder.addResponseInterceptorFirst((response, body, context) -> {
+            builder.addResponseInterceptorFirst((_, _, _) -> {
                 if (isArmed.getAndSet(false)) {
                     throw full;
                 }
@@ -74,7 +74,7 @@ class IoThreadDeathTest {
     private Thread newThread(Runnable task) {
         Thread thread = new Thread(task, "test-transport");
         thread.setDaemon(true);
-        thread.setUncaughtExceptionHandler((dead, error) -> {
+        thread.setUncaughtExceptionHandler((_, error) -> {
             uncaught.add(error);
             deaths.release();
         });

@@ -25,9 +25,9 @@ class LinkageErrorTest {
     void errorOnIoThread_failsTheExchange(Http2 mode, boolean isInRequest) throws Exception {
         ApacheTransportFactory factory = new ApacheTransportFactory().customize(client -> {
             if (isInRequest) {
-                client.addRequestInterceptorFirst((request, body, context) -> failToLink());
+                client.addRequestInterceptorFirst((_, _, _) -> failToLink());
             } else {
-                client.addResponseInterceptorFirst((response, body, context) -> failToLink());
+                client.addResponseInterceptorFirst((_, _, _) -> failToLink());
             }
         });
         try (Fixture fixture = ApacheFixtures.fixture(factory)) {
@@ -48,7 +48,7 @@ class LinkageErrorTest {
 
     @Test
     void errorInBuild_keepsItsTypeAndPointsToVersionConflict() {
-        ApacheTransportFactory factory = new ApacheTransportFactory().customize(client -> failToLink());
+        ApacheTransportFactory factory = new ApacheTransportFactory().customize(_ -> failToLink());
         try (RawServer server = RawServer.plain(answering(ok("")))) {
             assertThatThrownBy(() -> EtcdClient.builder()
                             .endpoints(server.authority())

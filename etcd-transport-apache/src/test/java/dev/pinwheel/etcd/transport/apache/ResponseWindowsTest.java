@@ -98,10 +98,10 @@ class ResponseWindowsTest {
             int range = peer.awaitRequest();
             peer.awaitBody(range);
             peer.head(range, 0);
-            peer.flood(range, sentBeforeUpload, size -> {});
+            peer.flood(range, sentBeforeUpload, _ -> {});
             started.release();
             peer.awaitBody(peer.awaitRequest());
-            peer.flood(range, BODY_LIMIT, size -> {});
+            peer.flood(range, BODY_LIMIT, _ -> {});
             peer.awaitPingAck();
             window.set(peer.window(range));
             peer.data(range, Frame.END_STREAM, "");
@@ -128,7 +128,7 @@ class ResponseWindowsTest {
             peer.head(range, 0);
             received.release();
             peer.await(Frame.RST_STREAM);
-            peer.flood(range, BODY_LIMIT, size -> {}); // As if this data had been in flight.
+            peer.flood(range, BODY_LIMIT, _ -> {}); // As if this data had been in flight.
             peer.awaitPingAck();
             window.set(peer.window(range));
             peer.emptyResponse(put);
@@ -153,7 +153,7 @@ class ResponseWindowsTest {
             int stream = peer.awaitRequest();
             peer.awaitBody(stream);
             peer.head(stream, 0);
-            peer.flood(stream, BODY_LIMIT, size -> {});
+            peer.flood(stream, BODY_LIMIT, _ -> {});
             peer.awaitPingAck();
             arrived.release();
             caughtUp.acquire();
@@ -177,7 +177,7 @@ class ResponseWindowsTest {
             int stream = peer.awaitRequest();
             peer.awaitBody(stream);
             peer.head(stream, 0);
-            peer.flood(stream, 2 * INITIAL_WINDOW, size -> {});
+            peer.flood(stream, 2 * INITIAL_WINDOW, _ -> {});
             peer.awaitPingAck();
             window.set(peer.window(stream));
             peer.data(stream, Frame.END_STREAM, "");

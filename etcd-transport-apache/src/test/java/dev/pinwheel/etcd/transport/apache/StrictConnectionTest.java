@@ -32,8 +32,7 @@ class StrictConnectionTest {
         // T5.3
         CompletableFuture<HttpContext> sending = new CompletableFuture<>();
         ApacheTransportFactory factory = new ApacheTransportFactory()
-                .customize(client ->
-                        client.addRequestInterceptorLast((request, body, context) -> sending.complete(context)));
+                .customize(client -> client.addRequestInterceptorLast((_, _, context) -> sending.complete(context)));
         try (RawServer server = RawServer.plain(silent());
                 Transport transport = ApacheFixtures.transport(factory, options -> options)) {
             RecordingListener listener = ApacheFixtures.execute(transport, get(server.uri("/")));

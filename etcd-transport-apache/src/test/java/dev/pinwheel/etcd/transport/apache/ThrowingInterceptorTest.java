@@ -45,7 +45,7 @@ class ThrowingInterceptorTest {
             peer.emptyResponse(next);
             peer.stall();
         }));
-        Transport transport = transport(builder -> builder.addRequestInterceptorLast((request, body, context) -> {
+        Transport transport = transport(builder -> builder.addRequestInterceptorLast((request, _, _) -> {
             request.addHeader("x-token", "t");
             if (request.getPath().equals("/failing")) {
                 raise(thrown);
@@ -78,7 +78,7 @@ class ThrowingInterceptorTest {
             peer.data(other, Frame.END_STREAM, "x");
             peer.stall();
         }));
-        Transport transport = transport(builder -> builder.addResponseInterceptorLast((response, body, context) -> {
+        Transport transport = transport(builder -> builder.addResponseInterceptorLast((response, _, _) -> {
             if (response.containsHeader("x-failing")) {
                 raise(thrown);
             }

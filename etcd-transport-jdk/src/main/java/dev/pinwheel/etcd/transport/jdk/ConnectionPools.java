@@ -27,7 +27,7 @@ final class ConnectionPools {
         }
         ConnectionPool added = pools.computeIfAbsent(
                 destination,
-                unknown -> new ConnectionPool(
+                _ -> new ConnectionPool(
                         request.uri(), request.route(), config, empty -> pools.remove(destination, empty)));
         pools.forEach((other, pool) -> { // If two pools are added concurrently, at least one sees the other.
             if (destination.replaces(other)) {

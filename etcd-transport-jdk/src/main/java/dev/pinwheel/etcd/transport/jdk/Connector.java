@@ -187,7 +187,7 @@ final class Connector {
         }
         SelectionKey key = channel.register(selector, operation);
         if (!isGivenUp.getAsBoolean()) {
-            selector.select(ready -> {}, left / 1_000_000 + 1);
+            selector.select(_ -> {}, left / 1_000_000 + 1);
         }
         key.interestOps(0);
         if (isGivenUp.getAsBoolean()) {

@@ -31,7 +31,7 @@ class CallerWakeupsTest {
                 new OpenExchanges().start(listener).orElseThrow(),
                 tasks::add,
                 caller,
-                new ConnectionPool(SERVER, Route.DEFAULT, JdkFixtures.config().build(), empty -> {}));
+                new ConnectionPool(SERVER, Route.DEFAULT, JdkFixtures.config().build(), _ -> {}));
     }
 
     @Test

@@ -103,7 +103,7 @@ class FlowControlWindowsTest {
         try (RawServer server = RawServer.plain(Http2Peer.speaking(peer -> {
                     int stream = peer.awaitRequest();
                     peer.head(stream, 0);
-                    peer.flood(stream, 3L * LIMIT, sent -> {});
+                    peer.flood(stream, 3L * LIMIT, _ -> {});
                     peer.data(stream, Http2Peer.END_STREAM, "");
                     peer.stall();
                 }));

@@ -22,7 +22,7 @@ class FrameOrderTest {
         URI server = URI.create("http://localhost");
         Route route = HttpRequest.builder("POST", server).build().route();
         TransportConfig config = JdkFixtures.config().build();
-        ConnectionPool pool = new ConnectionPool(server, route, config, discarded -> {});
+        ConnectionPool pool = new ConnectionPool(server, route, config, _ -> {});
         FrameDispatcher dispatcher =
                 new FrameDispatcher(streams, new Connection(server, route, config, pool), output, new CallerWakeups());
         dispatcher.setting(Frames.MAX_CONCURRENT_STREAMS, 0);

@@ -34,7 +34,7 @@ final class JettyTransport implements Transport {
         this.routes = new RoutePools<>(
                 idleTimeout,
                 client.getExecutor(),
-                target -> new JettyRoute(target.route().address().filter(any -> takesAddresses), target.port()));
+                target -> new JettyRoute(target.route().address().filter(_ -> takesAddresses), target.port()));
         this.client = client;
         this.isCustomized = isCustomized;
         this.threads = threads;

@@ -30,7 +30,7 @@ class ConnectionInputTest {
         }
         client.configureBlocking(false);
         input = new ConnectionInput(
-                buffer -> {
+                _ -> {
                     reads++;
                     return 0;
                 },

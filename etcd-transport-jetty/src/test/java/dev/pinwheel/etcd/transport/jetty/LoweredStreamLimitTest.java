@@ -35,7 +35,7 @@ class LoweredStreamLimitTest {
     private final List<String> paths = new CopyOnWriteArrayList<>();
     private final Fixture fixture = JettyFixtures.fixture(new JettyTransportFactory().customize(client -> {
         client.getRequestListeners().addBeginListener(this::awaitLowerLimit);
-        client.getRequestListeners().addFailureListener((request, failure) -> refused.release());
+        client.getRequestListeners().addFailureListener((_, _) -> refused.release());
     }));
     private final Transport transport =
             fixture.transport(options -> options.http2(Http2.PRIOR_KNOWLEDGE).maxConnectionsPerEndpoint(1));

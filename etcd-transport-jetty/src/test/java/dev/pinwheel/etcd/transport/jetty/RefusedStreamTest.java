@@ -102,7 +102,7 @@ class RefusedStreamTest {
 
         private Object holding(Object channel) {
             Class<?> type = HTTP2Channel.Client.class;
-            return Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
+            return Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (_, method, arguments) -> {
                 Object result = method.invoke(channel, arguments);
                 return method.getName().equals("onReset") && task.complete((Runnable) result) ? null : result;
             });

@@ -63,7 +63,7 @@ class RoutesTest {
     void customResolver_overridesRouteAddress() throws Exception {
         RawServer server = fixture.plain(Scripts.answering(Scripts.ok("x")));
         Transport transport = fixture.closing(new JettyTransportFactory()
-                .customize(client -> client.setSocketAddressResolver((host, port, context, found) ->
+                .customize(client -> client.setSocketAddressResolver((_, port, _, found) ->
                         found.succeeded(List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), port)))))
                 .create(JettyFixtures.config().build()));
         Route elsewhere = new Route(Optional.of(InetAddress.getByName("127.0.0.2")), 0);

@@ -52,7 +52,7 @@ class StreamWindowsTest {
         return (FlowControlStrategy) Proxy.newProxyInstance(
                 FlowControlStrategy.class.getClassLoader(),
                 new Class<?>[] {FlowControlStrategy.class},
-                (proxy, method, arguments) -> {
+                (_, method, arguments) -> {
                     if (method.getName().equals("onStreamCreated")) {
                         windows.updateInitialStreamWindow(((Stream) arguments[0]).getSession(), LATER_WINDOW, false);
                     }

@@ -93,7 +93,7 @@ class ConnectTest {
     @Test
     void resolverThrows_failsWithConnectFailed() throws Exception {
         // T5.2
-        try (Fixture fixture = OkHttpFixtures.fixture(builder -> builder.dns(host -> {
+        try (Fixture fixture = OkHttpFixtures.fixture(builder -> builder.dns(_ -> {
             throw new IllegalStateException("no resolver today");
         }))) {
             TransportException failure = fixture.execute(fixture.transport(), get(URI.create("http://any.test/")))
@@ -108,7 +108,7 @@ class ConnectTest {
         assumeLoopback("127.0.0.2");
         InetAddress dead = InetAddress.getByAddress("two.test", new byte[] {127, 0, 0, 2});
         InetAddress alive = InetAddress.getByAddress("two.test", new byte[] {127, 0, 0, 1});
-        try (Fixture fixture = OkHttpFixtures.fixture(builder -> builder.dns(host -> List.of(dead, alive)))) {
+        try (Fixture fixture = OkHttpFixtures.fixture(builder -> builder.dns(_ -> List.of(dead, alive)))) {
             RawServer server = fixture.plain(answering(ok("x")));
             URI uri = URI.create("http://two.test:" + server.uri("/").getPort() + "/");
             assertThat(fixture.execute(fixture.transport(), get(uri)).awaitBody())
@@ -146,7 +146,7 @@ class ConnectTest {
         List<InetAddress> addresses = List.of(InetAddress.getByName("127.0.0.2"), InetAddress.getLoopbackAddress());
         Proxy proxy = new Proxy(Proxy.Type.HTTP, InetSocketAddress.createUnresolved("proxy.test", port));
         try (Fixture fixture =
-                OkHttpFixtures.fixture(builder -> builder.dns(host -> addresses).proxy(proxy))) {
+                OkHttpFixtures.fixture(builder -> builder.dns(_ -> addresses).proxy(proxy))) {
             Transport transport = fixture.transport(options -> options.connectTimeout(Duration.ofSeconds(5)));
 
             assertThat(fixture.execute(transport, get(URI.create("http://etcd.test/")))
@@ -159,7 +159,7 @@ class ConnectTest {
     void untrustedServer_afterARefusingAddress_failsWithTls() throws Exception {
         assumeLoopback("127.0.0.2");
         List<InetAddress> addresses = List.of(InetAddress.getByName("127.0.0.2"), InetAddress.getLoopbackAddress());
-        try (Fixture fixture = OkHttpFixtures.fixture(builder -> builder.dns(host -> addresses))) {
+        try (Fixture fixture = OkHttpFixtures.fixture(builder -> builder.dns(_ -> addresses))) {
             RawServer server = fixture.tls(Certificates.ofAnotherAuthority().server(), answering(ok("x")));
             URI uri = URI.create("https://two.test:" + server.uri("/").getPort() + "/");
 
@@ -177,7 +177,7 @@ class ConnectTest {
         List<InetAddress> addresses = List.of(
                 InetAddress.getByAddress(new byte[] {10, 0, 0, 1}), InetAddress.getByAddress(new byte[] {10, 0, 0, 2}));
         Call call = callWith(new ExchangeProgress(Duration.ZERO, Executors.newScheduledThreadPool(0), null));
-        CancellableDns dns = new CancellableDns(host -> addresses, Runnable::run);
+        CancellableDns dns = new CancellableDns(_ -> addresses, Runnable::run);
         dns.dnsStart(call, "two.test");
         assertThat(dns.lookup("two.test")).isEqualTo(addresses);
         for (int failed = 0; failed < 2; failed++) {
@@ -192,8 +192,8 @@ class ConnectTest {
     @Test
     void addressThatIsCutOffAtOnce_isNotAvoided() throws Exception {
         List<InetAddress> addresses = List.of(InetAddress.getLoopbackAddress(), InetAddress.getByName("127.0.0.2"));
-        CancellableDns dns = new CancellableDns(host -> addresses, Runnable::run);
-        ScheduledThreadPoolExecutor stalled = new ScheduledThreadPoolExecutor(1, noThread -> null);
+        CancellableDns dns = new CancellableDns(_ -> addresses, Runnable::run);
+        ScheduledThreadPoolExecutor stalled = new ScheduledThreadPoolExecutor(1, _ -> null);
         ExchangeProgress progress = new ExchangeProgress(Duration.ofMillis(1), stalled, null);
         Call call = callWith(progress);
         InetSocketAddress first = new InetSocketAddress(addresses.get(0), 1);

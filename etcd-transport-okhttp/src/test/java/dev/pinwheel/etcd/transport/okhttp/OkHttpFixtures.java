@@ -17,7 +17,7 @@ final class OkHttpFixtures {
     private OkHttpFixtures() {}
 
     static Fixture fixture() {
-        return fixture(builder -> {});
+        return fixture(_ -> {});
     }
 
     static Fixture fixture(Consumer<OkHttpClient.Builder> customizer) {

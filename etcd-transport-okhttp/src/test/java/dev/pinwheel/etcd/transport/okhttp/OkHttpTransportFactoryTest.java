@@ -67,12 +67,11 @@ class OkHttpTransportFactoryTest {
     void customize_runsInOrder_andLeavesTheFactoryUnchanged() {
         List<String> seen = new ArrayList<>();
         OkHttpTransportFactory plain = new OkHttpTransportFactory();
-        OkHttpTransportFactory custom = plain.customize(builder -> seen.add("first"))
-                .customize(builder -> {
-                    OkHttpClient client = builder.build();
-                    seen.add("second " + client.followRedirects() + client.retryOnConnectionFailure());
-                    assertThat(client.proxy()).isEqualTo(Proxy.NO_PROXY);
-                });
+        OkHttpTransportFactory custom = plain.customize(_ -> seen.add("first")).customize(builder -> {
+            OkHttpClient client = builder.build();
+            seen.add("second " + client.followRedirects() + client.retryOnConnectionFailure());
+            assertThat(client.proxy()).isEqualTo(Proxy.NO_PROXY);
+        });
         plain.create(DEFAULTS).close();
         assertThat(seen).isEmpty();
         custom.create(DEFAULTS).close();

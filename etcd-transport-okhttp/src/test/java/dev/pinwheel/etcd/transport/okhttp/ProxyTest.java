@@ -53,7 +53,7 @@ class ProxyTest {
             assertPassesValues(
                     proxy,
                     builder -> builder.proxy(at(proxy, Proxy.Type.HTTP))
-                            .proxyAuthenticator((route, response) -> isPreemptive(response)
+                            .proxyAuthenticator((_, response) -> isPreemptive(response)
                                     ? null
                                     : response.request()
                                             .newBuilder()

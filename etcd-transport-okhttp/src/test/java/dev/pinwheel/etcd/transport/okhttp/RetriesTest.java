@@ -232,7 +232,7 @@ class RetriesTest {
     private static Response substitute(Interceptor.Chain chain) {
         try {
             return chain.proceed(chain.request());
-        } catch (IOException failure) {
+        } catch (IOException _) {
             return unavailable(chain);
         }
     }

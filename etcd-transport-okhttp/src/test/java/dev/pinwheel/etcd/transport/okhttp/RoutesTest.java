@@ -27,7 +27,7 @@ class RoutesTest {
     void customResolver_overridesRouteAddress() throws Exception {
         RawServer server = fixture.plain(Scripts.answering(Scripts.ok("x")));
         Transport transport = fixture.closing(new OkHttpTransportFactory()
-                .customize(client -> client.dns(host -> List.of(InetAddress.getLoopbackAddress())))
+                .customize(client -> client.dns(_ -> List.of(InetAddress.getLoopbackAddress())))
                 .create(TransportConfig.builder()
                         .connectTimeout(OkHttpFixtures.LONG_TIMEOUT)
                         .build()));

@@ -45,7 +45,7 @@ class EtcdModuleTest {
         @Provides
         @IntoSet
         CallObserver observer() {
-            return call -> result -> heard.add(call.operation());
+            return call -> _ -> heard.add(call.operation());
         }
 
         @Provides

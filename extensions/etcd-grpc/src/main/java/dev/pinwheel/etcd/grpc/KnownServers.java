@@ -83,8 +83,7 @@ final class KnownServers {
         boolean isForeign = Entries.namesAnother(entry, service);
         Server server = new Server(entry, isForeign ? Optional.empty() : Entries.read(entry));
         Server previous = stored.put(entry.keyBytes(), server);
-        beforeOutage.computeIfPresent(
-                entry.keyBytes(), (key, old) -> old.entry().equals(entry) ? old : null);
+        beforeOutage.computeIfPresent(entry.keyBytes(), (_, old) -> old.entry().equals(entry) ? old : null);
         if (!isForeign
                 && server.address().isEmpty()
                 && (previous == null || previous.address().isPresent())) {

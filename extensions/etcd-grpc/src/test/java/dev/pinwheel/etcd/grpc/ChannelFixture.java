@@ -80,7 +80,7 @@ abstract class ChannelFixture {
     /** Starts a server, and returns its port. */
     int serve(String name, ServerCredentials credentials) throws IOException {
         ServerServiceDefinition service = ServerServiceDefinition.builder("Test")
-                .addMethod(NAME, ServerCalls.asyncUnaryCall((request, response) -> {
+                .addMethod(NAME, ServerCalls.asyncUnaryCall((_, response) -> {
                     response.onNext(name);
                     response.onCompleted();
                 }))

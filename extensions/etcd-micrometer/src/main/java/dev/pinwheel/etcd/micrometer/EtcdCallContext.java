@@ -24,7 +24,7 @@ public final class EtcdCallContext extends SenderContext<Call> {
     EtcdCallContext(Call call, String clientName) {
         // Extend SenderContext only to get spans of kind CLIENT. The setter is a no-op, because the client does not
         // send trace headers.
-        super((carrier, header, value) -> {}, Kind.CLIENT);
+        super((_, _, _) -> {}, Kind.CLIENT);
         this.call = call;
         this.clientName = clientName;
         setCarrier(call);

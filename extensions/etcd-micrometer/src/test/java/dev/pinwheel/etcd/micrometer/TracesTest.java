@@ -58,7 +58,7 @@ class TracesTest {
 
     @BeforeEach
     void addHandlers() {
-        OtelTracer tracer = new OtelTracer(sdk.get("test"), new OtelCurrentTraceContext(), event -> {});
+        OtelTracer tracer = new OtelTracer(sdk.get("test"), new OtelCurrentTraceContext(), _ -> {});
         observations
                 .observationConfig()
                 .observationHandler(new FirstMatchingCompositeObservationHandler(
@@ -79,7 +79,7 @@ class TracesTest {
                     .startSpan();
             span.setAttribute("db.system.name", "etcd");
             return result -> {
-                result.failure().ifPresent(failure -> span.setStatus(StatusCode.ERROR));
+                result.failure().ifPresent(_ -> span.setStatus(StatusCode.ERROR));
                 span.end();
             };
         };
@@ -151,7 +151,7 @@ class TracesTest {
 
     @Test
     void globalConventionWithoutAName_keepsTheDefaultTimer() {
-        GlobalObservationConvention<Observation.Context> nameless = context -> true;
+        GlobalObservationConvention<Observation.Context> nameless = _ -> true;
         observations.observationConfig().observationConvention(nameless);
 
         try (EtcdClient etcd = connect(metrics)) {
@@ -243,7 +243,7 @@ class TracesTest {
     void predicate_leavesOutCalls() {
         observations
                 .observationConfig()
-                .observationPredicate((name, context) -> context instanceof EtcdCallContext etcd
+                .observationPredicate((_, context) -> context instanceof EtcdCallContext etcd
                         && etcd.call().operation().equals("KV/Put"));
         try (EtcdClient etcd = connect(metrics)) {
             etcd.kv().put("a", "1");

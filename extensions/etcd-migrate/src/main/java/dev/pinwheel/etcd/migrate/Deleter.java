@@ -95,7 +95,7 @@ final class Deleter implements AutoCloseable {
         executor.shutdown();
         try {
             executor.awaitTermination(TIME_TO_FINISH.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

@@ -29,13 +29,13 @@ record ForeignKeys(Map<Bytes, Entry> entries, long began) {
      * @param inV2 the keys that the copy is about to write or keep
      */
     Optional<Set<Bytes>> find(OptionalLong checksum, Stream<Bytes> inV2) {
-        Set<Bytes> untouched = untouchedAnd((key, entry) -> false);
+        Set<Bytes> untouched = untouchedAnd((_, _) -> false);
         if (checksum.equals(OptionalLong.of(checksum(untouched, entries)))) {
             return Optional.of(untouched);
         }
         Set<Bytes> wanted = inV2.collect(Collectors.toSet());
         Set<Bytes> writtenAgain = untouchedAnd((key, entry) -> !wanted.contains(key) && entry.created() <= began);
-        Set<Bytes> createdAgain = untouchedAnd((key, entry) -> !wanted.contains(key));
+        Set<Bytes> createdAgain = untouchedAnd((key, _) -> !wanted.contains(key));
         if (checksum.isEmpty() || createdAgain.equals(untouched)) {
             return Optional.of(writtenAgain);
         }

@@ -116,7 +116,7 @@ public final class MigrationPlan {
      * copied. Applications may already be writing to v3.
      */
     public Deletion deleteSource() {
-        return deleteSource(deleted -> {});
+        return deleteSource(_ -> {});
     }
 
     /**

@@ -16,9 +16,9 @@ import java.util.function.Supplier;
  */
 record Retry(Duration timeout, Consumer<Optional<String>> problems) {
     /** Long enough to survive a leader election, but short enough to report a wrong address or certificate quickly. */
-    static final Retry FIRST_CALL = new Retry(Duration.ofSeconds(3), problem -> {});
+    static final Retry FIRST_CALL = new Retry(Duration.ofSeconds(3), _ -> {});
 
-    static final Retry LIMITED = new Retry(Duration.ofSeconds(30), problem -> {});
+    static final Retry LIMITED = new Retry(Duration.ofSeconds(30), _ -> {});
 
     private static final Duration PAUSE = Duration.ofMillis(250);
 

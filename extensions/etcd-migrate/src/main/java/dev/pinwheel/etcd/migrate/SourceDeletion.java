@@ -71,7 +71,7 @@ final class SourceDeletion {
      */
     private static Predicate<Node> keptInV3(StateStore store, State state, Verified verified) {
         if (state.index() <= verified.firstIndex()) {
-            return node -> true;
+            return _ -> true;
         }
         Scope scope = state.scope();
         Set<Bytes> permanent = store.retry()

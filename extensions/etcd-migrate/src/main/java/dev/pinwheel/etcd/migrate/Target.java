@@ -124,7 +124,7 @@ final class Target {
     }
 
     private Optional<Entry> copied(Bytes key) {
-        return Optional.ofNullable(entries.get(key)).filter(entry -> !foreign.contains(key));
+        return Optional.ofNullable(entries.get(key)).filter(_ -> !foreign.contains(key));
     }
 
     private void add(Write write, int valueBytes) {

@@ -37,6 +37,6 @@ final class Ttls {
     }
 
     private static Optional<Duration> own(Node node) {
-        return node.expiration().map(end -> node.ttl().orElse(Duration.ZERO));
+        return node.expiration().map(_ -> node.ttl().orElse(Duration.ZERO));
     }
 }

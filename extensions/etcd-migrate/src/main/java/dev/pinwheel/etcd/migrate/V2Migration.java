@@ -118,7 +118,7 @@ public final class V2Migration implements AutoCloseable {
                 thread.interrupt();
                 try {
                     thread.join();
-                } catch (InterruptedException e) {
+                } catch (InterruptedException _) {
                     wasInterrupted = true;
                 }
             }
@@ -157,7 +157,7 @@ public final class V2Migration implements AutoCloseable {
         try {
             future.get(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
             return true;
-        } catch (TimeoutException e) {
+        } catch (TimeoutException _) {
             return false;
         } catch (ExecutionException e) {
             throw MigrationException.of(e);

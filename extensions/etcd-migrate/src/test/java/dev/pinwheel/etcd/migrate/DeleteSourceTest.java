@@ -101,7 +101,7 @@ class DeleteSourceTest extends WithCluster {
             }
             return keys.get((String) arguments[0], (GetOptions) arguments[1]);
         });
-        follow(V2Migration.from(replace(EtcdV2Client.class, v2, "keys", none -> racing), "/app/d")
+        follow(V2Migration.from(replace(EtcdV2Client.class, v2, "keys", _ -> racing), "/app/d")
                         .to(v3))
                 .close();
         assertThat(inV3()).isEmpty();
@@ -115,7 +115,7 @@ class DeleteSourceTest extends WithCluster {
         keys.makeDir("/app/d");
         keys.makeDir("/app/e");
         copyAndVerify(plan);
-        KeysApi full = replace(KeysApi.class, keys, "set", arguments -> {
+        KeysApi full = replace(KeysApi.class, keys, "set", _ -> {
             throw new RefusedException(RefusedException.Reason.OTHER, "refused");
         });
         MigrationPlan losing = withKeys(replace(KeysApi.class, full, "delete", arguments -> {

@@ -57,7 +57,7 @@ class ExpiringKeysTest extends WithCluster {
     void keysExpireAtEveryPoint_areNotDifferences() {
         follow(withTtl);
 
-        Comparison found = verify(point -> expireAndAwaitCopy());
+        Comparison found = verify(_ -> expireAndAwaitCopy());
 
         assertThat(found.isEqual()).isTrue();
         assertThat(plan.deleteSource().keysDeleted()).isEqualTo(2);
@@ -203,7 +203,7 @@ class ExpiringKeysTest extends WithCluster {
     private Comparison verifyWhileDisturbed(SplittableRandom random) {
         keys.set("/app/brief", "1", SetOptions.ttl(HOUR));
         Point expiry = random.nextBoolean() ? Point.AFTER_V2_READ : Point.BEFORE_V3_SCAN;
-        return verify(once(expiry, () -> expire("/app/brief")).andThen(point -> writeStray(random)));
+        return verify(once(expiry, () -> expire("/app/brief")).andThen(_ -> writeStray(random)));
     }
 
     private void writeStray(SplittableRandom random) {
@@ -271,8 +271,8 @@ class ExpiringKeysTest extends WithCluster {
             action.accept(Point.BEFORE_RECORD);
             return kv.commit((Txn) arguments[0]);
         });
-        return V2Migration.from(replace(EtcdV2Client.class, v2, "keys", none -> reading), "/app")
-                .to(replace(EtcdClient.class, v3, "kv", none -> recording))
+        return V2Migration.from(replace(EtcdV2Client.class, v2, "keys", _ -> reading), "/app")
+                .to(replace(EtcdClient.class, v3, "kv", _ -> recording))
                 .verify();
     }
 }

@@ -127,11 +127,11 @@ class FaultsTest extends WithCluster {
     @Tag("slow")
     void failedRenewal_isReported_andARefusalEndsTheCopy() {
         keys.set("/app/a", "1", SetOptions.ttl(HOUR));
-        Leases failing = replace(Leases.class, v3.leases(), "renew", id -> {
+        Leases failing = replace(Leases.class, v3.leases(), "renew", _ -> {
             throw isStuck.get() ? new RefusedException(RefusedException.Reason.PERMISSION_DENIED, "denied") : inDoubt();
         });
         EtcdClient client = replace(
-                EtcdClient.class, v3, "withDeadline", any -> replace(EtcdClient.class, v3, "leases", none -> failing));
+                EtcdClient.class, v3, "withDeadline", _ -> replace(EtcdClient.class, v3, "leases", _ -> failing));
         V2Migration copy = follow(V2Migration.from(v2, "/app").to(client).keysWithTtl(KeysWithTtl.LEASE));
 
         eventually(() -> assertThat(copy.progress().problem().orElse("")).contains("no response"));

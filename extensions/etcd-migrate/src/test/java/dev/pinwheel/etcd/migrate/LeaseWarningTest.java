@@ -45,7 +45,7 @@ class LeaseWarningTest extends WithCluster {
     @Test
     void withoutAuthentication_aFailedCheckIsRetried_andIsQuiet() {
         AtomicInteger checks = new AtomicInteger();
-        EtcdClient failingOnce = replace(EtcdClient.class, v3, "auth", none -> {
+        EtcdClient failingOnce = replace(EtcdClient.class, v3, "auth", _ -> {
             if (checks.incrementAndGet() == 1) {
                 throw new ClusterException("no member answers", List.of(), Outcome.NOT_APPLIED);
             }

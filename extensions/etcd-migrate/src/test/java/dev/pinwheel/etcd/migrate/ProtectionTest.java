@@ -161,7 +161,7 @@ class ProtectionTest extends WithCluster {
 
     @Test
     void start_ifTheAuthApiIsBlocked_isRefusedUntilTheCheckIsSkipped() {
-        EtcdV2Client blocked = replace(EtcdV2Client.class, v2, "auth", none -> {
+        EtcdV2Client blocked = replace(EtcdV2Client.class, v2, "auth", _ -> {
             throw new RefusedException(RefusedException.Reason.OTHER, "blocked by a proxy");
         });
         MigrationPlan unchecked = V2Migration.from(blocked, "/app").to(v3);

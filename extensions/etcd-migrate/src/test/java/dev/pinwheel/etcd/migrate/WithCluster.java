@@ -106,7 +106,7 @@ abstract class WithCluster {
     /** Returns a plan whose v3 transactions go to this function instead of the cluster. */
     MigrationPlan committingWith(Function<Txn, Txn.Result> commit) {
         Kv intercepted = replace(Kv.class, kv, "commit", arguments -> commit.apply((Txn) arguments[0]));
-        return V2Migration.from(v2, "/app").to(replace(EtcdClient.class, v3, "kv", none -> intercepted));
+        return V2Migration.from(v2, "/app").to(replace(EtcdClient.class, v3, "kv", _ -> intercepted));
     }
 
     /** Returns a plan that runs an action before each deletion in v2. */
@@ -119,7 +119,7 @@ abstract class WithCluster {
 
     /** Returns a plan whose v2 client uses the given {@link KeysApi}. */
     MigrationPlan withKeys(KeysApi intercepted) {
-        return V2Migration.from(replace(EtcdV2Client.class, v2, "keys", none -> intercepted), "/app")
+        return V2Migration.from(replace(EtcdV2Client.class, v2, "keys", _ -> intercepted), "/app")
                 .to(v3);
     }
 
@@ -137,7 +137,7 @@ abstract class WithCluster {
 
     static <T> T replace(Class<T> type, T real, String name, Function<Object[], Object> replacement) {
         return type.cast(Proxy.newProxyInstance(
-                type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
+                type.getClassLoader(), new Class<?>[] {type}, (_, method, arguments) -> {
                     try {
                         return method.getName().equals(name)
                                 ? replacement.apply(arguments)

@@ -32,8 +32,7 @@ class DeniedRecipesTest extends WithCluster {
         assertDenied(
                 "cannot use sequence \"ids\"", () -> team.sequence("ids", 10).next());
         assertDenied(
-                "cannot use shards \"s\"",
-                () -> team.shards("s", 2, shard -> {}).close());
+                "cannot use shards \"s\"", () -> team.shards("s", 2, _ -> {}).close());
     }
 
     private static void assertDenied(String operation, ThrowingCallable call) {

@@ -46,14 +46,13 @@ class EndingJobsTest extends WithCluster {
     }
 
     @Test
-    @SuppressWarnings("try") // The worker only has to stay open.
     @Tag("slow")
     void actions_ofAJobThatReturnsAtTheLoss_stillRun() throws Exception {
         CompletableFuture<Shard> started = new CompletableFuture<>();
         CompletableFuture<Thread> thread = new CompletableFuture<>();
         CompletableFuture<Void> early = new CompletableFuture<>();
         CompletableFuture<Void> late = new CompletableFuture<>();
-        try (Worker worker = recipes.shards("a", 1, shard -> {
+        try (Worker _ = recipes.shards("a", 1, shard -> {
             shard.onLost(() -> early.complete(null));
             thread.complete(Thread.currentThread());
             started.complete(shard);
@@ -75,11 +74,10 @@ class EndingJobsTest extends WithCluster {
      */
     @Test
     @Tag("slow") // Waits for the job to restart.
-    @SuppressWarnings("try") // The worker only has to stay open.
     void actionOfAnEarlierStart_stillRunsAtTheLoss() throws Exception {
         AtomicInteger starts = new AtomicInteger();
         CompletableFuture<Void> lost = new CompletableFuture<>();
-        try (Worker worker = recipes.shards("a", 1, shard -> {
+        try (Worker _ = recipes.shards("a", 1, shard -> {
             if (starts.incrementAndGet() == 1) {
                 shard.onLost(() -> lost.complete(null));
             } else {

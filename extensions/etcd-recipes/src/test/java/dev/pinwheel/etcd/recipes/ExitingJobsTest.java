@@ -54,15 +54,15 @@ class ExitingJobsTest extends WithCluster {
             Worker worker = Recipes.of(etcd).shards("jobs/shards", 3, shard -> {
                 switch (shard.number()) {
                     case 0 -> exit();
-                    case 1 -> etcd.locks().whileHeld("jobs/nested", lock -> exit());
-                    default -> etcd.locks().whileHeld("jobs/slow", lock -> saveSlowly(shard));
+                    case 1 -> etcd.locks().whileHeld("jobs/nested", _ -> exit());
+                    default -> etcd.locks().whileHeld("jobs/slow", _ -> saveSlowly(shard));
                 }
             });
             List<Thread> callers = List.of(
-                    threadFor(() -> etcd.locks().whileHeld("jobs/lock", lock -> exit())),
-                    new Thread(() -> etcd.elections().lead("jobs/leader", "me", leadership -> exit())));
+                    threadFor(() -> etcd.locks().whileHeld("jobs/lock", _ -> exit())),
+                    new Thread(() -> etcd.elections().lead("jobs/leader", "me", _ -> exit())));
             callers.forEach(Thread::start);
-            Thread stoppedByClose = new Thread(() -> etcd.elections().lead("jobs/other", "me", leadership -> exit()));
+            Thread stoppedByClose = new Thread(() -> etcd.elections().lead("jobs/other", "me", _ -> exit()));
             stoppedByClose.start();
             Runtime.getRuntime().addShutdownHook(threadFor(() -> {
                 worker.close();

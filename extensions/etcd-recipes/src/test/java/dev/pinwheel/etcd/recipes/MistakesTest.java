@@ -23,10 +23,10 @@ class MistakesTest extends WithCluster {
                 "lock name must not be empty", () -> recipes.reentrantLock(""),
                 "read-write lock name must not be empty", () -> recipes.readWriteLock(""),
                 "semaphore name must not be empty", () -> recipes.semaphore("", 1),
-                "shards name must not be empty", () -> recipes.shards("", 1, shard -> {}),
+                "shards name must not be empty", () -> recipes.shards("", 1, _ -> {}),
                 "sequence name must not be empty", () -> recipes.sequence("", 1),
                 "permits must be between 1 and 1024: 0", () -> recipes.semaphore("a", 0),
-                "count must be between 1 and 1024: 1025", () -> recipes.shards("a", 1025, shard -> {}),
+                "count must be between 1 and 1024: 1025", () -> recipes.shards("a", 1025, _ -> {}),
                 "blockSize must be positive: 0. Set", () -> recipes.sequence("a", 0),
                 "ttl must be positive and at most 9000000000 s: PT0S", () -> recipes.withTtl(Duration.ZERO),
                 "atMost must not be negative: PT-1S. Use",
@@ -43,7 +43,7 @@ class MistakesTest extends WithCluster {
                 recipes.readWriteLock("a")::acquireRead,
                 recipes.readWriteLock("a")::acquireWrite,
                 () -> recipes.semaphore("a", 1).tryAcquire(Duration.ZERO),
-                () -> recipes.shards("a", 1, shard -> {}));
+                () -> recipes.shards("a", 1, _ -> {}));
 
         assertThat(calls)
                 .allSatisfy(call -> assertThatThrownBy(call::get)
@@ -79,6 +79,6 @@ class MistakesTest extends WithCluster {
         Recipes impatient = Recipes.of(etcd.withDeadline(Duration.ofMillis(200)));
 
         assertThatThrownBy(impatient.semaphore("a", 1)::acquire).isInstanceOf(EtcdException.class);
-        assertThatThrownBy(() -> impatient.shards("a", 1, shard -> {})).isInstanceOf(EtcdException.class);
+        assertThatThrownBy(() -> impatient.shards("a", 1, _ -> {})).isInstanceOf(EtcdException.class);
     }
 }

@@ -19,7 +19,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@SuppressWarnings("try") // Workers run in the background, so the try blocks never reference them.
 class ShardsTest extends WithCluster {
     private final BlockingQueue<Shard> started = new LinkedBlockingQueue<>();
 
@@ -40,7 +39,7 @@ class ShardsTest extends WithCluster {
         });
         eventually(() -> started.size() == 4);
 
-        try (Worker second = others.shards("a", 4, shard -> {
+        try (Worker _ = others.shards("a", 4, shard -> {
             found.add(other.kv().get("state/" + shard.number()).orElseThrow().value());
             untilInterrupted();
         })) {
@@ -58,7 +57,7 @@ class ShardsTest extends WithCluster {
 
     @Test
     void worker_thatLosesItsLease_stopsItsJobsAndJoinsAgain() throws Exception {
-        try (Worker worker = recipes.shards("a", 1, this::idle)) {
+        try (Worker _ = recipes.shards("a", 1, this::idle)) {
             Shard old = started.take();
             long token = old.fencingToken();
 
@@ -77,7 +76,7 @@ class ShardsTest extends WithCluster {
                 .matching(TRANSACTIONS)
                 .inject(Fault.status(5, "etcdserver: requested lease not found"));
 
-        try (Worker worker = recipes.shards("a", 1, this::idle)) {
+        try (Worker _ = recipes.shards("a", 1, this::idle)) {
             assertThat(started.take().isHeld()).isTrue();
         }
     }
@@ -86,7 +85,7 @@ class ShardsTest extends WithCluster {
     void batch_thatIsTooLarge_isSplit() {
         Recipes withLongKeys = Recipes.of(etcd.withNamespace("n".repeat(50_000)));
 
-        try (Worker worker = withLongKeys.shards("a", 10, this::idle)) {
+        try (Worker _ = withLongKeys.shards("a", 10, this::idle)) {
             eventually(() -> started.size() == 10);
         }
 
@@ -96,7 +95,7 @@ class ShardsTest extends WithCluster {
     @ParameterizedTest // L4.3
     @ValueSource(booleans = {false, true})
     void overwrittenShard_runsAgainWithAHigherToken_andWorkersCanJoin(boolean hasLease) throws Exception {
-        try (Worker worker = recipes.shards("a", 1, this::idle)) {
+        try (Worker _ = recipes.shards("a", 1, this::idle)) {
             Shard old = started.take();
             long token = old.fencingToken();
             Put put = Put.of("a/owners/0", "edited");
@@ -134,7 +133,7 @@ class ShardsTest extends WithCluster {
                 }
             }
         }));
-        try (Worker running = worker.join()) {
+        try (Worker _ = worker.join()) {
             eventually(() -> started.size() == 2);
             other.kv().put("a/owners/0", "edited");
             eventually(interrupted::isDone);
@@ -152,7 +151,7 @@ class ShardsTest extends WithCluster {
 
     @Test // L4.3
     void overwrittenWorkerKey_isDeleted_andTheWorkerJoinsAgain() throws Exception {
-        try (Worker worker = recipes.shards("a", 1, this::idle)) {
+        try (Worker _ = recipes.shards("a", 1, this::idle)) {
             started.take();
             String key = entries("a/workers/").get(0).key();
 
@@ -167,7 +166,7 @@ class ShardsTest extends WithCluster {
     void foreignKey_inPlaceOfAnOwner_stopsOnlyThatShard() throws Exception {
         long lease = other.leases().grant(Duration.ofHours(1)).id();
         other.kv().put(Put.of("a/owners/1", "").withLease(lease)); // With a lease, the key does not prevent joining.
-        try (Worker worker = recipes.shards("a", 2, this::idle)) {
+        try (Worker _ = recipes.shards("a", 2, this::idle)) {
             Shard running = started.take();
             int before = cluster.journal().entries(TRANSACTIONS).size();
 
@@ -185,7 +184,7 @@ class ShardsTest extends WithCluster {
     @Tag("slow")
     void job_thatThrows_isReportedAndStartsAgain() throws Exception {
         IllegalStateException failure = new IllegalStateException("on purpose");
-        try (Worker worker = recipes.shards("a", 1, shard -> {
+        try (Worker _ = recipes.shards("a", 1, shard -> {
             started.add(shard);
             throw failure;
         })) {
@@ -197,7 +196,7 @@ class ShardsTest extends WithCluster {
     @Test
     void job_canCloseItsWorker() {
         CompletableFuture<Worker> worker = new CompletableFuture<>();
-        worker.complete(recipes.shards("a", 2, shard -> worker.join().close()));
+        worker.complete(recipes.shards("a", 2, _ -> worker.join().close()));
 
         awaitKeys("a/", 0);
     }
@@ -218,7 +217,7 @@ class ShardsTest extends WithCluster {
     @Test
     @Tag("real-time") // close() waits at most 3 s for the client's leases to be revoked.
     void closingClient_deletesTheKeysOfItsWorkers() throws Exception {
-        try (Worker worker = recipes.shards("a", 1, this::idle)) {
+        try (Worker _ = recipes.shards("a", 1, this::idle)) {
             started.take();
 
             etcd.close();
@@ -229,7 +228,7 @@ class ShardsTest extends WithCluster {
 
     @Test
     void differentShardCount_isRejected() {
-        try (Worker worker = recipes.shards("a", 4, this::idle)) {
+        try (Worker _ = recipes.shards("a", 4, this::idle)) {
             assertThatThrownBy(() -> others.shards("a", 5, this::idle))
                     .isInstanceOf(RefusedException.class)
                     .hasMessageContainingAll("count is 5", "use \"4\"", "stop all workers first");

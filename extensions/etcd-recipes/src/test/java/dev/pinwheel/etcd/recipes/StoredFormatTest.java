@@ -18,17 +18,16 @@ import org.junit.jupiter.api.Test;
  * Tests the keys that recipes store in etcd. Different Pinwheel versions share these keys, so never change the expected
  * values.
  */
-@SuppressWarnings("try") // The resources are opened only to create their keys.
 class StoredFormatTest extends WithCluster {
 
     @Test
     void recipes_writeTheseKeys() throws Exception {
         recipes.reentrantLock("lock").lock();
         recipes.sequence("sequence", 1000).next();
-        try (Lock reader = recipes.readWriteLock("shared").acquireRead();
-                Lock writer = recipes.readWriteLock("alone").acquireWrite();
-                Permit permit = recipes.semaphore("permits", 1).acquire();
-                Worker worker = recipes.shards("shards", 11, shard -> untilInterrupted())) {
+        try (Lock _ = recipes.readWriteLock("shared").acquireRead();
+                Lock _ = recipes.readWriteLock("alone").acquireWrite();
+                Permit _ = recipes.semaphore("permits", 1).acquire();
+                Worker _ = recipes.shards("shards", 11, _ -> untilInterrupted())) {
             Future<Permit> waiter = threads.submit(recipes.semaphore("permits", 1)::acquire);
             awaitKeys("permits/", 2);
             awaitKeys("shards/", 12);
@@ -93,7 +92,7 @@ class StoredFormatTest extends WithCluster {
             assertThat(recipes.semaphore("permits", 3).acquire().number()).isEqualTo(2);
             assertThat(recipes.sequence("sequence", 1).next()).isEqualTo(4711);
             CompletableFuture<Integer> shard = new CompletableFuture<>();
-            try (Worker worker = recipes.shards("shards", 3, own -> shard.complete(own.number()))) {
+            try (Worker _ = recipes.shards("shards", 3, own -> shard.complete(own.number()))) {
                 assertThat(shard.get()).as("the older worker lacks shard 1").isEqualTo(2);
             }
         }

@@ -74,7 +74,7 @@ class DeletedKeysTest extends ManualReloadFixture {
     private static List<String> randomLines(Random random) {
         List<String> lines = new ArrayList<>(List.of("other=1"));
         NAMES.stream()
-                .filter(name -> random.nextBoolean())
+                .filter(_ -> random.nextBoolean())
                 .forEach(name -> lines.add("server-a." + name + "=" + random.nextInt(9)));
         return lines;
     }

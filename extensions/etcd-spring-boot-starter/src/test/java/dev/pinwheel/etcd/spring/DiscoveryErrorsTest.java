@@ -48,7 +48,7 @@ class DiscoveryErrorsTest extends DiscoveryFixture {
 
         private Object wrap(EtcdClient client) {
             Class<?>[] types = {EtcdClient.class};
-            return Proxy.newProxyInstance(getClass().getClassLoader(), types, (proxy, method, arguments) -> {
+            return Proxy.newProxyInstance(getClass().getClassLoader(), types, (_, method, arguments) -> {
                 if (threads.remove(Thread.currentThread().getName())) {
                     throw new OutOfMemoryError("on purpose");
                 }

@@ -38,7 +38,7 @@ class JasyptEnvironmentTest extends ManualReloadFixture {
         return super.application()
                 .environment(StandardEncryptableEnvironment.builder()
                         .encryptor(jasypt)
-                        .filter((source, name) -> !source.getName().equals("etcd:excluded/"))
+                        .filter((source, _) -> !source.getName().equals("etcd:excluded/"))
                         .propertySourcesInterceptionMode(mode)
                         .build());
     }

@@ -77,7 +77,7 @@ class JobApplication {
     final List<Orders> consumers = new CopyOnWriteArrayList<>();
 
     /** Receives the value of {@code days} whenever the cache bean is about to connect. */
-    volatile IntConsumer beforeCacheConnects = days -> {};
+    volatile IntConsumer beforeCacheConnects = _ -> {};
 
     volatile boolean listenerNeedsCache;
 

@@ -50,7 +50,7 @@ class JobExtensionTest extends ApplicationFixture {
     private final AtomicInteger calls = new AtomicInteger();
     private final EtcdClient client = builder(member.uri().toString())
             .deadline(HOUR)
-            .observer(call -> {
+            .observer(_ -> {
                 calls.incrementAndGet();
                 return CallObserver.Observation.NONE;
             })
@@ -152,7 +152,7 @@ class JobExtensionTest extends ApplicationFixture {
     void extend_thatTheUnlockOvertakes_leavesTheLockFree() {
         AtomicReference<Runnable> beforeCall = new AtomicReference<>(() -> {});
         try (EtcdClient observed = builder(member.uri().toString())
-                .observer(call -> {
+                .observer(_ -> {
                     beforeCall.getAndSet(() -> {}).run();
                     return CallObserver.Observation.NONE;
                 })
@@ -169,7 +169,7 @@ class JobExtensionTest extends ApplicationFixture {
     void extend_withAWrappedClient_keepsItsDeadline() {
         List<String> called = new CopyOnWriteArrayList<>();
         EtcdClient wrapper = (EtcdClient) Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {EtcdClient.class}, (proxy, method, arguments) -> {
+                getClass().getClassLoader(), new Class<?>[] {EtcdClient.class}, (_, method, arguments) -> {
                     called.add(method.getName());
                     return method.invoke(client, arguments);
                 });

@@ -131,7 +131,7 @@ class JobRunsTest extends ApplicationFixture {
     static class Endless extends Job {
         @Scheduled(fixedDelayString = "PT1H")
         Mono<Void> run() {
-            return Mono.<Void>never().doOnRequest(count -> runs.record()).doOnCancel(() -> runs.seen.add("cancelled"));
+            return Mono.<Void>never().doOnRequest(_ -> runs.record()).doOnCancel(() -> runs.seen.add("cancelled"));
         }
     }
 

@@ -88,7 +88,7 @@ class JobShutdownTest extends ApplicationFixture {
             try {
                 begun.countDown();
                 Thread.sleep(Long.MAX_VALUE);
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
             } finally {
                 running.unlock();

@@ -252,8 +252,8 @@ class LocksTest extends ApplicationFixture {
 
     @Test
     void beansOfTheApplication_win() {
-        LockRegistry<Lock> registry = key -> new ReentrantLock();
-        LockProvider provider = times -> Optional.empty();
+        LockRegistry<Lock> registry = _ -> new ReentrantLock();
+        LockProvider provider = _ -> Optional.empty();
 
         runner.withPropertyValues(REGISTRY, SHEDLOCK)
                 .withBean(LockRegistry.class, () -> registry)

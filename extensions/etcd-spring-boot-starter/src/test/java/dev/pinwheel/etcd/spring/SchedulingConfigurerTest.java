@@ -53,7 +53,7 @@ class SchedulingConfigurerTest extends ApplicationFixture {
         public void configureTasks(ScheduledTaskRegistrar registrar) {
             registrar.addTriggerTask(createJobs, runs -> runs.lastCompletion() == null ? Instant.now() : null);
             for (int i = 0; i < LATER_TASKS; i++) {
-                registrar.addTriggerTask(() -> {}, runs -> {
+                registrar.addTriggerTask(() -> {}, _ -> {
                     assertThat(firstJob).succeedsWithin(LIMIT);
                     unscheduled.decrementAndGet();
                     return Instant.now().plus(Duration.ofHours(1));

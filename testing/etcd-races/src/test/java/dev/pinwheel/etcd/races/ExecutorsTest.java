@@ -20,7 +20,7 @@ class ExecutorsTest {
     @Test
     void mailbox_withThreeSenders_runsOneTaskAtATime() {
         explore(() -> {
-            Mailbox mailbox = new Mailbox(failure -> {});
+            Mailbox mailbox = new Mailbox(_ -> {});
             int[] count = {0};
             Runnable sender = () -> mailbox.execute(() -> count[0]++);
 

@@ -33,7 +33,7 @@ public final class FullHeap {
                 row[0] = rows;
                 rows = row;
             }
-        } catch (OutOfMemoryError expected) {
+        } catch (OutOfMemoryError _) {
             // No further row of this size fits.
         }
     }

@@ -36,7 +36,7 @@ record UsersOperations(JsonApi api) {
                 JsonApi.writeTexts(json, "roles", granted);
             }
         });
-        return granted.isEmpty() ? requireMissing(name).then(missing -> add) : add;
+        return granted.isEmpty() ? requireMissing(name).then(_ -> add) : add;
     }
 
     ApiCall<Void> remove(String name) {
@@ -61,7 +61,7 @@ record UsersOperations(JsonApi api) {
     Steps<User> changePassword(String name, String password) {
         AuthArguments.requirePassword(password);
         ApiCall<User> change = put(name, json -> json.writeStringProperty("password", password));
-        return requirePresent(name).then(present -> change);
+        return requirePresent(name).then(_ -> change);
     }
 
     /**

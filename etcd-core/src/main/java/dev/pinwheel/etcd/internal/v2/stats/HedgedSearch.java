@@ -57,7 +57,7 @@ final class HedgedSearch {
     private void ask(URI endpoint) {
         CompletableFuture<Optional<LeaderStats>> hedge =
                 new Calls(context.at(endpoint), context::deadline, false).startInBackground(call);
-        Futures.whenDone(search, (stats, failure) -> hedge.cancel(true));
+        Futures.whenDone(search, (_, _) -> hedge.cancel(true));
         Futures.onSuccess(hedge, response -> response.ifPresent(this::onFound));
     }
 

@@ -25,7 +25,7 @@ public record StatsOperations(JsonApi api) {
      * Treats error responses as invalid. The only expected one, "not current leader", is handled in {@code leader()}.
      */
     public StatsOperations(JsonFactory json) {
-        this(new JsonApi(json, (call, status, reason, endpoint) -> {
+        this(new JsonApi(json, (_, _, _, _) -> {
             throw new UnreadableResponseException("an error that etcd does not return for this request");
         }));
     }

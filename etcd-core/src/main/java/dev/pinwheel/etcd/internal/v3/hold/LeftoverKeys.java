@@ -39,7 +39,7 @@ record LeftoverKeys(Calls calls, ManagedLease lease, long entryRevision) {
         }
         Steps<Boolean> check = LeaseOperations.timeToLive(lease.id(), ALL_KEYS.namespace())
                 .then(found -> found.keys().size() > 1 ? delete(found.keys().iterator()) : Steps.done(true));
-        Futures.whenDone(calls.startInBackground(check), (done, failure) -> {
+        Futures.whenDone(calls.startInBackground(check), (_, failure) -> {
             if (failure != null) {
                 // DEBUG is enough, because the renewals already report an outage or an ended lease.
                 LOG.log(
@@ -64,6 +64,6 @@ record LeftoverKeys(Calls calls, ManagedLease lease, long entryRevision) {
                         Condition.lease(key).is(lease.id()),
                         Condition.modRevision(key).lessThan(entryRevision))
                 .then(Delete.range(key));
-        return ALL_KEYS.commitRepeatably(deletion).then(result -> delete(keys));
+        return ALL_KEYS.commitRepeatably(deletion).then(_ -> delete(keys));
     }
 }

@@ -33,7 +33,7 @@ public final class OpenLocks {
     @SuppressWarnings("CollectionUndefinedEquality") // A future equals only itself.
     void addWaiter(CompletableFuture<?> acquisition) {
         waiting.add(acquisition);
-        Futures.whenDone(acquisition, (place, failure) -> waiting.remove(acquisition));
+        Futures.whenDone(acquisition, (_, _) -> waiting.remove(acquisition));
     }
 
     /**

@@ -118,7 +118,7 @@ final class BatchingCheck {
         return MemberCalls.status(CallKind.LOCAL_READ, "a probe")
                 .then(status -> Version.parse(status.version()).compareTo(MIN_VERSION) < 0
                         ? Steps.done(false)
-                        : KvOperations.of("").commit(Txn.when()).map(result -> true));
+                        : KvOperations.of("").commit(Txn.when()).map(_ -> true));
     }
 
     /** Stops batching until another check has passed, because the next batches may well fail too. */

@@ -81,7 +81,7 @@ public final class Joiner<C extends Joinable> {
         cooldownLeft = ++open > rules.fewCalls() ? COOLDOWN_CALLS : Math.max(0, cooldownLeft - 1);
         adaptiveWait.onCall(open - rules.fewCalls());
         if (call.key.isPresent()) {
-            byKey.computeIfAbsent(call.key.get(), key -> new LinkedHashSet<>(2)).add(call);
+            byKey.computeIfAbsent(call.key.get(), _ -> new LinkedHashSet<>(2)).add(call);
         }
     }
 

@@ -161,7 +161,7 @@ final class SharedRequest {
                 .withDirectExecutor()
                 .observedAs(observed)
                 .start(context -> call.start(context, beforeAttempt));
-        Futures.onSuccess(abandoned, all -> response.cancel(true));
+        Futures.onSuccess(abandoned, _ -> response.cancel(true));
         return response;
     }
 

@@ -166,7 +166,7 @@ final class BufferedTransaction implements Transaction {
 
     /** Assigns a lease ID to each buffered put that has a TTL. */
     void lease(TimedKeys timed) {
-        writes.replaceAll((key, put) -> put.map(timed::lease));
+        writes.replaceAll((_, put) -> put.map(timed::lease));
     }
 
     /** Returns a transaction that applies the buffered writes if none of the keys that were read has changed. */

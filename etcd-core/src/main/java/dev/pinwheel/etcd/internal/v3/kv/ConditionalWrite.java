@@ -61,7 +61,7 @@ record ConditionalWrite(Txn txn, KeyValue read, Optional<Put> put) {
         return answered.then(answer -> answer.result().succeeded() || !answer.isRepeated()
                 ? Steps.done(answer.result())
                 : proveNotWritten(operations, answer.result().header().revision())
-                        .map(wrote -> answer.result()));
+                        .map(_ -> answer.result()));
     }
 
     /**

@@ -44,11 +44,11 @@ final class PutAll {
     /** Writes all batches asynchronously. The thread that completes one batch builds the next. */
     @SuppressWarnings("NullAway") // Void has no other value.
     CompletableFuture<Void> start() {
-        CompletableFuture<Boolean> all = calls.start(Steps.done(true).then(begun -> rest()));
+        CompletableFuture<Boolean> all = calls.start(Steps.done(true).then(_ -> rest()));
         CallFuture<Void> end = (CallFuture<Void>) all.<Void>newIncompleteFuture(); // Cancelling it aborts the steps.
         Futures.whenDone(
                 all,
-                (done, failure) -> end.finish(
+                (_, failure) -> end.finish(
                         null,
                         failure instanceof IllegalStateException closed && ClientClosed.is(closed)
                                 ? afterClose(closed)
@@ -61,7 +61,7 @@ final class PutAll {
         List<Operation> batch = nextBatch();
         return batch.isEmpty()
                 ? Steps.done(true)
-                : write(batch, !batches.hasLeftOver()).then(done -> rest());
+                : write(batch, !batches.hasLeftOver()).then(_ -> rest());
     }
 
     /**
@@ -82,7 +82,7 @@ final class PutAll {
         // Commit inside then(), so that a synchronous LockLostException also reaches the failure handler below.
         Steps<Txn.Result> commit = Steps.done(txn).then(this::commit);
         return commit.then(
-                result -> {
+                _ -> {
                     written += batch.size();
                     return Steps.done(true);
                 },
@@ -94,7 +94,7 @@ final class PutAll {
                     }
                     int middle = batch.size() / 2;
                     return write(batch.subList(0, middle), false)
-                            .then(done -> write(batch.subList(middle, batch.size()), isLast));
+                            .then(_ -> write(batch.subList(middle, batch.size()), isLast));
                 });
     }
 
@@ -103,7 +103,7 @@ final class PutAll {
         TimedKeys timed = new TimedKeys(view.services());
         Txn leased = timed.lease(batch);
         Steps<Txn.Result> commit = timed.using(leased, view.commit(leased));
-        return withOwnDeadline(timed.grants()).then(granted -> withOwnDeadline(commit));
+        return withOwnDeadline(timed.grants()).then(_ -> withOwnDeadline(commit));
     }
 
     private <T> Steps<T> withOwnDeadline(Steps<T> request) {

@@ -103,7 +103,7 @@ public final class LeaseOperations {
                 LeaseMessages.revoke(id),
                 CallKind.RETRY_SAFE_WRITE,
                 "revocation of " + name(id),
-                message -> RevokeResult.REVOKED);
+                _ -> RevokeResult.REVOKED);
         return new ApiCall<>(revoke.request(), (request, response) -> {
             try {
                 return revoke.reader().read(request, response);
@@ -144,8 +144,8 @@ public final class LeaseOperations {
     public static Steps<List<Long>> list(Request quorumProbe, String subject) {
         Request read = new Request(
                 quorumProbe.method(), quorumProbe.path(), "", quorumProbe.body(), CallKind.READ, subject, 0);
-        ApiCall<Boolean> catchUp = new ApiCall<>(read, (sent, response) -> true);
-        return catchUp.then(done -> GrpcCalls.of(
+        ApiCall<Boolean> catchUp = new ApiCall<>(read, (_, _) -> true);
+        return catchUp.then(_ -> GrpcCalls.of(
                 V3Names.LEASE_RPC_LEASES, LeaseMessages.list(), CallKind.READ, subject, LeaseMessages::ids));
     }
 

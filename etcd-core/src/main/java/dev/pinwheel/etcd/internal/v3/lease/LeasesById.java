@@ -15,7 +15,7 @@ final class LeasesById {
     private final Map<Long, List<ManagedLease>> byId = new LinkedHashMap<>();
 
     synchronized void add(ManagedLease handle) {
-        byId.computeIfAbsent(handle.id(), id -> new ArrayList<>(1)).add(handle);
+        byId.computeIfAbsent(handle.id(), _ -> new ArrayList<>(1)).add(handle);
     }
 
     synchronized void remove(ManagedLease handle) {

@@ -53,7 +53,7 @@ public final class LossNotices implements AutoCloseable {
                 submit(notice);
             }
         });
-        Futures.onSuccess(loss, reason -> submission.run());
+        Futures.onSuccess(loss, _ -> submission.run());
     }
 
     /** Runs a callback on one of the pool's threads, unless the client is closed. */

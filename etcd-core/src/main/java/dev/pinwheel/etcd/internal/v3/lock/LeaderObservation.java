@@ -66,14 +66,13 @@ final class LeaderObservation implements Elections.Observation {
         }
         try {
             VitalTask closing = new VitalTask(queues.calls().timer(), opened::close);
-            Futures.whenDone(
-                    opened.onKeyChanges(changes -> onCandidatesChanged(opened, closing)), (closed, failure) -> {
-                        closing.run();
-                        Throwable reason = failure == null ? lastFailure : failure;
-                        if (reason != null) {
-                            openLater(reason);
-                        }
-                    });
+            Futures.whenDone(opened.onKeyChanges(_ -> onCandidatesChanged(opened, closing)), (_, failure) -> {
+                closing.run();
+                Throwable reason = failure == null ? lastFailure : failure;
+                if (reason != null) {
+                    openLater(reason);
+                }
+            });
         } catch (Throwable thrown) {
             opened.close();
             throw thrown;

@@ -64,7 +64,7 @@ record LockRules(LockQueue queue) implements QueueRules {
         KeyValue entry = result.get(0).first().orElseThrow();
         OwnKey own = new OwnKey(key, lease, entry.createRevision());
         if (!own.isIntact(entry)) {
-            return new Send(own.deletionIfOverwritten(), deleted -> new Gone());
+            return new Send(own.deletionIfOverwritten(), _ -> new Gone());
         }
         return result.get(1).first().equals(Optional.of(entry))
                 ? new Held(own, result.header().revision())

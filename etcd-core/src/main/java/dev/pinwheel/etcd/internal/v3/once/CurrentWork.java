@@ -80,7 +80,7 @@ final class CurrentWork implements Interruptible {
         if (interruptedEnd == null) {
             action.run();
         } else {
-            Futures.onSuccess(interruptedEnd, ended -> mailbox.execute(action));
+            Futures.onSuccess(interruptedEnd, _ -> mailbox.execute(action));
         }
     }
 

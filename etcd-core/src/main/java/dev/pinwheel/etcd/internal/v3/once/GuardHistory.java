@@ -76,7 +76,7 @@ final class GuardHistory implements Source.Listener<WatchEvent> {
             } else if (back.isPresent()) {
                 end(new Found(now, revision, GuardMark.of(back.get().valueBytes())));
             } else {
-                ifInHistory(entry -> checkLater());
+                ifInHistory(_ -> checkLater());
             }
         });
     }
@@ -109,7 +109,7 @@ final class GuardHistory implements Source.Listener<WatchEvent> {
     private void watch(Watches watches, long knownVersion) {
         version = knownVersion;
         Source watch = watches.open(OPERATIONS.watched(KeyRange.key(guard), calls), WatchOptions.after(revision), this);
-        Futures.whenDone(answer, (done, cancelled) -> watch.cancel());
+        Futures.whenDone(answer, (_, _) -> watch.cancel());
         watch.request(1);
         checkLater();
     }

@@ -67,7 +67,7 @@ final class JoinedPuts {
         });
         Futures.whenDone(
                 granted,
-                (done, failure) -> mailbox.execute(() -> {
+                (_, failure) -> mailbox.execute(() -> {
                     if (failure == null) {
                         joiner.markReady(put);
                     } else {

@@ -104,7 +104,7 @@ record LostResult(List<Operation> branch, Header header, boolean succeeded) {
         Queue<OperationResult> reads = new ArrayDeque<>(found);
         List<OperationResult> results = new ArrayList<>();
         for (int i = 0; i < branch.size(); i++) {
-            Optional<Get.Result> read = read(i).map(get -> (Get.Result) reads.remove());
+            Optional<Get.Result> read = read(i).map(_ -> (Get.Result) reads.remove());
             results.add(result(branch.get(i), branch.subList(0, i), read));
         }
         return new Txn.Result(header, succeeded, results);

@@ -51,7 +51,7 @@ record OnceOperation(
                 .orElse(Timer.Task.NEVER);
         Futures.whenDone(
                 write.result(),
-                (ending, never) -> {
+                (ending, _) -> {
                     late.cancel();
                     granted.cancel(true);
                     context.callbacks().execute(() -> complete(future, ending));

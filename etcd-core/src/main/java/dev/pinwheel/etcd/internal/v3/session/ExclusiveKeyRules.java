@@ -30,7 +30,7 @@ final class ExclusiveKeyRules implements KeyRules {
         }
         Hold begun = new Hold(toString(), state.key(), entry.createRevision(), lease.get());
         hold = begun;
-        Futures.onSuccess(begun.loss(), reason -> whenLost.run());
+        Futures.onSuccess(begun.loss(), _ -> whenLost.run());
         return true;
     }
 

@@ -84,7 +84,7 @@ final class ManagedKey {
         this.rules = rules;
         this.retries = new Retries("rewriting the " + this, calls);
         this.watch = new KeyWatch(
-                services, host.requests().watched(calls), host.isShared(), event -> true, mailbox, this::advance);
+                services, host.requests().watched(calls), host.isShared(), _ -> true, mailbox, this::advance);
         this.key = new ObservedKey(host, put.valueBytes(), watch, rules);
         if (host.isShared()) {
             retries.logNothing(); // SessionLog rate-limits the logging for a session's keys instead.
@@ -94,7 +94,7 @@ final class ManagedKey {
     /** Writes the key for the first time. The key closes if that write fails, is blocked or is cancelled. */
     CompletableFuture<UpdateResult> start(Calls within) {
         CompletableFuture<UpdateResult> written = update(first.valueBytes(), within);
-        Futures.whenDone(written, (done, failure) -> {
+        Futures.whenDone(written, (_, _) -> {
             if (written.isCancelled()) {
                 discard();
             }
@@ -285,7 +285,7 @@ final class ManagedKey {
         updates.remove(update);
         update.onRequestEnded(answer.isWritten() || answer.isRepeated());
         Blocked blocked = new Blocked(key.state().seen().orElseThrow(), answer.position(), update.outcome());
-        end(waiting -> rules.closedException());
+        end(_ -> rules.closedException());
         update.done().complete(blocked);
     }
 
@@ -295,7 +295,7 @@ final class ManagedKey {
         if (key.permissions().needsWriteCheck()) {
             send(
                     calls.startInBackground(host.requests().checkWrite(put)),
-                    allowed -> key.permissions().onWriteCheckPassed(),
+                    _ -> key.permissions().onWriteCheckPassed(),
                     onFailure);
         } else {
             send(key.write(put, with, Optional.empty(), calls), answer -> onWriteResponse(put, answer), onFailure);
@@ -374,14 +374,14 @@ final class ManagedKey {
 
     private void onClientClosed(IllegalStateException failure) {
         rules.abort(failure);
-        end(waiting -> failure);
+        end(_ -> failure);
     }
 
     private void failToStart(PendingUpdate update, Throwable failure) {
         if (lease.isPresent() && update.outcome() == Outcome.UNKNOWN && key.mayHaveReplaced()) {
             host.letExpire(lease.get());
         }
-        end(waiting -> failure);
+        end(_ -> failure);
     }
 
     /** Ends the key because its session has failed. */
@@ -412,7 +412,7 @@ final class ManagedKey {
         giveUp();
         mailbox.execute(() -> {
             if (phase != Phase.CLOSED) {
-                end(update -> rules.closedException());
+                end(_ -> rules.closedException());
             }
         });
     }

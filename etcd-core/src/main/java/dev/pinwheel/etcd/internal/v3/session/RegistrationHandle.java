@@ -37,8 +37,8 @@ final class RegistrationHandle implements Registration {
         return new BackgroundWork<>(
                 key.toString(),
                 () -> key.start(calls),
-                started -> new RegistrationHandle(services, key, here),
-                started -> key.discard(),
+                _ -> new RegistrationHandle(services, key, here),
+                _ -> key.discard(),
                 Outcome.UNKNOWN);
     }
 

@@ -86,7 +86,7 @@ final class SessionKeyHost implements KeyHost {
     @Override
     public CompletableFuture<ManagedLease> lease(Optional<Calls> caller) {
         CompletableFuture<ManagedLease> lease = new CompletableFuture<>();
-        Futures.onSuccess(earlier, done -> session.lease().supply(lease, caller.isPresent()));
+        Futures.onSuccess(earlier, _ -> session.lease().supply(lease, caller.isPresent()));
         if (caller.isEmpty() || lease.isDone()) {
             return lease;
         }
@@ -163,7 +163,7 @@ final class SessionKeyHost implements KeyHost {
     }
 
     private void onRemoved() {
-        Futures.onSuccess(earlier, done -> {
+        Futures.onSuccess(earlier, _ -> {
             session.remove(this);
             gone.complete(null);
             session.claims().forEach(claim -> claim.onKeyRemoved(this));

@@ -77,7 +77,7 @@ final class SessionLease {
     /** Makes a granted lease the session's current one, and listens for its loss. */
     void adopt(ManagedLease granted) {
         lease = granted;
-        granted.addLossListener(reason -> mailbox.execute(this::noticeLoss));
+        granted.addLossListener(_ -> mailbox.execute(this::noticeLoss));
     }
 
     /**

@@ -54,6 +54,6 @@ record StandaloneKeyHost(LeaseManager leases, Calls calls, KeyRequests requests,
     public CompletableFuture<Boolean> release(Optional<ManagedLease> lease, KeyState state, boolean mayArriveLate) {
         return lease.isEmpty()
                 ? CompletableFuture.completedFuture(true)
-                : leases.end(lease.get(), calls).thenApply(isGone -> true);
+                : leases.end(lease.get(), calls).thenApply(_ -> true);
     }
 }

@@ -66,7 +66,7 @@ final class ListenerProgress {
     CompletableFuture<Void> whenHandled(MirrorVersion version, long revision) {
         Waiter waiter = new Waiter(version, revision, new CompletableFuture<>());
         waiters.add(waiter);
-        Futures.whenDone(waiter.future(), (done, failure) -> waiters.remove(waiter));
+        Futures.whenDone(waiter.future(), (_, _) -> waiters.remove(waiter));
         completeWaiters();
         return waiter.future();
     }

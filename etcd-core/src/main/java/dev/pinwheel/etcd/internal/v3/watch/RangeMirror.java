@@ -110,8 +110,8 @@ final class RangeMirror implements Mirror {
         }
         Steps<Void> reaching = reaching(position);
         await(BackgroundWork.bounded("waiting for " + watch + " to connect", watch::whenConnected)
-                .then(connected -> reaching)
-                .then(reached -> BackgroundWork.bounded(
+                .then(_ -> reaching)
+                .then(_ -> BackgroundWork.bounded(
                         "waiting for the listeners of " + watch + " to handle " + position,
                         () -> store.progress().whenHandled(store.version(), position.revision()))));
     }

@@ -41,7 +41,7 @@ class WatchPublisherTest {
     void slowSubscriber_getsOneEventAtATime() {
         transport.onAny(WatchScripts::endless);
         CompletableFuture<Boolean> hold = new CompletableFuture<>();
-        Subscriber slow = new Subscriber(subscriber -> {
+        Subscriber slow = new Subscriber(_ -> {
             join(hold);
             // Without this delay, the endless events would keep virtual time from advancing.
             pass(Duration.ofMillis(1));
@@ -77,8 +77,8 @@ class WatchPublisherTest {
     @Test // W1
     void everySubscriber_hasItsOwnWatch() {
         transport.onAny(WatchScripts::endless);
-        Subscriber one = new Subscriber(subscriber -> {});
-        Subscriber another = new Subscriber(subscriber -> {});
+        Subscriber one = new Subscriber(_ -> {});
+        Subscriber another = new Subscriber(_ -> {});
 
         publisher.subscribe(one);
         one.subscription().request(3);
@@ -97,7 +97,7 @@ class WatchPublisherTest {
     @Test
     void throwingSubscriber_isCancelled() {
         transport.onAny(WatchScripts::endless);
-        Subscriber broken = new Subscriber(subscriber -> {
+        Subscriber broken = new Subscriber(_ -> {
             throw new IllegalStateException("broken");
         });
 
@@ -113,7 +113,7 @@ class WatchPublisherTest {
     @ValueSource(booleans = {true, false})
     void write_afterSubscribe_waitsUntilFirstReadEnds(boolean readSucceeds) {
         delayReads(readSucceeds ? WatchScripts.read(7, 7) : WatchScripts.refused(401, 110, 0));
-        client.async().keys().watch("/foo").subscribe(new Subscriber(subscriber -> {}));
+        client.async().keys().watch("/foo").subscribe(new Subscriber(_ -> {}));
 
         assertTakes(1_000, () -> client.keys().set("/foo", "bar"));
     }
@@ -121,7 +121,7 @@ class WatchPublisherTest {
     @Test // W1
     void write_afterCancellationDuringFirstRead_doesNotWait() {
         delayReads(WatchScripts.read(7, 7));
-        Subscriber cancelled = new Subscriber(subscriber -> {});
+        Subscriber cancelled = new Subscriber(_ -> {});
         client.async().keys().watch("/foo").subscribe(cancelled);
         cancelled.subscription().cancel();
 
@@ -131,7 +131,7 @@ class WatchPublisherTest {
     @Test // W1
     void write_whileBlockingOrPositionedWatchStarts_doesNotWait() {
         delayReads(WatchScripts.read(7, 7));
-        publisher.subscribe(new Subscriber(subscriber -> {}));
+        publisher.subscribe(new Subscriber(_ -> {}));
         var blocking = inBackground(() -> client.keys().watcher("/foo"));
 
         assertTakes(0, () -> client.keys().set("/foo", "bar"));

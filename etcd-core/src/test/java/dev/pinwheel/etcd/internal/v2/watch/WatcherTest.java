@@ -228,7 +228,7 @@ class WatcherTest {
 
     @Test // E3
     void repeatedInvalidResponses_endTheWatch() {
-        transport.onAny(request -> text(200, "text/html", "<html>"));
+        transport.onAny(_ -> text(200, "text/html", "<html>"));
 
         try (Watcher watcher = after(7)) {
             assertThatThrownBy(watcher::next).isInstanceOf(InvalidResponseException.class);
@@ -322,7 +322,7 @@ class WatcherTest {
     @Test // W4
     void manyWatches_fewOpenASecondPoll() {
         transport.on("a", open(7));
-        List<Watcher> watchers = IntStream.range(0, 50).mapToObj(i -> after(7)).toList();
+        List<Watcher> watchers = IntStream.range(0, 50).mapToObj(_ -> after(7)).toList();
 
         // The first watch polls again within a second. The others reuse the store index that it sees.
         pass(Duration.ofSeconds(3));

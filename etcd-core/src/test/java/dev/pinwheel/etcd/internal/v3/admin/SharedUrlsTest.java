@@ -20,8 +20,7 @@ class SharedUrlsTest {
                 + member("http://127.0.0.1:1", "http://b:1")
                 + member("http://127.0.0.2:1", "http://127.0.0.2:1", "http://c:1");
         byte[] response = ("\0\0\0\0" + (char) members.length() + members).getBytes(ISO_8859_1);
-        ScriptedEtcd etcd =
-                new ScriptedEtcd().then(request -> new Reaction.Grpc(response, Headers.of("grpc-status", "0")));
+        ScriptedEtcd etcd = new ScriptedEtcd().then(_ -> new Reaction.Grpc(response, Headers.of("grpc-status", "0")));
 
         try (EtcdClient client = etcd.client()) {
             assertThat(client.members().list())

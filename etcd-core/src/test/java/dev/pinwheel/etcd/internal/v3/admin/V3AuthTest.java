@@ -35,7 +35,7 @@ class V3AuthTest {
             3 | authentication failed, invalid user ID or password | true
             """)
     void isEnabled_sendsOnlyALogin(int code, String error, boolean expected) {
-        etcd.transport().onAny(request -> grpcError(code, "etcdserver: " + error));
+        etcd.transport().onAny(_ -> grpcError(code, "etcdserver: " + error));
 
         assertThat(client.auth().isEnabled()).isEqualTo(expected);
         assertThat(methods()).containsExactly("Auth/Authenticate");
@@ -50,7 +50,7 @@ class V3AuthTest {
 
     @Test // C14
     void grant_whenTheRoleCannotBeRead_isNotApplied() {
-        etcd.transport().onAny(request -> ScriptedTransport.reset());
+        etcd.transport().onAny(_ -> ScriptedTransport.reset());
 
         assertThatThrownBy(() -> grantRead("app"))
                 .isInstanceOfSatisfying(
@@ -63,7 +63,7 @@ class V3AuthTest {
     @Test // C14
     void grant_toARoleWithAnInvalidRangeElsewhere_isSent() {
         byte[] fromCToA = new FakeMember().message("\22\6\22\1c\32\1a".getBytes(ISO_8859_1));
-        etcd.transport().onAny(request -> new Reaction.Grpc(fromCToA, Headers.of("grpc-status", "0")));
+        etcd.transport().onAny(_ -> new Reaction.Grpc(fromCToA, Headers.of("grpc-status", "0")));
 
         grantRead("app");
 

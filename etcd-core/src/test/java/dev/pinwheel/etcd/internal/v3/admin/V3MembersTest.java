@@ -35,7 +35,7 @@ class V3MembersTest {
 
     @Test
     void leader_duringALongElection_isMissing() {
-        etcd.transport().onAny(request -> grpcError(14, "etcdserver: no leader"));
+        etcd.transport().onAny(_ -> grpcError(14, "etcdserver: no leader"));
         try (EtcdClient client = etcd.client()) {
             assertThatThrownBy(client.members()::leader)
                     .isInstanceOf(NoLeaderException.class)
@@ -45,7 +45,7 @@ class V3MembersTest {
 
     @Test
     void leader_whenTheCredentialsSupplierFails_namesTheSupplier() {
-        etcd.transport().onAny(request -> grpcError(3, "etcdserver: user name is empty"));
+        etcd.transport().onAny(_ -> grpcError(3, "etcdserver: user name is empty"));
         EtcdClient.Builder builder = etcd.builder().credentialsFrom(() -> {
             throw new IllegalStateException("the vault is sealed");
         });
@@ -58,7 +58,7 @@ class V3MembersTest {
 
     @Test // C16
     void promote_repeatedByAFollower_succeedsWithoutAskingAgain() {
-        etcd.transport().onAny(request -> grpcError(9, "etcdserver: can only promote a learner member"));
+        etcd.transport().onAny(_ -> grpcError(9, "etcdserver: can only promote a learner member"));
         try (EtcdClient client = etcd.client()) {
             client.members().promote("1f");
         }

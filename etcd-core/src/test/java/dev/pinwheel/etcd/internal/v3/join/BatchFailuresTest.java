@@ -29,12 +29,12 @@ class BatchFailuresTest {
 
     private final FakeMember member = new FakeMember();
     private volatile Function<HttpRequest, Reaction> proxy = this::forward;
-    private final FakeNetwork network = new FakeNetwork(address -> request -> proxy.apply(request));
+    private final FakeNetwork network = new FakeNetwork(_ -> request -> proxy.apply(request));
 
     @Test
     void slowInternalError_failsTheGetsWithoutASecondAttempt() {
         try (EtcdClient client = batchingClient()) {
-            proxy = request -> error(500, 400);
+            proxy = _ -> error(500, 400);
             Duration start = VirtualTime.elapsed();
 
             assertThat(failures(client)).hasSize(64).hasOnlyElementsOfType(InvalidResponseException.class);
@@ -92,7 +92,7 @@ class BatchFailuresTest {
 
     private void assertBatchesAgainAfter(Reaction duringOutage) {
         try (EtcdClient client = batchingClient()) {
-            proxy = request -> duringOutage;
+            proxy = _ -> duringOutage;
             Duration end = VirtualTime.elapsed().plusSeconds(8);
             while (VirtualTime.elapsed().compareTo(end) < 0) {
                 assertThat(failures(client)).hasSize(64);
@@ -148,7 +148,7 @@ class BatchFailuresTest {
     /** Runs 64 concurrent gets, and returns their failures. */
     private static List<Throwable> failures(EtcdClient client) {
         List<CompletableFuture<Optional<Throwable>>> gets = IntStream.range(0, 64)
-                .mapToObj(i -> client.async().kv().get("k" + i).handle((entry, thrown) -> Optional.ofNullable(thrown)))
+                .mapToObj(i -> client.async().kv().get("k" + i).handle((_, thrown) -> Optional.ofNullable(thrown)))
                 .toList();
         return gets.stream().flatMap(get -> VirtualTime.join(get).stream()).toList();
     }

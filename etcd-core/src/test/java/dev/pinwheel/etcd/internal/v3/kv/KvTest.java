@@ -225,7 +225,7 @@ class KvTest {
         long revision = etcd.store().revision();
         assertThat(kv.transactWithPosition(tx -> tx.get("a")).position().revision())
                 .isEqualTo(revision);
-        assertThat(kv.transactWithPosition(tx -> 0).position()).hasToString("v3:@0");
+        assertThat(kv.transactWithPosition(_ -> 0).position()).hasToString("v3:@0");
     }
 
     @Test
@@ -245,7 +245,7 @@ class KvTest {
                     if (hasRead) {
                         tx.get("b");
                     }
-                    etcd.then(request ->
+                    etcd.then(_ ->
                             ScriptedTransport.grpcError(11, "etcdserver: mvcc: required revision has been compacted"));
                     return client.kv().get(Get.key("a").atRevision(1));
                 }))
@@ -315,7 +315,7 @@ class KvTest {
 
     @Test
     void getOfARange_thatTakesTooLong_suggestsAScan() {
-        etcd.transport().onAny(request -> ScriptedTransport.silence());
+        etcd.transport().onAny(_ -> ScriptedTransport.silence());
         Kv impatient = client.withDeadline(Duration.ofMillis(50)).kv();
         assertThatThrownBy(() -> impatient.get(Get.prefix("key")))
                 .isInstanceOf(DeadlineExceededException.class)
@@ -324,7 +324,7 @@ class KvTest {
                 Get.key("key"), Get.prefix("key").countOnly(), Get.prefix("key").limit(9))) {
             assertThatThrownBy(() -> impatient.get(small)).hasMessageNotContaining("scan");
         }
-        etcd.transport().onAny(request -> ScriptedTransport.refuse());
+        etcd.transport().onAny(_ -> ScriptedTransport.refuse());
         assertThatThrownBy(() -> impatient.get(Get.prefix("key"))).hasMessageNotContaining("scan");
     }
 
@@ -356,7 +356,7 @@ class KvTest {
             if (problem.isEmpty()) {
                 assertThat(careful.kv().scan(Get.prefix("key"))).hasSize(41);
             } else {
-                assertThatThrownBy(() -> careful.kv().scan(Get.prefix("key")).forEach(entry -> {}))
+                assertThatThrownBy(() -> careful.kv().scan(Get.prefix("key")).forEach(_ -> {}))
                         .hasMessageContaining(problem);
             }
         }

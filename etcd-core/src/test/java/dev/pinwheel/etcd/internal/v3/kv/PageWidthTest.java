@@ -33,7 +33,7 @@ class PageWidthTest {
         return Stream.of(
                 Named.of("padded", i -> Bytes.utf8("big/" + (1_000_000 + i))),
                 Named.of("not padded", i -> Bytes.utf8("k" + i)),
-                Named.of("hexadecimal", i -> Bytes.utf8("users/" + Long.toHexString(random.nextLong()))),
+                Named.of("hexadecimal", _ -> Bytes.utf8("users/" + Long.toHexString(random.nextLong()))),
                 Named.of("directories", i -> Bytes.utf8("ns-" + i % 130 + "/deployments/web-" + random.nextInt())),
                 Named.of("uneven", i -> Bytes.utf8((int) Math.cbrt(i) + "/pods/" + random.nextInt())),
                 Named.of("lowest bytes", i -> Bytes.of(new byte[] {0, 0, (byte) (i >> 8), (byte) i})),

@@ -31,7 +31,7 @@ class ScanPagesTest {
     private final ScriptedEtcd etcd = new ScriptedEtcd();
     private final List<Integer> failedAttemptsOfCalls = new ArrayList<>();
     private final EtcdClient client = etcd.builder()
-            .observer(call ->
+            .observer(_ ->
                     result -> failedAttemptsOfCalls.add(result.failedAttempts().size()))
             .build();
 
@@ -85,7 +85,7 @@ class ScanPagesTest {
     @Test
     void proxyThatRefusesTheResponse_getsSmallerPages() {
         write(300, 0);
-        etcd.then(request -> grpcError(8, "grpc: received message larger than max (5000000 vs. 4194304)"));
+        etcd.then(_ -> grpcError(8, "grpc: received message larger than max (5000000 vs. 4194304)"));
 
         assertThat(client.kv().scan(ALL).stream().count()).isEqualTo(300);
     }
@@ -96,9 +96,9 @@ class ScanPagesTest {
         write(300, 0);
         long revision = isRevisionGiven ? client.kv().get(ALL.countOnly()).revision() : 0;
         Scan scan = client.kv().scan(ALL.atRevision(revision));
-        etcd.then(request -> grpcError(11, "etcdserver: mvcc: required revision has been compacted"));
+        etcd.then(_ -> grpcError(11, "etcdserver: mvcc: required revision has been compacted"));
 
-        assertThatThrownBy(() -> scan.forEach(entry -> {}))
+        assertThatThrownBy(() -> scan.forEach(_ -> {}))
                 .hasMessageContaining("revision has been compacted")
                 .hasMessageEndingWith(". " + advice)
                 .isInstanceOfSatisfying(
@@ -125,7 +125,7 @@ class ScanPagesTest {
         assertThat(scan.stream().count()).isEqualTo(300);
 
         // Now even linearizable reads fail, as they would after a restore from backup.
-        etcd.transport().onAny(request -> grpcError(11, FUTURE));
-        assertThatThrownBy(() -> scan.forEach(entry -> {})).isInstanceOf(RefusedException.class);
+        etcd.transport().onAny(_ -> grpcError(11, FUTURE));
+        assertThatThrownBy(() -> scan.forEach(_ -> {})).isInstanceOf(RefusedException.class);
     }
 }

@@ -33,7 +33,7 @@ class ScanPublisherTckTest {
 
         private static EtcdClient failing() {
             ScriptedEtcd etcd = ScriptedEtcd.inRealTime();
-            etcd.transport().onAny(request -> ScriptedTransport.refuse());
+            etcd.transport().onAny(_ -> ScriptedTransport.refuse());
             return etcd.client();
         }
 

@@ -70,8 +70,7 @@ class ExactlyOnceTest {
                 case RESPONSE_LOST -> etcd.thenLoseResponse();
                 case ALL_MEMBERS_FAIL ->
                     etcd.thenLoseRequest().thenLoseRequest().thenLoseRequest().thenLoseResponse();
-                case NO_LEADER_AFTERWARDS ->
-                    etcd.thenLoseResponse().then(request -> grpcError(14, "etcdserver: no leader"));
+                case NO_LEADER_AFTERWARDS -> etcd.thenLoseResponse().then(_ -> grpcError(14, "etcdserver: no leader"));
                 case PROXY_ERROR -> thenApplyAndFail(etcd, 13, "stream terminated by RST_STREAM");
             }
         }
@@ -160,7 +159,7 @@ class ExactlyOnceTest {
         thenApplyAndFail(etcd, 8, "grpc: received message larger than max (5000000 vs. 4194304)");
         assertThat(once.delete(Delete.key("before").returnPrevious()).deleted()).isEqualTo(1);
 
-        etcd.then(request -> grpcError(3, "etcdserver: request is too large"));
+        etcd.then(_ -> grpcError(3, "etcdserver: request is too large"));
         RefusedException refused = catchThrowableOfType(RefusedException.class, () -> once.put("a", "1"));
         assertThat(refused.outcome()).isEqualTo(Outcome.NOT_APPLIED);
     }
@@ -177,8 +176,8 @@ class ExactlyOnceTest {
     void falseNotProcessed_doesNotLoseTheNextWrite() {
         // Simulate a proxy that retries the write after a broken connection and forwards only the second response.
         thenApplyAndFail(etcd, 14, "etcdserver: no leader");
-        etcd.then(request -> {
-            etcd.transport().onAny(later -> ScriptedTransport.refuse());
+        etcd.then(_ -> {
+            etcd.transport().onAny(_ -> ScriptedTransport.refuse());
             return ScriptedTransport.refuse();
         });
         EtcdException failed = catchThrowableOfType(EtcdException.class, () -> once.put("a", "1"));
@@ -212,10 +211,10 @@ class ExactlyOnceTest {
 
     @Test
     void guardThatTheClientHasDeleted_isNotBlamedOnTheUser() {
-        etcd.then(request -> grpcError(8, FULL))
+        etcd.then(_ -> grpcError(8, FULL))
                 .thenLoseResponse()
                 .then(etcd::answer)
-                .then(request -> grpcError(11, "etcdserver: mvcc: required revision has been compacted"));
+                .then(_ -> grpcError(11, "etcdserver: mvcc: required revision has been compacted"));
 
         assertThatThrownBy(() -> once.put("a", "1"))
                 .hasMessageContainingAll("outcome UNKNOWN", "the client had to delete its guard", "lack of space")
@@ -224,7 +223,7 @@ class ExactlyOnceTest {
 
     @Test
     void fullDisk_writeIsRefusedAndNextOneWritten() {
-        etcd.then(request -> grpcError(8, FULL));
+        etcd.then(_ -> grpcError(8, FULL));
         RefusedException refused = catchThrowableOfType(RefusedException.class, () -> once.put("a", "1"));
         assertThat(refused.reason()).isEqualTo(Reason.OUT_OF_SPACE);
         assertThat(refused.outcome()).isEqualTo(Outcome.NOT_APPLIED);
@@ -261,8 +260,7 @@ class ExactlyOnceTest {
     void settlingThatIsRefused_isRepeatedWithPauses() {
         AtomicInteger requests = new AtomicInteger();
         etcd.transport()
-                .onAny(request ->
-                        requests.getAndIncrement() == 0 ? reset() : grpcError(7, "etcdserver: permission denied"));
+                .onAny(_ -> requests.getAndIncrement() == 0 ? reset() : grpcError(7, "etcdserver: permission denied"));
         Kv hasty = client.withDeadline(Duration.ofMillis(600)).kv().exactlyOnce();
         DeadlineExceededException unknown =
                 catchThrowableOfType(DeadlineExceededException.class, () -> hasty.put("a", "1"));
@@ -279,7 +277,7 @@ class ExactlyOnceTest {
                     late.complete(request);
                     return reset();
                 })
-                .then(request -> grpcError(8, FULL));
+                .then(_ -> grpcError(8, FULL));
         assertThatThrownBy(() -> once.put("a", "1")).isInstanceOf(RefusedException.class);
         etcd.answer(join(late));
         assertThat(kv.get("a")).isEmpty();
@@ -347,7 +345,7 @@ class ExactlyOnceTest {
 
     @Test
     void clusterThatIsDown_isReportedAtOnce() {
-        etcd.transport().onAny(request -> ScriptedTransport.refuse());
+        etcd.transport().onAny(_ -> ScriptedTransport.refuse());
         assertTakes(
                 0,
                 () -> assertThatThrownBy(() -> once.put("a", "1"))
@@ -361,7 +359,7 @@ class ExactlyOnceTest {
     void missingRights_areExplainedWithTheCommand() {
         ScriptedEtcd secured = new ScriptedEtcd();
         try (EtcdClient other = secured.client()) {
-            secured.then(secured::answer).then(request -> grpcError(7, "etcdserver: permission denied"));
+            secured.then(secured::answer).then(_ -> grpcError(7, "etcdserver: permission denied"));
             assertThatThrownBy(() -> other.kv().exactlyOnce().put("a", "1"))
                     .hasMessageContaining("etcdctl role grant-permission --prefix ROLE readwrite pinwheel/");
         }
@@ -411,7 +409,7 @@ class ExactlyOnceTest {
         CompletableFuture<HttpRequest> late = nextIsLate();
         CompletableFuture<Put.Result> first = client.async().kv().exactlyOnce().put("a", "1");
         HttpRequest sent = join(late);
-        CompletableFuture<?> stage = first.handle((written, cancelled) -> {
+        CompletableFuture<?> stage = first.handle((_, _) -> {
             once.put("a", "2");
             return etcd.answer(sent);
         });

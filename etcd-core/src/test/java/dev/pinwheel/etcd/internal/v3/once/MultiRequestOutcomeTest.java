@@ -66,8 +66,8 @@ class MultiRequestOutcomeTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
     void putAll_refusedBatch_isNotAppliedOnlyIfFirst(int batchesBefore) {
-        IntStream.range(0, batchesBefore).forEach(i -> etcd.then(etcd::answer));
-        etcd.then(request -> grpcError(7, "etcdserver: permission denied"));
+        IntStream.range(0, batchesBefore).forEach(_ -> etcd.then(etcd::answer));
+        etcd.then(_ -> grpcError(7, "etcdserver: permission denied"));
         RefusedException refused = catchThrowableOfType(RefusedException.class, () -> kv.putAll(puts(300)));
         assertThat(refused.reason()).isEqualTo(Reason.PERMISSION_DENIED);
         assertThat(refused.outcome()).isEqualTo(batchesBefore == 0 ? Outcome.NOT_APPLIED : Outcome.UNKNOWN);
@@ -114,7 +114,7 @@ class MultiRequestOutcomeTest {
     void putAll_failureOfALaterBatch_keepsItsReason(int code, String reason, boolean isOfGrant) {
         List<Put> puts = new ArrayList<>(puts(127));
         puts.add(isOfGrant ? Put.of("last", "1").withTtl(SOON) : Put.of("last", "1"));
-        etcd.then(etcd::answer).then(request -> grpcError(code, "etcdserver: " + reason));
+        etcd.then(etcd::answer).then(_ -> grpcError(code, "etcdserver: " + reason));
 
         assertThatThrownBy(() -> kv.putAll(puts)).hasMessageContainingAll("first 127 puts were written", reason);
     }
@@ -180,7 +180,7 @@ class MultiRequestOutcomeTest {
 
     @Test
     void putAll_withRefusedLease_revokesTheGrantedOne() {
-        etcd.then(etcd::answer).then(request -> grpcError(8, "etcdserver: mvcc: database space exceeded"));
+        etcd.then(etcd::answer).then(_ -> grpcError(8, "etcdserver: mvcc: database space exceeded"));
         List<Put> timed = puts(3).stream().map(put -> put.withTtl(SOON)).toList();
         assertThat(catchThrowableOfType(RefusedException.class, () -> kv.putAll(timed))
                         .outcome())

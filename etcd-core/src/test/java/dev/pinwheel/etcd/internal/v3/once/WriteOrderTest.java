@@ -89,7 +89,7 @@ class WriteOrderTest {
     @Test
     void joinedPut_withRefusedLease_letsTheNextPass() {
         network.hold("LeaseGrant");
-        etcd.then(request -> grpcError(7, "etcdserver: permission denied"));
+        etcd.then(_ -> grpcError(7, "etcdserver: permission denied"));
         CompletableFuture<Put.Result> timed = joined.put(Put.of("a", "1").withTtl(SOON));
         CompletableFuture<Put.Result> next = joined.put("a", "2");
         network.release();
@@ -122,7 +122,7 @@ class WriteOrderTest {
             default -> old.thenApply(Put.Result::header).orTimeout(1, TimeUnit.MILLISECONDS);
         };
         awaitJdkTimeouts();
-        join(ended.handle((value, failure) -> true));
+        join(ended.handle((_, _) -> true));
         join(once.put("a", "new"));
         etcd.answer(sent);
         assertThat(etcd.store().entries()).containsEntry("a", "new");
@@ -130,7 +130,7 @@ class WriteOrderTest {
 
     @Test
     void wasApplied_afterAnEarlierFutureIsCancelled_stillCompletes() {
-        etcd.transport().onAny(request -> silence());
+        etcd.transport().onAny(_ -> silence());
         Kv hasty = client.withDeadline(Duration.ofSeconds(1)).kv().exactlyOnce();
         EtcdException unknown = catchThrowableOfType(EtcdException.class, () -> hasty.put("a", "1"));
         unknown.wasApplied().cancel(true);
@@ -142,11 +142,11 @@ class WriteOrderTest {
     @ValueSource(booleans = {false, true})
     @Tag("slow")
     void backlogWhoseTimeIsUp_endsWithTrueOutcomes(boolean isJoined) {
-        etcd.transport().onAny(request -> silence());
+        etcd.transport().onAny(_ -> silence());
         AsyncKv hasty = client.withDeadline(Duration.ofMillis(1500)).async().kv();
         AsyncKv once = isJoined ? hasty.exactlyOnce().joined() : hasty.exactlyOnce();
         List<CompletableFuture<Throwable>> ends = IntStream.range(0, 5000)
-                .mapToObj(i -> once.put("k" + i, "1").handle((written, failure) -> failure))
+                .mapToObj(i -> once.put("k" + i, "1").handle((_, failure) -> failure))
                 .toList();
         join(CompletableFuture.allOf(ends.toArray(CompletableFuture[]::new)), SOON);
         etcd.transport().onAny(etcd::answer);

@@ -48,7 +48,7 @@ class HiddenCompactionTest {
 
     /** Delays the response to the next read, so that the stream's responses arrive first. */
     private void respondLate(Reaction reaction) {
-        etcd.then(read -> new Reaction.Late(READ_TIME, reaction));
+        etcd.then(_ -> new Reaction.Late(READ_TIME, reaction));
     }
 
     private static long nextRevision(Watcher watcher) {

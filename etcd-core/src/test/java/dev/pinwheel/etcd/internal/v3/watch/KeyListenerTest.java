@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the per-key changes that a mirror reports to listeners (V5.3). Each test runs queued callbacks explicitly. */
 class KeyListenerTest {
-    private final MirrorStore store = new MirrorStore(new SystemRuntime(), reason -> {});
+    private final MirrorStore store = new MirrorStore(new SystemRuntime(), _ -> {});
     private final Queue<Runnable> callbacks = new ArrayDeque<>();
     private final List<Mirror.Changes> heard = new ArrayList<>();
     private final List<Throwable> failures = new ArrayList<>();
@@ -208,7 +208,7 @@ class KeyListenerTest {
 
     @Test // E13
     void brokenListener_isRefusedAtOnceAndReportedLater() {
-        Consumer<Mirror.Changes> broken = changes -> {
+        Consumer<Mirror.Changes> broken = _ -> {
             throw new IllegalStateException("broken");
         };
         assertThatThrownBy(() -> listen(broken).join()).hasMessage("broken");
@@ -286,7 +286,7 @@ class KeyListenerTest {
         put("c", "1");
 
         CompletableFuture<Integer> calls =
-                store.progress().whenHandled(store.version(), revision).thenApply(done -> heard.size());
+                store.progress().whenHandled(store.version(), revision).thenApply(_ -> heard.size());
         runCallbacks();
 
         assertThat(calls).isCompletedWithValue(3);

@@ -36,7 +36,7 @@ class MirrorAgeTest {
     }
 
     private Mirror mirrorAt(long revision) throws InterruptedException {
-        etcd.then(snapshot -> emptyStore(CLUSTER, revision));
+        etcd.then(_ -> emptyStore(CLUSTER, revision));
         Mirror mirror = client.kv().mirror(KeyRange.key("a"));
         requested(etcd).send(created(FIRST, revision));
         return mirror;
@@ -46,7 +46,7 @@ class MirrorAgeTest {
     @CsvSource({"9, 5", "7, 4"})
     void otherOrRestoredCluster_confirmsNothing(long cluster, long revision) throws InterruptedException {
         try (Mirror mirror = mirrorAt(5)) {
-            etcd.transport().onAny(read -> emptyStore(cluster, revision));
+            etcd.transport().onAny(_ -> emptyStore(cluster, revision));
             pass(Duration.ofSeconds(25));
 
             assertThat(mirror.age()).isCloseTo(Duration.ofSeconds(25), Duration.ofMillis(1));
@@ -56,7 +56,7 @@ class MirrorAgeTest {
     @Test // V5
     void restoreDuringAConfirmation_doesNotStopLaterOnes() throws InterruptedException {
         try (Mirror mirror = mirrorAt(1)) {
-            etcd.then(confirmation -> emptyStore(CLUSTER, 1000)); // All later reads find revision 1.
+            etcd.then(_ -> emptyStore(CLUSTER, 1000)); // All later reads find revision 1.
             pass(Duration.ofSeconds(12));
 
             assertThat(mirror.age())

@@ -63,9 +63,9 @@ class MirrorLifecycleTest {
 
     private void listen(boolean wantsKeys, AtomicInteger calls) {
         if (wantsKeys) {
-            var _ = client.kv().mirror(RANGE).onKeyChanges(changes -> calls.incrementAndGet());
+            var _ = client.kv().mirror(RANGE).onKeyChanges(_ -> calls.incrementAndGet());
         } else {
-            client.kv().mirror(RANGE).onChange(entries -> calls.incrementAndGet());
+            client.kv().mirror(RANGE).onChange(_ -> calls.incrementAndGet());
         }
     }
 
@@ -81,7 +81,7 @@ class MirrorLifecycleTest {
 
     @Test // V5.7
     void electionObservation_losesPermission_reportsNoMirror() throws InterruptedException {
-        var observation = client.elections().observe("e", leader -> {});
+        var observation = client.elections().observe("e", _ -> {});
         requested(etcd)
                 .send(FakeWatches.refused("rpc error: code = PermissionDenied desc = etcdserver: permission denied"));
         settle();
@@ -98,7 +98,7 @@ class MirrorLifecycleTest {
                 Mirror mirror = confined.kv().mirror(RANGE)) {
             ScriptedStream server = requested(etcd).send(created(FIRST, 1));
             for (String name : List.of("a", "b")) {
-                mirror.onChange(entries -> {
+                mirror.onChange(_ -> {
                     ran.add(name);
                     single.execute(() -> ran.add("other"));
                     pass(Duration.ofMillis(100));
@@ -163,7 +163,7 @@ class MirrorLifecycleTest {
         try (Mirror mirror = client.kv().mirror(RANGE)) {
             client.kv().put("a", "");
             pass(Duration.ofSeconds(10));
-            etcd.transport().onAny(request -> ScriptedTransport.reset());
+            etcd.transport().onAny(_ -> ScriptedTransport.reset());
             pass(Duration.ofSeconds(60));
             etcd.transport().onAny(etcd::answer);
             pass(Duration.ofSeconds(10));

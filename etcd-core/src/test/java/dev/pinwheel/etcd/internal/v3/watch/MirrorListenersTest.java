@@ -240,9 +240,9 @@ class MirrorListenersTest {
 
     private void listen(Kind kind, Runnable action) {
         if (kind == Kind.ON_CHANGE) {
-            mirror.onChange(entries -> action.run());
+            mirror.onChange(_ -> action.run());
         } else {
-            var _ = mirror.onKeyChanges(changes -> action.run());
+            var _ = mirror.onKeyChanges(_ -> action.run());
         }
     }
 

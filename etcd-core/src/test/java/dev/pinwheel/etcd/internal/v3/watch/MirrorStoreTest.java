@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests a mirror's local copy of the keys, and its change listeners. */
 class MirrorStoreTest {
-    private final MirrorStore store = new MirrorStore(new SystemRuntime(), reason -> {});
+    private final MirrorStore store = new MirrorStore(new SystemRuntime(), _ -> {});
     private final List<String> seen = new ArrayList<>();
     private final List<Throwable> failures = new ArrayList<>();
     private final Deque<Runnable> callbacks = new ArrayDeque<>();

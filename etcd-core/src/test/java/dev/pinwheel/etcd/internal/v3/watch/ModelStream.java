@@ -233,7 +233,7 @@ final class ModelStream {
             sending.add(message);
             isReportDeferred = isReportDeferred && !report();
         } else {
-            heldBack.computeIfAbsent(id, first -> new ArrayList<>()).add(message);
+            heldBack.computeIfAbsent(id, _ -> new ArrayList<>()).add(message);
         }
     }
 }

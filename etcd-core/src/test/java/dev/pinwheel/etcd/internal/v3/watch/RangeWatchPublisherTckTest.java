@@ -37,7 +37,7 @@ class RangeWatchPublisherTckTest {
 
         private static EtcdClient failing() {
             ScriptedEtcd etcd = ScriptedEtcd.inRealTime();
-            etcd.transport().onAny(request -> ScriptedTransport.refuse());
+            etcd.transport().onAny(_ -> ScriptedTransport.refuse());
             return etcd.client();
         }
 

@@ -67,7 +67,7 @@ class WatchFailuresTest {
 
     @Test // E13
     void consumerThatThrows_isReportedAndGoesOn() throws InterruptedException {
-        var _ = client.async().kv().watch(KeyRange.all(), WatchOptions.after(1), event -> raise());
+        var _ = client.async().kv().watch(KeyRange.all(), WatchOptions.after(1), _ -> raise());
         requested(etcd).send(created(FIRST, 1), put(FIRST, 2), put(FIRST, 3));
         await().untilAsserted(() -> assertThat(reported).containsExactly(thrown, thrown));
     }
@@ -75,8 +75,8 @@ class WatchFailuresTest {
     @Test // E13
     void listenerThatThrows_isReportedAndGoesOn() throws InterruptedException {
         try (Mirror mirror = client.kv().mirror(KeyRange.all())) {
-            assertThatThrownBy(() -> mirror.onChange(entries -> raise())).isSameAs(thrown);
-            mirror.onChange(entries -> entries.forEach(entry -> raise()));
+            assertThatThrownBy(() -> mirror.onChange(_ -> raise())).isSameAs(thrown);
+            mirror.onChange(entries -> entries.forEach(_ -> raise()));
             ScriptedStream server = requested(etcd).send(created(FIRST, 1), put(FIRST, 2));
             await().untilAsserted(() -> assertThat(reported).containsExactly(thrown));
             server.send(put(FIRST, 3));

@@ -14,11 +14,11 @@ class WatchFutureTest {
     @Test // TC6
     void derivedFutureIsCancelledBeforeTheSubscription_endsTheWatch() {
         try (EtcdClient client =
-                new ScriptedEtcd().builder().callbackExecutor(never -> {}).build()) {
+                new ScriptedEtcd().builder().callbackExecutor(_ -> {}).build()) {
             CompletableFuture<Void> watch =
-                    client.async().kv().watch(KeyRange.prefix("a"), WatchOptions.fromNow(), event -> {});
+                    client.async().kv().watch(KeyRange.prefix("a"), WatchOptions.fromNow(), _ -> {});
 
-            watch.exceptionally(failure -> null).cancel(false);
+            watch.exceptionally(_ -> null).cancel(false);
 
             assertThat(watch).isCancelled();
         }

@@ -181,7 +181,7 @@ class WatchProgressTest {
 
     @Test // V1
     void memberThatHidesItsVersion_stillGetsTheWatch() throws InterruptedException {
-        etcd.transport().onAny(request -> ScriptedTransport.silence());
+        etcd.transport().onAny(_ -> ScriptedTransport.silence());
         try (EtcdClient usual = etcd.client();
                 Watcher watcher = usual.kv().watch(KeyRange.all(), WatchOptions.after(4))) {
             ScriptedStream server = etcd.transport().stream();
@@ -193,7 +193,7 @@ class WatchProgressTest {
 
     @Test // Only recent etcd versions require authentication for the Status call.
     void memberThatWantsAUserForItsStatus_isRecent() throws InterruptedException {
-        etcd.transport().onAny(request -> ScriptedTransport.grpcError(3, "etcdserver: user name is empty"));
+        etcd.transport().onAny(_ -> ScriptedTransport.grpcError(3, "etcdserver: user name is empty"));
         try (Watcher watcher = watch(4)) {
             long start = next(etcd.transport().stream()).number();
             assertThat(start).isEqualTo(watcher.position().revision() + 1);

@@ -31,12 +31,12 @@ class WatchStartTest {
     private EtcdClient client(Duration responseTimeout) {
         EtcdClient client = etcd.builder().responseTimeout(responseTimeout).build();
         client.kv().get("a"); // Warm up the client, because its first call has a longer timeout.
-        etcd.then(read -> ScriptedTransport.silence());
+        etcd.then(_ -> ScriptedTransport.silence());
         return client;
     }
 
     private static CompletableFuture<Void> watch(EtcdClient client, WatchOptions options) {
-        return client.async().kv().watch(KeyRange.all(), options, event -> {});
+        return client.async().kv().watch(KeyRange.all(), options, _ -> {});
     }
 
     @Test // V6
@@ -83,7 +83,7 @@ class WatchStartTest {
             var _ = watch(client, WatchOptions.fromNow());
             write = client.async().kv().put("a", "1");
         }
-        join(write.handle((result, failure) -> true), SOON);
+        join(write.handle((_, _) -> true), SOON);
     }
 
     @Test // The write does not have to wait, because it will appear either in the snapshot or as a later event.

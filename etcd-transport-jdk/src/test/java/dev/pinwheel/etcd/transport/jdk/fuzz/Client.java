@@ -45,7 +45,7 @@ final class Client implements AutoCloseable {
     private Thread newThread(Runnable task) {
         Thread thread = new Thread(task, "fuzzed-client");
         thread.setDaemon(true);
-        thread.setUncaughtExceptionHandler((ended, thrown) -> uncaught.set(thrown));
+        thread.setUncaughtExceptionHandler((_, thrown) -> uncaught.set(thrown));
         threads.add(thread);
         return thread;
     }

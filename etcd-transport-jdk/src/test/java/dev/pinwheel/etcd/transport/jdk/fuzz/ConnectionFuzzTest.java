@@ -58,22 +58,20 @@ class ConnectionFuzzTest {
 
     @MethodSource("inputs")
     @EnabledIfEnvironmentVariable(named = "JAZZER_FUZZ", matches = "1")
-    @SuppressWarnings("try")
     @FuzzTest
     void fuzzLegalServer(byte[] input) throws IOException {
         try (ServerSocket listening = listen();
-                SilentCloseable allowed = allowOnly(listening)) {
+                SilentCloseable _ = allowOnly(listening)) {
             legal(listening, input);
         }
     }
 
     @MethodSource("inputs")
     @EnabledIfEnvironmentVariable(named = "JAZZER_FUZZ", matches = "1")
-    @SuppressWarnings("try")
     @FuzzTest
     void fuzzBrokenServer(byte[] input) throws IOException {
         try (ServerSocket listening = listen();
-                SilentCloseable allowed = allowOnly(listening)) {
+                SilentCloseable _ = allowOnly(listening)) {
             broken(listening, input);
         }
     }
@@ -85,7 +83,7 @@ class ConnectionFuzzTest {
 
     /** Allows connections to this server only. Jazzer reports any other connection as a finding. */
     private static SilentCloseable allowOnly(ServerSocket listening) {
-        return BugDetectors.allowNetworkConnections((host, port) -> port == listening.getLocalPort());
+        return BugDetectors.allowNetworkConnections((_, port) -> port == listening.getLocalPort());
     }
 
     private static Client clientOf(ServerSocket listening) {

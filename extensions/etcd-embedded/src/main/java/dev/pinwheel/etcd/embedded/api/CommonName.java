@@ -18,7 +18,7 @@ public final class CommonName {
             return names.stream()
                     .filter(name -> name.getType().equalsIgnoreCase("CN"))
                     .map(name -> name.getValue().toString())
-                    .reduce((earlier, later) -> later);
+                    .reduce((_, later) -> later);
         } catch (InvalidNameException impossible) {
             throw new IllegalStateException("failed to parse the certificate's subject name", impossible);
         }

@@ -12,7 +12,7 @@ sealed interface Command {
     /** A request to the v3 store. Each member that applies it successfully calls {@code onApplied}. */
     record ExecuteV3(StoreRequest<?> request, Consumer<Applied<?>> onApplied) implements Command {
         ExecuteV3(StoreRequest<?> request) {
-            this(request, applied -> {});
+            this(request, _ -> {});
         }
     }
 

@@ -90,7 +90,7 @@ public final class MemberControl {
 
     /** Returns whether the member believes that it leads, which may be wrong until the election timeout. */
     public boolean isLeader() {
-        return replication.call(notifications -> peer.leaderView().isLeader());
+        return replication.call(_ -> peer.leaderView().isLeader());
     }
 
     /** If this member is the leader, transfers leadership to another connected voting member, if there is one. */

@@ -39,7 +39,7 @@ public final class Replica {
      * future never completes.
      */
     public CompletableFuture<AppliedResult> propose(Operation operation) {
-        return propose(operation, result -> {});
+        return propose(operation, _ -> {});
     }
 
     /**
@@ -86,21 +86,21 @@ public final class Replica {
 
     /** Returns whether this member can commit and apply commands now. */
     public boolean isServing() {
-        return replication.call(notifications -> leadership.leaderOf(peer).isPresent() && !peer.holdsBack());
+        return replication.call(_ -> leadership.leaderOf(peer).isPresent() && !peer.holdsBack());
     }
 
     /** Returns the leader that this member knows of, which may be wrong until the election timeout. */
     public Optional<Long> leader() {
-        return replication.call(notifications -> peer.leaderView().leader());
+        return replication.call(_ -> peer.leaderView().leader());
     }
 
     public ReportedLeader reportedLeader() {
-        return replication.call(notifications -> peer.leaderView().reportedLeader());
+        return replication.call(_ -> peer.leaderView().reportedLeader());
     }
 
     /** Returns whether this member has found a leader since it started. */
     public boolean isReady() {
-        return replication.call(notifications -> peer.isReady());
+        return replication.call(_ -> peer.isReady());
     }
 
     /**
@@ -129,10 +129,10 @@ public final class Replica {
 
     /** Increments a store statistic for a read that etcd performs internally. */
     public void count(Counter counter) {
-        replication.run(notifications -> peer.state().count(counter));
+        replication.run(_ -> peer.state().count(counter));
     }
 
     public Map<Counter, Long> counts() {
-        return replication.call(notifications -> peer.state().counts());
+        return replication.call(_ -> peer.state().counts());
     }
 }

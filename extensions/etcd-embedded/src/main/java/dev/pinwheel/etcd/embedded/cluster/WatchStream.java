@@ -31,7 +31,7 @@ public final class WatchStream implements AutoCloseable, Announcer {
      */
     public void onMessages(Runnable newListener) {
         listener = newListener;
-        if (replication.<Boolean, RuntimeException>call(notifications -> queue.hasNews())) {
+        if (replication.<Boolean, RuntimeException>call(_ -> queue.hasNews())) {
             announce();
         }
     }
@@ -40,7 +40,7 @@ public final class WatchStream implements AutoCloseable, Announcer {
     public Optional<WatchMessage> take() {
         Optional<WatchMessage> message = poll();
         // Release the lock between batches, because reading the history can take a long time.
-        while (message.isEmpty() && replication.<Boolean, RuntimeException>call(notifications -> queue.readHistory())) {
+        while (message.isEmpty() && replication.<Boolean, RuntimeException>call(_ -> queue.readHistory())) {
             message = poll();
         }
         return message;
@@ -75,7 +75,7 @@ public final class WatchStream implements AutoCloseable, Announcer {
     @Override
     public void close() {
         listener = WatchStream::ignore;
-        replication.run(notifications -> {
+        replication.run(_ -> {
             isClosed = true;
             state.close(queue);
         });
@@ -87,7 +87,7 @@ public final class WatchStream implements AutoCloseable, Announcer {
     }
 
     private Optional<WatchMessage> poll() {
-        return replication.call(notifications -> queue.poll());
+        return replication.call(_ -> queue.poll());
     }
 
     private void change(Consumer<WatchQueue> change) {

@@ -41,7 +41,7 @@ public final class ActiveFaults {
 
     /** Returns the first fault that applies to a request. Decodes the request only if there are faults. */
     public Optional<FaultHit> hit(RequestRecord record) {
-        return hit(record, fault -> true);
+        return hit(record, _ -> true);
     }
 
     /** Like {@link #hit(RequestRecord)}, but skips the faults that {@code fits} rejects. */

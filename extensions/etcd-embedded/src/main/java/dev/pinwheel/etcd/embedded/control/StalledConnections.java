@@ -50,7 +50,7 @@ final class StalledConnections {
     /** Resets all stalled connections and calls, even if the fault that stalled them is used up. */
     void resetAll() {
         resets.incrementAndGet();
-        resetIf(fault -> true);
+        resetIf(_ -> true);
     }
 
     private void resetIfCancelled(ActiveFault fault, long resetsBefore, Runnable reset) {

@@ -33,7 +33,7 @@ final class LeaseForwardingTest {
             membership,
             clock,
             new Timeouts(Duration.ofSeconds(7), Duration.ofMinutes(10), Duration.ZERO),
-            (delay, task) -> timers.add(task),
+            (_, task) -> timers.add(task),
             EtcdVersion.V3_6);
     private final MemberControl leader = replication.control(1);
     private final V3Replica follower = replication.v3(3);

@@ -31,7 +31,7 @@ final class ReplicaTest {
             new Membership(List.of(new Member(1, "m1", List.of(), List.of()))),
             clock,
             new Timeouts(Duration.ofSeconds(7), Duration.ofSeconds(1), Duration.ZERO),
-            (delay, task) -> {},
+            (_, _) -> {},
             EtcdVersion.V3_6);
     private final Replica replica = replication.replica(1);
 

@@ -43,8 +43,8 @@ final class Scenario {
                 .toList());
         Timeouts timeouts = new Timeouts(Duration.ofHours(1), Duration.ofNanos(1), Duration.ofNanos(1));
         this.members = members;
-        this.replication = new Replication(
-                membership, clock, timeouts, (delay, task) -> scheduledTasks.add(task), EtcdVersion.V3_6);
+        this.replication =
+                new Replication(membership, clock, timeouts, (_, task) -> scheduledTasks.add(task), EtcdVersion.V3_6);
         this.v3 = new V3Clients(replication, members);
         for (int id = 0; id < members; id++) {
             states.put(id, State.RUNNING);

@@ -85,7 +85,7 @@ final class V3Clients {
         replication
                 .v3(id)
                 .execute(new Put(key, Bytes.EMPTY, lease, false, false, false))
-                .thenAccept(applied -> acknowledged.add(key));
+                .thenAccept(_ -> acknowledged.add(key));
     }
 
     private WatchStream watch(int id, WatchRequest request) {

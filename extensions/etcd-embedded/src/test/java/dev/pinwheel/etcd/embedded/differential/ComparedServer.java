@@ -123,7 +123,7 @@ final class ComparedServer {
     }
 
     private static boolean endsWithin(CompletableFuture<?> future, Duration time) {
-        return future.thenApply(any -> true)
+        return future.thenApply(_ -> true)
                 .completeOnTimeout(false, time.toMillis(), TimeUnit.MILLISECONDS)
                 .join();
     }

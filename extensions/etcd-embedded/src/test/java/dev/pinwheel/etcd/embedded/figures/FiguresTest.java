@@ -32,7 +32,7 @@ class FiguresTest {
     @Test
     void threeMembers_startQuickly() {
         start(200);
-        long[] nanos = LongStream.range(0, 51).map(any -> start(1)).sorted().toArray();
+        long[] nanos = LongStream.range(0, 51).map(_ -> start(1)).sorted().toArray();
         long median = nanos[nanos.length / 2];
         print("three members start in " + median / 1_000 + " µs, the slowest of 51 in " + nanos[50] / 1_000 + " µs");
         assertThat(Duration.ofNanos(nanos[50])).isLessThan(Duration.ofMillis(300));
@@ -51,7 +51,7 @@ class FiguresTest {
 
     @Test
     void throughput_isThousandsOfRequestsASecond() throws Exception {
-        withMember((member, process) -> {
+        withMember((member, _) -> {
             try (ManyClients clients = new ManyClients(member, CLIENTS)) {
                 clients.keepAsking(ManyClients.put("/v2/keys/k", "value=x"), LOAD);
                 long writes = clients.keepAsking(ManyClients.put("/v2/keys/k", "value=x"), LOAD) / LOAD.toSeconds();

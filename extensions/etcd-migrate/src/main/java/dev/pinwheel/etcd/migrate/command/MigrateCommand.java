@@ -81,7 +81,7 @@ public final class MigrateCommand {
         } catch (MigrationException | EtcdException | IllegalStateException | OutOfMemoryError e) {
             output.error(e.getMessage() + advice(e));
             return FAILED;
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             output.error("interrupted. It is safe to rerun this step");
             return FAILED;
         } catch (RuntimeException unexpected) {

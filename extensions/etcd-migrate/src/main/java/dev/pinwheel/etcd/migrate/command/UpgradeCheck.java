@@ -39,7 +39,7 @@ record UpgradeCheck(List<String> left, boolean hasKeysWithTtl) {
             }
             Sample now = new Sample(lines(metrics, APPLIED + "op=\"SYNC\""), System.nanoTime());
             Sample first = firstByProcess.computeIfAbsent(
-                    lines(metrics, "etcd_server_id{", "process_start_time_seconds "), process -> now);
+                    lines(metrics, "etcd_server_id{", "process_start_time_seconds "), _ -> now);
             boolean hasGrown = !now.syncs().equals(first.syncs());
             if (hasGrown || start - first.time() > QUIET_TIME.toNanos()) {
                 return new UpgradeCheck(left, hasGrown);

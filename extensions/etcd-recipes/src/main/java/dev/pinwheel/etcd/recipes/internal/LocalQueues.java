@@ -69,8 +69,8 @@ final class LocalQueues {
     void leave(String name, Place place) {
         Place first;
         synchronized (this) {
-            Deque<Place> queue = queues.computeIfPresent(
-                    name, (_, known) -> known.remove(place) && known.isEmpty() ? null : known);
+            Deque<Place> queue =
+                    queues.computeIfPresent(name, (_, known) -> known.remove(place) && known.isEmpty() ? null : known);
             first = queue == null ? null : queue.element();
         }
         if (first != null) {

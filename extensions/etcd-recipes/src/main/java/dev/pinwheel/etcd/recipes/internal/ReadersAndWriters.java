@@ -30,7 +30,7 @@ record ReadersAndWriters(Context context, String name) implements EtcdReadWriteL
     }
 
     private Optional<Lock> acquire(QueueRules rules, Optional<Duration> atMost) {
-        return context.acquire(rules, atMost, (lock, key) -> lock);
+        return context.acquire(rules, atMost, (lock, _) -> lock);
     }
 
     @Override

@@ -162,7 +162,7 @@ final class CallLoop {
     }
 
     private CompletableFuture<?> start(int caller, int number, long begin) {
-        return call.start(number).handle((result, failure) -> {
+        return call.start(number).handle((_, failure) -> {
             if (failure == null) {
                 periodOf(begin).succeeded(caller, System.nanoTime() - begin);
             } else {

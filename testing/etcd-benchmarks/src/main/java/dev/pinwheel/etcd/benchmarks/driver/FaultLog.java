@@ -42,7 +42,7 @@ record FaultLog(CommandLine line, TestCluster cluster, BenchmarkClient client, P
         List<LongConsumer> steps = new ArrayList<>();
         for (Op op : line.ops()) {
             if (op == Op.WATCH) {
-                steps.add(number -> watch.readAndWatch());
+                steps.add(_ -> watch.readAndWatch());
                 continue;
             }
             for (int i = 0; i < line.concurrencies().get(0); i++) {

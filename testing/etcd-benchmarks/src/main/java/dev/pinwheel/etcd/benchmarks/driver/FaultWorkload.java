@@ -62,9 +62,9 @@ record FaultWorkload(List<String> endpoints, Settings settings, Variant variant)
         Holders holders = new Holders(etcd, log);
         start(threads, new FeedWatch(etcd.kv(), log), 10);
         start(threads, holders::keepLease, 10);
-        start(threads, number -> holders.holdLock("long", LONG), 10);
-        start(threads, number -> holders.holdLock("short", SHORT), 10);
-        start(threads, number -> calls.get(), 5);
+        start(threads, _ -> holders.holdLock("long", LONG), 10);
+        start(threads, _ -> holders.holdLock("short", SHORT), 10);
+        start(threads, _ -> calls.get(), 5);
         start(threads, calls::put, 10);
         start(threads, new Counter(etcd.kv(), log), 20);
     }

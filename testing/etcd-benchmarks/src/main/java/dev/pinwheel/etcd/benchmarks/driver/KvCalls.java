@@ -46,7 +46,7 @@ record KvCalls(EtcdClient client, Kv kv, AsyncKv async, Kv once, Kv joined, List
     public void watch(String key, Runnable whenEvent) {
         // Read the start position now. fromNow() would read it in the background, and could miss the next put.
         WatchOptions fromHere = WatchOptions.from(client.kv().get(Get.key(key)).position());
-        client.async().kv().watch(KeyRange.key(key), fromHere, event -> whenEvent.run());
+        client.async().kv().watch(KeyRange.key(key), fromHere, _ -> whenEvent.run());
     }
 
     @Override

@@ -24,7 +24,7 @@ final class Results {
     }
 
     void failed(String errorClass) {
-        failures.computeIfAbsent(errorClass, name -> new LongAdder()).increment();
+        failures.computeIfAbsent(errorClass, _ -> new LongAdder()).increment();
     }
 
     LatencyHistogram latencies() {

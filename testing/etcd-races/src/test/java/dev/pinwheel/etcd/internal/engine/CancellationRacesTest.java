@@ -14,9 +14,9 @@ class CancellationRacesTest {
     void cancelRacesWithTwoWaits_callEndsOnce() {
         explore(() -> {
             AtomicInteger ends = new AtomicInteger();
-            Cancellation cancellation = new Cancellation(why -> {});
-            Runnable secondWait = () -> cancellation.beginWait(() -> {}, why -> ends.incrementAndGet());
-            Runnable endFirstWait = cancellation.beginWait(secondWait, why -> ends.incrementAndGet());
+            Cancellation cancellation = new Cancellation(_ -> {});
+            Runnable secondWait = () -> cancellation.beginWait(() -> {}, _ -> ends.incrementAndGet());
+            Runnable endFirstWait = cancellation.beginWait(secondWait, _ -> ends.incrementAndGet());
 
             atOnce(endFirstWait, () -> cancellation.cancel("the test wants it"));
 

@@ -14,7 +14,7 @@ public final class ClassFinder {
     public static List<Class<?>> named(String suffix) {
         String prefix = ClassFinder.class.getPackageName();
         List<Class<?>> classes = ReflectionSupport.findAllClassesInPackage(
-                        prefix, type -> true, name -> name.endsWith(suffix) && !name.contains("$"))
+                        prefix, _ -> true, name -> name.endsWith(suffix) && !name.contains("$"))
                 .stream()
                 .sorted(Comparator.comparing(Class::getSimpleName))
                 .toList();

@@ -128,7 +128,7 @@ class SnapshotTest {
         RealEtcd.Member only = cluster.member(followers().get(0));
         try (EtcdClient etcd =
                 AdministrationTest.client(only.endpoint().toString()).build()) {
-            assertThatThrownBy(() -> etcd.maintenance().snapshot(dir.resolve("etcd.db"), progress -> {
+            assertThatThrownBy(() -> etcd.maintenance().snapshot(dir.resolve("etcd.db"), _ -> {
                         if (isKilled.compareAndSet(false, true)) {
                             only.kill();
                         }
@@ -147,7 +147,7 @@ class SnapshotTest {
             assertThatThrownBy(() -> etcd.maintenance()
                             .snapshot(
                                     dir.resolve("etcd.db"),
-                                    progress -> Thread.currentThread().interrupt()))
+                                    _ -> Thread.currentThread().interrupt()))
                     .isInstanceOf(CallCancelledException.class);
         }
         assertThat(Thread.interrupted()).isTrue();

@@ -76,7 +76,7 @@ class Scheduler {
         for (KeyChange change : changes.keys()) {
             Cached old = byKey.remove(change.entry().keyBytes());
             if (old != null) {
-                byTeam.computeIfPresent(old.job().team(), (team, all) -> all.remove(old) && all.isEmpty() ? null : all);
+                byTeam.computeIfPresent(old.job().team(), (_, all) -> all.remove(old) && all.isEmpty() ? null : all);
             }
             if (!(change instanceof KeyChange.Removed)) {
                 add(change.entry());
@@ -90,7 +90,7 @@ class Scheduler {
             Job job = requireNonNull(JSON.readValue(entry.value(), Job.class), "job");
             Cached cached = new Cached(entry.key(), entry, job);
             byKey.put(entry.keyBytes(), cached);
-            byTeam.computeIfAbsent(job.team(), team -> new HashSet<>()).add(cached);
+            byTeam.computeIfAbsent(job.team(), _ -> new HashSet<>()).add(cached);
         } catch (RuntimeException malformed) {
             LOG.log(WARNING, "ignoring " + entry.keyBytes(), malformed);
         }

@@ -29,13 +29,13 @@ import org.junit.jupiter.params.provider.FieldSource;
 @Tag("slow")
 class StartBeforeEtcdTest {
     static final List<Named<Consumer<EtcdClient>>> WAITS = List.of(
-            Named.of("lead", etcd -> etcd.elections().lead("leader", "me", leadership -> {})),
+            Named.of("lead", etcd -> etcd.elections().lead("leader", "me", _ -> {})),
             Named.of(
                     "semaphore",
                     etcd -> Recipes.of(etcd).semaphore("exports", 1).acquire().close()),
             Named.of(
                     "shards",
-                    etcd -> Recipes.of(etcd).shards("tasks", 1, shard -> {}).close()));
+                    etcd -> Recipes.of(etcd).shards("tasks", 1, _ -> {}).close()));
 
     @ParameterizedTest
     @FieldSource("WAITS")

@@ -221,7 +221,7 @@ class EmbeddedClusterTest {
 
         assertThat(queue().stream().collect(Collectors.groupingBy(Node::value, Collectors.counting())))
                 .hasSize(16)
-                .allSatisfy((name, count) -> assertThat(count).isEqualTo(25));
+                .allSatisfy((_, count) -> assertThat(count).isEqualTo(25));
     }
 
     @Test

@@ -35,7 +35,6 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Runs one scenario of {@link FullHeapTest} in a small heap, and throws if the client breaks a guarantee. */
-@SuppressWarnings("try") // Some try blocks hold a resource without referencing it.
 final class FullHeapProgram {
     private static final int MAX_EVENTS = 100;
 
@@ -98,7 +97,7 @@ final class FullHeapProgram {
                     var lease = writer.leases().grant(Duration.ofHours(1));
                     var _ = lease.detach();
                     String candidate = key + "/" + Long.toHexString(lease.id());
-                    try (var observation = etcd.elections().observe(key, this::record)) {
+                    try (var _ = etcd.elections().observe(key, this::record)) {
                         expectChangeOrEnd(
                                 value ->
                                         writer.kv().put(Put.of(candidate, value).withLease(lease.id())),
@@ -183,7 +182,7 @@ final class FullHeapProgram {
     private static void breakDateFormatting() {
         try {
             var _ = ChronoField.values();
-        } catch (Error expected) {
+        } catch (Error _) {
             // The class is now unusable.
         }
     }

@@ -39,7 +39,7 @@ final class InterceptedTransport extends InterceptingTransport {
     @Override
     protected void intercept(
             Transport real, HttpRequest request, ResponseListener listener, Consumer<ResponseListener> proceed) {
-        AtomicBoolean isArmed = armed.computeIfAbsent(real, first -> new AtomicBoolean(true));
+        AtomicBoolean isArmed = armed.computeIfAbsent(real, _ -> new AtomicBoolean(true));
         proceed.accept(wrap(listener, request.uri().getPath().startsWith("/v2"), isArmed));
     }
 

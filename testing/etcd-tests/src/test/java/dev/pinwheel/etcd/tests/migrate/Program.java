@@ -59,7 +59,7 @@ record Program(Process process, Path log) implements AutoCloseable {
 
     void awaitOutput(String pattern) throws IOException {
         Predicate<String> isFound = Pattern.compile(pattern, Pattern.DOTALL).asPredicate();
-        String seen = Awaitility.await().atMost(LIMIT).until(this::output, isFound.or(text -> !process.isAlive()));
+        String seen = Awaitility.await().atMost(LIMIT).until(this::output, isFound.or(_ -> !process.isAlive()));
         assertThat(isFound.test(seen) ? seen : output()).containsPattern(pattern);
     }
 

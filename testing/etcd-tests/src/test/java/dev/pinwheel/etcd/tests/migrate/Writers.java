@@ -76,7 +76,7 @@ final class Writers implements AutoCloseable {
                 default -> keys.set(key(random.nextInt(count)), value);
             }
             written.incrementAndGet();
-        } catch (EtcdException e) {
+        } catch (EtcdException _) {
             failed.incrementAndGet();
         }
     }

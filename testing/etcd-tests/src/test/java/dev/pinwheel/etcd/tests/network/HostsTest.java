@@ -88,7 +88,7 @@ class HostsTest {
         NetworkInterface zone = NetworkInterface.getByInetAddress(address);
         assumeTrue(zone != null, "this machine has no IPv6");
         try (Responder server = Responder.start(
-                address, path -> new Responder.Response(200, "application/json", "", "{\"health\":\"true\"}"))) {
+                address, _ -> new Responder.Response(200, "application/json", "", "{\"health\":\"true\"}"))) {
             int port = server.server().getAddress().getPort();
             String endpoint = "[::1%25" + zone.getName() + "]:" + port;
             assertThat(health("apache", endpoint).isHealthy()).isTrue();

@@ -114,7 +114,7 @@ class JettyContextLoaderTest {
                     task.run();
                 }
             });
-            jetty.getRequestListeners().addBeginListener(request -> task.run());
+            jetty.getRequestListeners().addBeginListener(_ -> task.run());
         }
     }
 }

@@ -152,10 +152,9 @@ final class ApiSamples {
             Array.set(array, 0, instances(type.getComponentType()).get(0));
             return array;
         } else if (isCallback(type)) {
-            return Proxy.newProxyInstance(
-                    getClass().getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
-                        throw new AssertionError(method + " must not be called");
-                    });
+            return Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {type}, (_, method, _) -> {
+                throw new AssertionError(method + " must not be called");
+            });
         }
         assertThat(type).as("a type without a sample").isRecord();
         try {

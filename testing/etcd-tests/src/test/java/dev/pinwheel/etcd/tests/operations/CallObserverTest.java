@@ -190,9 +190,8 @@ class CallObserverTest {
     @Test
     void cancellationWhileTheObservationEnds_losesNoLock() {
         CompletableFuture<CompletableFuture<Lock>> waiting = new CompletableFuture<>();
-        try (EtcdClient other = builder()
-                .observer(call -> result -> waiting.join().cancel(true))
-                .build()) {
+        try (EtcdClient other =
+                builder().observer(_ -> _ -> waiting.join().cancel(true)).build()) {
             Lock first = etcd.locks().acquire("x");
             waiting.complete(other.async().locks().acquire("x"));
             first.close();
@@ -206,11 +205,11 @@ class CallObserverTest {
     @Test
     void brokenObservers_harmNeitherCallsNorOtherObservers() {
         EtcdClient.Builder builder = builder()
-                .observer(call -> {
+                .observer(_ -> {
                     throw new IllegalStateException("at the start");
                 })
                 .observer(observer)
-                .observer(call -> result -> {
+                .observer(_ -> _ -> {
                     throw new LinkageError("at the end");
                 });
         try (ClientLog log = new ClientLog();

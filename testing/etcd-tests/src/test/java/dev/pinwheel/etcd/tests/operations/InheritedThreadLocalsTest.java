@@ -35,12 +35,12 @@ class InheritedThreadLocalsTest {
             WatchOptions from = WatchOptions.from(etcd.kv().put("a", "1").position());
             CompletableFuture<String> inCallback = new CompletableFuture<>();
             CompletableFuture<?> watch =
-                    etcd.async().kv().watch(KeyRange.key("a"), from, event -> inCallback.complete(USER.get()));
+                    etcd.async().kv().watch(KeyRange.key("a"), from, _ -> inCallback.complete(USER.get()));
             etcd.kv().put("a", "2");
             assertThat(inCallback.join()).isNull();
             watch.cancel(false);
 
-            String inJob = etcd.locks().whileHeld("job", lock -> USER.get());
+            String inJob = etcd.locks().whileHeld("job", _ -> USER.get());
             assertThat(inJob).isEqualTo("alice");
         }
     }

@@ -70,7 +70,7 @@ class WithGoTest {
         String name = start("go-" + ofGo + "-" + ofJava);
         assertThat(tell(ofGo).get()).isEqualTo(ofGo);
 
-        CompletableFuture<Lock> java = etcd.async().call(client -> acquire(name, ofJava));
+        CompletableFuture<Lock> java = etcd.async().call(_ -> acquire(name, ofJava));
         assertWaits(name, java);
         tell("release").get();
 
@@ -135,6 +135,6 @@ class WithGoTest {
 
     private CompletableFuture<String> tell(String command) throws IOException {
         go.outputWriter().append(command).append('\n').flush();
-        return etcd.async().call(client -> go.inputReader().lines().findFirst().orElseThrow());
+        return etcd.async().call(_ -> go.inputReader().lines().findFirst().orElseThrow());
     }
 }

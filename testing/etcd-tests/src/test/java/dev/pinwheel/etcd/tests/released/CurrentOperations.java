@@ -112,7 +112,7 @@ final class CurrentOperations implements CallObserver {
                             .mapToObj(i -> Put.of("k" + i, ""))
                             .toList());
             Scan scan = etcd.kv().scan(Get.prefix("k"));
-            add("Scan.forEach(Consumer)", () -> scan.forEach(entry -> {}));
+            add("Scan.forEach(Consumer)", () -> scan.forEach(_ -> {}));
             add("Registration.update(String)", () -> registration.update("2"));
             add("Leadership.proclaim(String)", () -> leadership.proclaim("2"));
         }
@@ -166,7 +166,7 @@ final class CurrentOperations implements CallObserver {
         started.clear();
         try {
             call.run();
-        } catch (EtcdException expected) {
+        } catch (EtcdException _) {
             // The member has been killed.
         }
         started.stream().findFirst().ifPresent(operation -> names.add(method + " " + operation));

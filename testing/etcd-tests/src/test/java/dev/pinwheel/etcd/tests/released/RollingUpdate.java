@@ -21,10 +21,9 @@ final class RollingUpdate {
      *
      * @param arguments the endpoint, and the name of the instance
      */
-    @SuppressWarnings("try") // The registration lasts until the instance ends.
     public static void main(String... arguments) throws IOException {
         try (EtcdClient etcd = connect(arguments[0]);
-                Leases.Registration registration = register(etcd, arguments[1])) {
+                Leases.Registration _ = register(etcd, arguments[1])) {
             System.out.println("registered");
             work(etcd, arguments[1]);
             System.out.println("done");

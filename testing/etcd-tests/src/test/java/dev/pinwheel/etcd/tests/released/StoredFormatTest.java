@@ -35,7 +35,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Today's recipes, sessions and migration respect the keys that a released version has stored, and write the same. */
-@SuppressWarnings("try") // The keys are the subject.
 class StoredFormatTest {
     /** Has a line for each key, in the order of creation. */
     private static final Path RELEASED = Path.of("src/test/resources/released/stored-4c6ecfa6.txt");
@@ -90,18 +89,18 @@ class StoredFormatTest {
     void sameSteps_writeTheReleasedKeys() throws Exception {
         Session session = etcd.leases().openSession(DAY);
         try (session;
-                AutoCloseable registered = session.register(Put.of("session/registered", "10.0.0.7:8080"));
-                Lock claimed = session.claim(Put.of("session/claimed", "broker 7"))) {
+                AutoCloseable _ = session.register(Put.of("session/registered", "10.0.0.7:8080"));
+                Lock _ = session.claim(Put.of("session/claimed", "broker 7"))) {
             leaveFence(session);
             migrate();
             recipes.reentrantLock("reentrant").lock();
             recipes.sequence("sequence", 1000).next();
-            try (Lock reader = recipes.readWriteLock("shared").acquireRead();
-                    Lock writer = recipes.readWriteLock("alone").acquireWrite();
-                    Lock permit = recipes.semaphore("permits", 1).acquire();
-                    Worker worker = recipes.shards("shards", 2, shard -> new CountDownLatch(1).await())) {
-                Future<?> waiter = etcd.async()
-                        .call(client -> recipes.semaphore("permits", 1).acquire());
+            try (Lock _ = recipes.readWriteLock("shared").acquireRead();
+                    Lock _ = recipes.readWriteLock("alone").acquireWrite();
+                    Lock _ = recipes.semaphore("permits", 1).acquire();
+                    Worker _ = recipes.shards("shards", 2, _ -> new CountDownLatch(1).await())) {
+                Future<?> waiter =
+                        etcd.async().call(_ -> recipes.semaphore("permits", 1).acquire());
 
                 assertThatKeysBecome(released());
 
@@ -126,7 +125,7 @@ class StoredFormatTest {
         assertThat(recipes.semaphore("permits", 3).acquire().number()).isEqualTo(2);
         assertThat(recipes.sequence("sequence", 1).next()).isEqualTo(1001);
         CompletableFuture<Integer> shard = new CompletableFuture<>();
-        try (Worker worker = recipes.shards("shards", 2, own -> shard.complete(own.number()))) {
+        try (Worker _ = recipes.shards("shards", 2, own -> shard.complete(own.number()))) {
             etcd.kv().delete("shards/owners/1"); // The stored worker hands it over.
             assertThat(shard.get()).isEqualTo(1);
         }
@@ -205,8 +204,8 @@ class StoredFormatTest {
         Map<String, Lease> leases = new HashMap<>();
         for (Entry entry : released()) {
             if (entry.hasLease()) {
-                Lease lease = leases.computeIfAbsent(
-                        entry.lease(), id -> etcd.leases().grant(DAY));
+                Lease lease =
+                        leases.computeIfAbsent(entry.lease(), _ -> etcd.leases().grant(DAY));
                 String key = entry.key().replace(entry.lease(), Long.toHexString(lease.id()));
                 etcd.kv().put(Put.of(key, entry.value()).withLease(lease));
             } else {

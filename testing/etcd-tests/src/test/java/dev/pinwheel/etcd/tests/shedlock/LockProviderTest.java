@@ -186,7 +186,7 @@ class LockProviderTest {
         AtomicBoolean isFirst = new AtomicBoolean(true);
         return V3Clients.builder()
                 .endpoints(cluster.endpoints())
-                .observer(call -> {
+                .observer(_ -> {
                     if (isFirst.getAndSet(false)) {
                         action.run();
                     }
@@ -229,7 +229,7 @@ class LockProviderTest {
         AtomicBoolean interrupts = new AtomicBoolean();
         try (EtcdClient client = V3Clients.builder()
                 .endpoints(cluster.endpoints())
-                .observer(call -> {
+                .observer(_ -> {
                     if (interrupts.getAndSet(false)) {
                         job.interrupt();
                     }

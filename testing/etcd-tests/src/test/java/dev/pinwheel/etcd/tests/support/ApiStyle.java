@@ -44,20 +44,19 @@ public enum ApiStyle {
 
     /** Returns a blocking proxy that calls the matching asynchronous method and waits for its result. */
     private static <T> T awaiting(Class<T> api, Object asynchronous) {
-        return api.cast(Proxy.newProxyInstance(
-                api.getClassLoader(), new Class<?>[] {api}, (proxy, method, arguments) -> {
-                    Method same = method(asynchronous, method);
-                    try {
-                        Object result = same.invoke(asynchronous, arguments);
-                        return result instanceof CompletableFuture<?> future
-                                ? future.join()
-                                : awaiting(method.getReturnType(), result);
-                    } catch (InvocationTargetException thrown) {
-                        throw thrown.getCause();
-                    } catch (CompletionException failed) {
-                        throw failed.getCause();
-                    }
-                }));
+        return api.cast(Proxy.newProxyInstance(api.getClassLoader(), new Class<?>[] {api}, (_, method, arguments) -> {
+            Method same = method(asynchronous, method);
+            try {
+                Object result = same.invoke(asynchronous, arguments);
+                return result instanceof CompletableFuture<?> future
+                        ? future.join()
+                        : awaiting(method.getReturnType(), result);
+            } catch (InvocationTargetException thrown) {
+                throw thrown.getCause();
+            } catch (CompletionException failed) {
+                throw failed.getCause();
+            }
+        }));
     }
 
     private static Method method(Object asynchronous, Method method) throws NoSuchMethodException {

@@ -18,8 +18,7 @@ public record DiscardingListener(Consumer<Exchange> started, Runnable completed,
     public static CompletableFuture<Void> send(Transport transport, HttpRequest request) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         transport.execute(
-                request,
-                new DiscardingListener(exchange -> {}, () -> done.complete(null), done::completeExceptionally));
+                request, new DiscardingListener(_ -> {}, () -> done.complete(null), done::completeExceptionally));
         return done;
     }
 

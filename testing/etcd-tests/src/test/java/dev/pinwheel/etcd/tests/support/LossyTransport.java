@@ -18,7 +18,7 @@ public final class LossyTransport extends InterceptingTransport {
     private final AtomicReference<Runnable> next = new AtomicReference<>();
     private final AtomicInteger transactions = new AtomicInteger();
     private volatile boolean hasBrokenProxy;
-    private volatile Consumer<HttpRequest> beforeTransaction = request -> {};
+    private volatile Consumer<HttpRequest> beforeTransaction = _ -> {};
 
     public LossyTransport(String name) {
         super(name);
@@ -64,7 +64,7 @@ public final class LossyTransport extends InterceptingTransport {
     @SuppressWarnings("FutureReturnValueIgnored") // Any failure is passed to the listener.
     private static void reportLoss(ResponseListener listener, Runnable meanwhile) {
         CompletableFuture.runAsync(meanwhile)
-                .whenComplete((done, failure) -> listener.onFailure(new TransportException(
+                .whenComplete((_, failure) -> listener.onFailure(new TransportException(
                         TransportException.Kind.CONNECTION_LOST, false, "lost by the test", failure)));
     }
 

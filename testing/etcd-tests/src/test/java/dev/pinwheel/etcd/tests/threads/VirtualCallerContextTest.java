@@ -23,8 +23,7 @@ class VirtualCallerContextTest {
     void apacheInterceptor_runsOnTheCaller() {
         assertRunsOnCaller(EtcdV2Client.builder()
                 .transport(new ApacheTransportFactory()
-                        .customizeClassic(
-                                http -> http.addRequestInterceptorLast((request, entity, context) -> recordThread()))));
+                        .customizeClassic(http -> http.addRequestInterceptorLast((_, _, _) -> recordThread()))));
     }
 
     @Test
@@ -41,13 +40,13 @@ class VirtualCallerContextTest {
     void jettyListener_runsOnTheCaller() {
         assertRunsOnCaller(EtcdV2Client.builder()
                 .transport(new JettyTransportFactory()
-                        .customize(http -> http.getRequestListeners().addQueuedListener(request -> recordThread()))));
+                        .customize(http -> http.getRequestListeners().addQueuedListener(_ -> recordThread()))));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"apache", "okhttp", "jetty"})
     void curlListener_runsOnTheCaller(String transport) {
-        assertRunsOnCaller(EtcdV2Client.builder().transport(transport).curlListener(command -> recordThread()));
+        assertRunsOnCaller(EtcdV2Client.builder().transport(transport).curlListener(_ -> recordThread()));
     }
 
     private void recordThread() {

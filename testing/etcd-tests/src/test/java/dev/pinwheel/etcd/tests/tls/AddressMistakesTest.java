@@ -243,7 +243,7 @@ class AddressMistakesTest {
             assertExplainedByV2(client -> client.endpoints(etcd.endpoint()), "v2 removed");
         }
         try (Responder proxy = Responder.start(
-                path -> new Responder.Response(404, "text/html", "nginx/1.26.0", "<html>Not Found</html>"))) {
+                _ -> new Responder.Response(404, "text/html", "nginx/1.26.0", "<html>Not Found</html>"))) {
             assertExplainedByV2(client -> client.endpoints(proxy.endpoint()), "a proxy or web server");
         }
     }

@@ -28,7 +28,7 @@ sealed interface Json {
             return fields.byName().entrySet().stream()
                     .filter(field -> field.getKey().equalsIgnoreCase(name))
                     .map(Map.Entry::getValue)
-                    .reduce((first, last) -> last)
+                    .reduce((_, last) -> last)
                     .orElseGet(Null::new);
         }
         return require(this instanceof Null, this);

@@ -48,7 +48,7 @@ final class OperationsApi {
         return replica.leader().isEmpty()
                 ? FullResponse.plainError(503, health(false, "RAFT NO LEADER"))
                 : PendingResponse.of(
-                        replica.propose(QUORUM_READ).thenApply(read -> healthy),
+                        replica.propose(QUORUM_READ).thenApply(_ -> healthy),
                         READ_TIMEOUT,
                         FullResponse.plainError(503, health(false, "RANGE ERROR:context deadline exceeded")));
     }

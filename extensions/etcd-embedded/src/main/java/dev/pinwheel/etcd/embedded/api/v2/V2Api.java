@@ -23,7 +23,7 @@ public final class V2Api {
         this.version = cluster.version();
         OperationsApi operations = new OperationsApi(replica, version);
         List<Route> common = List.of(
-                Route.exact("/version", "GET", (request, path) -> version()),
+                Route.exact("/version", "GET", (_, _) -> version()),
                 Route.exact("/health", "GET", operations::health),
                 Route.exact("/metrics", Route.ANY_METHOD, operations::metrics),
                 Route.exact("/debug/vars", "GET", operations::variables),

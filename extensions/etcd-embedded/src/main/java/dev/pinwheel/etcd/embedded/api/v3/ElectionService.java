@@ -74,8 +74,7 @@ final class ElectionService {
                 if (old.value().equals(value)) {
                     awaitVictory(call, recipe, candidate, result);
                 } else {
-                    recipe.execute(
-                            candidate.proclamation(value), proclaimed -> awaitVictory(call, recipe, candidate, result));
+                    recipe.execute(candidate.proclamation(value), _ -> awaitVictory(call, recipe, candidate, result));
                 }
             });
         });

@@ -12,7 +12,7 @@ import java.util.List;
 
 /** Encodes the responses of the KV service. */
 final class KvResponses {
-    private static final Content EMPTY_HEADER = header -> {};
+    private static final Content EMPTY_HEADER = _ -> {};
 
     private KvResponses() {}
 

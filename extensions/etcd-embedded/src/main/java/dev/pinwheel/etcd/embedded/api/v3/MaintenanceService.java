@@ -37,13 +37,13 @@ final class MaintenanceService {
         methods.service("etcdserverpb.Maintenance")
                 .unary("Status", this::status)
                 .unary("Alarm", this::alarm)
-                .unary("Defragment", (call, request) -> {
+                .unary("Defragment", (call, _) -> {
                     requireRoot(call);
-                    return CompletableFuture.completedFuture(response -> {});
+                    return CompletableFuture.completedFuture(_ -> {});
                 })
                 .unary("Hash", this::hash)
                 .unary("HashKV", this::hashOfKeys)
-                .single("Snapshot", (call, request) -> {
+                .single("Snapshot", (call, _) -> {
                     requireRoot(call);
                     call.await(
                             member.store().execute(new Snapshot()),
@@ -153,7 +153,7 @@ final class MaintenanceService {
             throw EtcdError.exception(
                     GrpcStatus.UNKNOWN, "etcdserver: request timed out, leader transfer took too long");
         }
-        return CompletableFuture.completedFuture(response -> {});
+        return CompletableFuture.completedFuture(_ -> {});
     }
 
     private CompletableFuture<Content> downgrade(Call call, ProtoMessage request) {

@@ -37,14 +37,14 @@ final class Observer {
                             follow(revision, applied.result().keyValues().get(0));
                         }
                     },
-                    failure -> call.end());
+                    _ -> call.end());
         } catch (RequestException | RuntimeException refused) {
             call.end(); // Like etcd, end the stream without an error.
         }
     }
 
     private void awaitLeader(long revision) {
-        recipe.watch(Recipe.queueFrom(name, revision), (message, event) -> {
+        recipe.watch(Recipe.queueFrom(name, revision), (_, event) -> {
             if (!event.isDeletion()) {
                 follow(event.keyValue().modRevision(), event.keyValue());
             }

@@ -105,7 +105,7 @@ final class Recipe {
                 return;
             }
             WatchRequest watch = from(predecessor.get().key(), Bytes.EMPTY, found.revision());
-            watch(watch, (message, event) -> {
+            watch(watch, (_, event) -> {
                 if (event.isDeletion()) {
                     awaitOlder(name, createRevision, next);
                 }

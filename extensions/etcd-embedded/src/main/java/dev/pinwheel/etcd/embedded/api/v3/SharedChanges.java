@@ -32,14 +32,14 @@ final class SharedChanges {
      * data.
      */
     <T> CompletableFuture<T> readLinearizable(Call call, Supplier<T> read) {
-        Optional<T> result = member.replica().change(internalChanges -> read.get());
+        Optional<T> result = member.replica().change(_ -> read.get());
         return result.map(CompletableFuture::completedFuture)
-                .orElseGet(() -> member.store().execute(ANY_READ).thenCompose(current -> read(call, read)));
+                .orElseGet(() -> member.store().execute(ANY_READ).thenCompose(_ -> read(call, read)));
     }
 
     /** Reads the shared state, or times out if there is no quorum. */
     <T> CompletableFuture<T> read(Call call, Supplier<T> read) {
-        Optional<T> result = member.replica().change(internalChanges -> read.get());
+        Optional<T> result = member.replica().change(_ -> read.get());
         return result.map(CompletableFuture::completedFuture).orElseGet(() -> {
             CompletableFuture<T> late = new CompletableFuture<>();
             call.schedule(

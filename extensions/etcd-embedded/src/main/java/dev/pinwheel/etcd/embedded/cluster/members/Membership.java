@@ -94,7 +94,7 @@ public final class Membership {
     /** Lists a learner as a voting member without adding it to the quorum size, to imitate a bug in etcd 3.4. */
     public void hideLearner(long id) {
         synchronized (lock) {
-            members.computeIfPresent(id, (same, member) -> member.withVote());
+            members.computeIfPresent(id, (_, member) -> member.withVote());
         }
     }
 

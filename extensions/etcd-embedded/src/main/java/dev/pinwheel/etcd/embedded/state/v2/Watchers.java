@@ -27,7 +27,7 @@ final class Watchers {
         lastId++;
         Watcher watcher = new Watcher(lastId, watch, since);
         keys.put(lastId, watch.key());
-        byKey.computeIfAbsent(watch.key(), key -> new LinkedHashMap<>()).put(lastId, watcher);
+        byKey.computeIfAbsent(watch.key(), _ -> new LinkedHashMap<>()).put(lastId, watcher);
         return lastId;
     }
 

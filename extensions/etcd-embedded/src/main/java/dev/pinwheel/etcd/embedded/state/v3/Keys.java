@@ -51,7 +51,7 @@ final class Keys {
 
     /** Returns a key's revisions, creating an empty entry if the key is new. */
     Revisions revisionsOf(Bytes key) {
-        return all.computeIfAbsent(key, missing -> new Revisions());
+        return all.computeIfAbsent(key, _ -> new Revisions());
     }
 
     /** Removes the revisions that {@code changes} replaced or deleted. */
@@ -61,7 +61,7 @@ final class Keys {
             if (!change.isCreation()) {
                 Optional.ofNullable(all.get(change.key()))
                         .filter(revisions -> !revisions.compact(revision))
-                        .ifPresent(empty -> all.remove(change.key()));
+                        .ifPresent(_ -> all.remove(change.key()));
             }
         }
     }
@@ -93,7 +93,7 @@ final class Keys {
 
     Keys copy() {
         NavigableMap<Bytes, Revisions> copy = new TreeMap<>(all);
-        copy.replaceAll((key, revisions) -> revisions.copy());
+        copy.replaceAll((_, revisions) -> revisions.copy());
         return new Keys(copy);
     }
 }

@@ -31,7 +31,7 @@ final class WatchIndex {
         Set<Watch> watches = byPrefix.getOrDefault(prefix, Set.of());
         if (watches.contains(watch) && watches.remove(watch) && watches.isEmpty()) {
             byPrefix.remove(prefix);
-            prefixesByLength.computeIfPresent(prefix.length(), (length, count) -> count == 1 ? null : count - 1);
+            prefixesByLength.computeIfPresent(prefix.length(), (_, count) -> count == 1 ? null : count - 1);
         }
     }
 

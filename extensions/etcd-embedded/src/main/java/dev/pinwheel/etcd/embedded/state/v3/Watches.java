@@ -157,7 +157,7 @@ public final class Watches {
     private void collect(KeyValue change, Map<Watch, List<Event>> events) {
         for (Watch watch : current.find(change.key())) {
             if (watch.wants(change)) {
-                events.computeIfAbsent(watch, first -> new ArrayList<>()).add(event(change, watch));
+                events.computeIfAbsent(watch, _ -> new ArrayList<>()).add(event(change, watch));
             }
         }
     }

@@ -45,7 +45,7 @@ public final class ProtoMessage {
         return fields.stream()
                 .mapToInt(Field::id)
                 .filter(id -> id >= first && id <= last)
-                .reduce(0, (earlier, later) -> later);
+                .reduce(0, (_, later) -> later);
     }
 
     public long number(int field) {

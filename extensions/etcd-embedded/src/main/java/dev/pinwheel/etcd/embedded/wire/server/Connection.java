@@ -188,7 +188,7 @@ final class Connection implements ServerConnection, Selectable {
                 take(in.flip(), count);
                 more = socket.hasMore() && isReading();
             }
-        } catch (IOException failure) {
+        } catch (IOException _) {
             closeNow();
         }
     }
@@ -213,7 +213,7 @@ final class Connection implements ServerConnection, Selectable {
             if (state == State.CLOSING && writeQueue.isEmpty() && !socket.isBlocked()) {
                 endOutput();
             }
-        } catch (IOException failure) {
+        } catch (IOException _) {
             closeNow();
         }
         session.proceed();

@@ -185,7 +185,7 @@ final class EventLoop {
     void close(Closeable channel) {
         try {
             channel.close();
-        } catch (IOException ignored) {
+        } catch (IOException _) {
             // The system frees the descriptor in any case.
         }
     }

@@ -119,7 +119,7 @@ final class TlsSocket implements NonBlockingSocket {
             while (more) {
                 more = processNext(into);
             }
-        } catch (SSLException failure) {
+        } catch (SSLException _) {
             // Send the alert and keep the socket open. If it were closed now, the client might never read the alert.
             failed = true;
             sendAlert();

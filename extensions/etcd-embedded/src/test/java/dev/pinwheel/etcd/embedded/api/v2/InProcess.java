@@ -37,7 +37,7 @@ final class InProcess {
         List<Member> founders =
                 IntStream.range(0, members).mapToObj(InProcess::founder).toList();
         Timeouts timeouts = new Timeouts(REQUEST_TIMEOUT, Duration.ofNanos(1), Duration.ZERO);
-        Scheduler scheduler = (delay, task) -> scheduledTasks.add(task);
+        Scheduler scheduler = (_, task) -> scheduledTasks.add(task);
         Membership membership = new Membership(founders);
         Replication replication = new Replication(membership, clock, timeouts, scheduler, EtcdVersion.V3_4);
         V2Cluster cluster = new V2Cluster(

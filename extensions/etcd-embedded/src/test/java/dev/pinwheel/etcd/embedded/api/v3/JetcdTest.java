@@ -25,7 +25,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Checks that jetcd works with the embedded cluster. */
-@SuppressWarnings("try") // The watcher is never referenced; it only has to stay open.
 @Tag("slow")
 class JetcdTest {
     // embedded.md begins
@@ -52,7 +51,7 @@ class JetcdTest {
         // Watch from revision 1, because jetcd may not create the watch until after the transaction.
         WatchOption fromStart = WatchOption.builder().withRevision(1).build();
         try (Client client = Client.builder().endpoints(cluster.endpoints()).build();
-                Watch.Watcher watcher = client.getWatchClient()
+                Watch.Watcher _ = client.getWatchClient()
                         .watch(key, fromStart, response -> events.addAll(response.getEvents()))) {
             long lease = client.getLeaseClient().grant(60).get().getID();
             assertTrue(client.getKVClient()

@@ -38,7 +38,7 @@ final class V3LoginTest {
         client.call(AUTH + "RoleAdd", request -> request.text(1, "root"));
         client.call(AUTH + "UserAdd", ROOT);
         client.call(AUTH + "UserGrantRole", ROOT);
-        assertThat(client.call(AUTH + "AuthEnable", request -> {}).code()).isZero();
+        assertThat(client.call(AUTH + "AuthEnable", _ -> {}).code()).isZero();
     }
 
     @ParameterizedTest

@@ -138,7 +138,7 @@ final class Player implements AutoCloseable {
             // Apply the recorded timeout only if the call is expected to fail. On a slow machine, it could break a call
             // that should succeed.
             Optional<Long> timeout =
-                    Optional.ofNullable((Long) step.get("timeout")).filter(any -> wanted.containsKey("status"));
+                    Optional.ofNullable((Long) step.get("timeout")).filter(_ -> wanted.containsKey("status"));
             Optional<Outcome> last = Optional.empty();
             for (long turn = 1; turn <= (Long) step.getOrDefault("repeat", 1L); turn++) {
                 Object body = step.containsKey("repeat") ? Expressions.withTurn(request, turn) : request;

@@ -74,9 +74,9 @@ public final class GrpcTestServer implements AutoCloseable {
                     call.end(GrpcStatus.OK);
                 });
             case "test/Stream" -> listener(call, call::send);
-            case "test/Wait" -> listener(call, message -> {});
-            case "test/Flood" -> listener(call, message -> flood(call, FLOOD_MESSAGES));
-            case "test/Reset" -> listener(call, message -> call.reset(2));
+            case "test/Wait" -> listener(call, _ -> {});
+            case "test/Flood" -> listener(call, _ -> flood(call, FLOOD_MESSAGES));
+            case "test/Reset" -> listener(call, _ -> call.reset(2));
             case "test/Stall" ->
                 listener(call, message -> {
                     call.stall();
@@ -85,7 +85,7 @@ public final class GrpcTestServer implements AutoCloseable {
                 });
             default -> {
                 call.end(new GrpcStatus(12, "100% unknown: caf\u00e9"));
-                yield listener(call, message -> {});
+                yield listener(call, _ -> {});
             }
         };
     }

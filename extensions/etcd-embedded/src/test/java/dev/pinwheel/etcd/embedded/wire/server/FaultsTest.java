@@ -27,18 +27,18 @@ final class FaultsTest {
 
     @Test
     void resetBeforeResponse() throws Exception {
-        seen((request, exchange) -> exchange.connection().reset(), "<reset>");
+        seen((_, exchange) -> exchange.connection().reset(), "<reset>");
     }
 
     @Test
     void closedWithoutResponse() throws Exception {
-        seen((request, exchange) -> exchange.connection().close(), "<end>");
+        seen((_, exchange) -> exchange.connection().close(), "<end>");
     }
 
     @Test
     void closedInHead() throws Exception {
         seen(
-                (request, exchange) -> {
+                (_, exchange) -> {
                     exchange.connection().writeRaw(bytes("HTTP/1.1 200 O"));
                     exchange.connection().close();
                 },
@@ -48,7 +48,7 @@ final class FaultsTest {
     @Test
     void truncatedBody() throws Exception {
         seen(
-                (request, exchange) -> {
+                (_, exchange) -> {
                     Headers lie = Headers.of("Content-Length", "9").with("Date", "d");
                     exchange.respond(ResponseHead.of(200, lie), bytes("body"));
                     exchange.connection().close();
@@ -59,7 +59,7 @@ final class FaultsTest {
     @Test
     void truncatedChunkedBody() throws Exception {
         seen(
-                (request, exchange) -> {
+                (_, exchange) -> {
                     Headers dated = Headers.of("Date", "d");
                     exchange.stream(ResponseHead.of(200, dated)).write(bytes("body"));
                     exchange.connection().close();
@@ -70,7 +70,7 @@ final class FaultsTest {
     @Test
     void garbage() throws Exception {
         seen(
-                (request, exchange) -> {
+                (_, exchange) -> {
                     exchange.connection().writeRaw(bytes("\u0000\u00ff\r\n\r\n"));
                     exchange.connection().close();
                 },
@@ -80,7 +80,7 @@ final class FaultsTest {
     @Test
     void invalidBytesBetweenChunks() throws Exception {
         seen(
-                (request, exchange) -> {
+                (_, exchange) -> {
                     ResponseStream stream = exchange.stream(ResponseHead.of(200, Headers.of("Date", "d")));
                     stream.write(bytes("a"));
                     exchange.connection().writeRaw(bytes("zz\r\n"));
@@ -91,7 +91,7 @@ final class FaultsTest {
 
     @Test
     void noResponse() throws Exception {
-        try (RawClient client = new RawClient(servers.start((request, exchange) -> {}))) {
+        try (RawClient client = new RawClient(servers.start((_, _) -> {}))) {
             client.send(RawClient.GET);
             assertThat(client.isSilentFor(A_WHILE)).isTrue();
         }
@@ -99,7 +99,7 @@ final class FaultsTest {
 
     @Test
     void slowResponse_stallsInHead() throws Exception {
-        HttpServer server = servers.start((request, exchange) -> {
+        HttpServer server = servers.start((_, exchange) -> {
             ServerConnection connection = exchange.connection();
             connection.writeRaw(bytes("HTTP"));
             connection.schedule(Duration.ofMillis(10), () -> connection.writeRaw(bytes("_")));
@@ -114,7 +114,7 @@ final class FaultsTest {
 
     @Test
     void delayedResponse() throws Exception {
-        HttpServer server = servers.start((request, exchange) ->
+        HttpServer server = servers.start((_, exchange) ->
                 exchange.connection().schedule(Duration.ofMillis(30), () -> respond(exchange, "late")));
         try (RawClient client = new RawClient(server)) {
             long start = System.nanoTime();
@@ -134,7 +134,7 @@ final class FaultsTest {
     @Test
     void slowDown_endsWithSpeedUp() throws Exception {
         BlockingQueue<ServerConnection> slow = new LinkedBlockingQueue<>();
-        HttpServer server = servers.start((request, exchange) -> {
+        HttpServer server = servers.start((_, exchange) -> {
             exchange.connection().slowDown(7, Duration.ofHours(1));
             slow.add(exchange.connection());
             respond(exchange, "late");
@@ -169,7 +169,7 @@ final class FaultsTest {
     @Test
     void secondResponse_isRefused() throws Exception {
         BlockingQueue<ServerExchange> answered = new LinkedBlockingQueue<>();
-        HttpServer server = servers.start((request, exchange) -> {
+        HttpServer server = servers.start((_, exchange) -> {
             respond(exchange, "once");
             answered.add(exchange);
         });
@@ -191,7 +191,7 @@ final class FaultsTest {
             respond(exchange, "fine");
         });
         BlockingQueue<Throwable> reported = new LinkedBlockingQueue<>();
-        servers.threads().get(0).setUncaughtExceptionHandler((thread, failure) -> reported.add(failure));
+        servers.threads().get(0).setUncaughtExceptionHandler((_, failure) -> reported.add(failure));
         try (RawClient failing = new RawClient(server);
                 RawClient other = new RawClient(server)) {
             failing.get("/fail");

@@ -35,7 +35,7 @@ class Http2Properties {
 
     @BeforeContainer
     static void start() throws IOException {
-        Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> FAILURES.add(failure));
+        Thread.setDefaultUncaughtExceptionHandler((_, failure) -> FAILURES.add(failure));
         server = SERVERS.start(EtcdVersion.V3_6);
     }
 

@@ -45,7 +45,7 @@ final class HttpServerTest {
     @Test
     void pipelinedRequests_getLateResponsesInOrder() throws Exception {
         BlockingQueue<ServerExchange> open = new LinkedBlockingQueue<>();
-        try (RawClient client = new RawClient(servers.start((request, exchange) -> open.add(exchange)))) {
+        try (RawClient client = new RawClient(servers.start((_, exchange) -> open.add(exchange)))) {
             client.get("/a");
             client.get("/b");
             respond(taken(open), "first");
@@ -93,7 +93,7 @@ final class HttpServerTest {
     @Test
     void stream_sendsHeadAtOnce_andOneChunkPerWrite() throws Exception {
         BlockingQueue<ServerExchange> open = new LinkedBlockingQueue<>();
-        try (RawClient client = new RawClient(servers.start((request, exchange) -> open.add(exchange)))) {
+        try (RawClient client = new RawClient(servers.start((_, exchange) -> open.add(exchange)))) {
             client.get("/");
             ResponseStream stream = taken(open).stream(ok());
             assertThat(client.readThrough("\r\n\r\n")).contains("Transfer-Encoding: chunked");
@@ -202,7 +202,7 @@ final class HttpServerTest {
     @Test
     void halfClosedClient_getsResponse() throws Exception {
         BlockingQueue<ServerExchange> open = new LinkedBlockingQueue<>();
-        try (RawClient client = new RawClient(servers.start((request, exchange) -> open.add(exchange)))) {
+        try (RawClient client = new RawClient(servers.start((_, exchange) -> open.add(exchange)))) {
             client.get("/a");
             client.get("/b");
             client.endOutput();
@@ -223,7 +223,7 @@ final class HttpServerTest {
     void clientOfStreamCloses_callsOnClientGoneOnce() throws Exception {
         BlockingQueue<String> response = new LinkedBlockingQueue<>();
         BlockingQueue<ServerExchange> open = new LinkedBlockingQueue<>();
-        HttpServer server = servers.start((request, exchange) -> {
+        HttpServer server = servers.start((_, exchange) -> {
             exchange.onClientGone(() -> response.add("first"));
             exchange.onClientGone(() -> response.add("second"));
             exchange.stream(ok());
@@ -248,7 +248,7 @@ final class HttpServerTest {
     @Test
     void clientClosesAfterResponse_doesNotCallOnClientGone() throws Exception {
         BlockingQueue<String> response = new LinkedBlockingQueue<>();
-        HttpServer server = servers.start((request, exchange) -> {
+        HttpServer server = servers.start((_, exchange) -> {
             exchange.onClientGone(() -> response.add("gone"));
             respond(exchange, "whole");
         });
@@ -264,7 +264,7 @@ final class HttpServerTest {
     @Test
     void slowReader_pendingWritesAreCountedAndSentLater() throws Exception {
         BlockingQueue<ResponseStream> open = new LinkedBlockingQueue<>();
-        HttpServer server = servers.start((request, exchange) -> open.add(exchange.stream(ok())));
+        HttpServer server = servers.start((_, exchange) -> open.add(exchange.stream(ok())));
         try (RawClient client = new RawClient(server)) {
             client.get("/");
             client.readThrough("\r\n\r\n");
@@ -290,7 +290,7 @@ final class HttpServerTest {
     void write_callsWhenTaken_untilClientCloses() throws Exception {
         BlockingQueue<ResponseStream> open = new LinkedBlockingQueue<>();
         BlockingQueue<String> response = new LinkedBlockingQueue<>();
-        HttpServer server = servers.start((request, exchange) -> {
+        HttpServer server = servers.start((_, exchange) -> {
             exchange.onClientGone(() -> response.add("gone"));
             open.add(exchange.stream(ok()));
         });
@@ -316,7 +316,7 @@ final class HttpServerTest {
         BlockingQueue<ResponseStream> open = new LinkedBlockingQueue<>();
         CountDownLatch gone = new CountDownLatch(1);
         ServerConfig config = servers.config().withMaxPendingBytes(1_000_000);
-        HttpServer server = servers.start(config, (request, exchange) -> {
+        HttpServer server = servers.start(config, (_, exchange) -> {
             exchange.onClientGone(gone::countDown);
             open.add(exchange.stream(ok()));
         });
@@ -336,7 +336,7 @@ final class HttpServerTest {
     void manyStreams_useOneThread() throws Exception {
         List<ResponseStream> open = new ArrayList<>();
         CountDownLatch all = new CountDownLatch(300);
-        HttpServer server = servers.start((request, exchange) -> {
+        HttpServer server = servers.start((_, exchange) -> {
             open.add(exchange.stream(ok()));
             all.countDown();
         });

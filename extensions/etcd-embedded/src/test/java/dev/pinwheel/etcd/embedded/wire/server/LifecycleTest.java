@@ -70,7 +70,7 @@ final class LifecycleTest {
     @Test
     void timersAndWrites_waitDuringPause() throws Exception {
         BlockingQueue<ResponseStream> open = new LinkedBlockingQueue<>();
-        HttpServer server = servers.start((request, exchange) -> open.add(exchange.stream(ok())));
+        HttpServer server = servers.start((_, exchange) -> open.add(exchange.stream(ok())));
         try (RawClient client = new RawClient(server)) {
             client.get("/");
             client.readThrough("\r\n\r\n");
@@ -90,7 +90,7 @@ final class LifecycleTest {
     @Test
     void serverPausesItself_afterTheCallback() throws Exception {
         CompletableFuture<HttpServer> self = new CompletableFuture<>();
-        HttpServer server = servers.start((request, exchange) -> {
+        HttpServer server = servers.start((_, exchange) -> {
             self.join().pause();
             respond(exchange, "last");
         });
@@ -108,7 +108,7 @@ final class LifecycleTest {
     @Test
     void resetBeforePause_isSent() throws Exception {
         CompletableFuture<HttpServer> self = new CompletableFuture<>();
-        HttpServer server = servers.start((request, exchange) -> {
+        HttpServer server = servers.start((_, exchange) -> {
             exchange.connection().reset();
             self.join().pause();
         });
@@ -136,7 +136,7 @@ final class LifecycleTest {
     @Test
     void stop_endsStreams_andCallsOnClientGone() throws Exception {
         BlockingQueue<String> response = new LinkedBlockingQueue<>();
-        HttpServer server = servers.start((request, exchange) -> {
+        HttpServer server = servers.start((_, exchange) -> {
             exchange.onClientGone(() -> response.add("gone"));
             exchange.stream(ok()).write(bytes("event"));
         });
@@ -196,7 +196,7 @@ final class LifecycleTest {
     void serverStopsItself() throws Exception {
         CompletableFuture<HttpServer> self = new CompletableFuture<>();
         BlockingQueue<Boolean> refused = new LinkedBlockingQueue<>();
-        HttpServer server = servers.start((request, exchange) -> {
+        HttpServer server = servers.start((_, exchange) -> {
             self.join().stop();
             refused.add(isRefused(self.join()));
             respond(exchange, "never");

@@ -69,7 +69,7 @@ final class TlsTest {
     void streams_endWithTheirClients(String protocol) throws Exception {
         CountDownLatch gone = new CountDownLatch(1);
         BlockingQueue<ResponseStream> open = new LinkedBlockingQueue<>();
-        HttpServer server = start(ClientAuth.NONE, (request, exchange) -> {
+        HttpServer server = start(ClientAuth.NONE, (_, exchange) -> {
             exchange.onClientGone(gone::countDown);
             open.add(exchange.stream(ok()));
         });

@@ -37,7 +37,7 @@ public class MetricsConfiguration {
     @Bean
     SmartInitializingSingleton etcdConfigGauges(ConfigStatus status, ObjectProvider<MeterRegistry> registries) {
         return () -> status.report()
-                .ifPresent(first -> registries.ifUnique(meters -> {
+                .ifPresent(_ -> registries.ifUnique(meters -> {
                     for (ConfigStatus.State state : ConfigStatus.State.values()) {
                         Gauge.builder(
                                         "etcd.config.state",

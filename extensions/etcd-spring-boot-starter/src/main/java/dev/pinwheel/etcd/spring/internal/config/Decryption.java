@@ -115,7 +115,7 @@ public record Decryption(SourceGroup group, Map<String, String> failures, boolea
         protected String decrypt(TextEncryptor unused, String name, String original) {
             try {
                 return super.decrypt(encryptor.get(), ServerText.printable(name), original);
-            } catch (IllegalStateException e) {
+            } catch (IllegalStateException _) {
                 failures.put(name, original);
                 return original;
             }

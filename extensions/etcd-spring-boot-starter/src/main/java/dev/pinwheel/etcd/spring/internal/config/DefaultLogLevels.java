@@ -46,7 +46,7 @@ public final class DefaultLogLevels {
         try {
             levels = system.getLoggerConfigurations().stream()
                     .filter(logger -> logger.getConfiguredLevel() != null)
-                    .collect(toMap(LoggerConfiguration::getName, LoggerConfiguration::getConfiguredLevel, (a, b) -> a));
+                    .collect(toMap(LoggerConfiguration::getName, LoggerConfiguration::getConfiguredLevel, (a, _) -> a));
         } catch (UnsupportedOperationException e) {
             LogFactory.getLog(DefaultLogLevels.class).debug("the logging system does not report its levels", e);
         }

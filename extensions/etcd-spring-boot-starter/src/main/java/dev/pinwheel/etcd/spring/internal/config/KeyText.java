@@ -33,7 +33,7 @@ final class KeyText {
         String text;
         try {
             text = charset.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-        } catch (CharacterCodingException e) {
+        } catch (CharacterCodingException _) {
             if (!Documents.isProperties(origin.key())) {
                 throw notText(origin);
             }

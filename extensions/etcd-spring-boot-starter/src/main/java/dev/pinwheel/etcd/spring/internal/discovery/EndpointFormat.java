@@ -30,7 +30,7 @@ record EndpointFormat(String prefix, JsonParser json) {
     static boolean isHost(String host) {
         try {
             return HOST.matcher(host).matches() && new URI("//" + host).getAuthority() != null;
-        } catch (URISyntaxException e) {
+        } catch (URISyntaxException _) {
             return false;
         }
     }

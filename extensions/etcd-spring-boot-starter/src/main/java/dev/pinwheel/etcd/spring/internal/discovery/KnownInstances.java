@@ -73,8 +73,7 @@ final class KnownInstances {
      * immediately followed by a delete.
      */
     void written(KeyValue entry) {
-        beforeOutage.computeIfPresent(
-                entry.keyBytes(), (key, old) -> old.entry().equals(entry) ? old : null);
+        beforeOutage.computeIfPresent(entry.keyBytes(), (_, old) -> old.entry().equals(entry) ? old : null);
     }
 
     /** Takes all entries under the prefix, and returns each service's instances in key order. */

@@ -40,7 +40,7 @@ final class LoadBalancerCacheBypass implements BeanPostProcessor {
         @Override
         public @Nullable Cache getCache(String name) {
             Cache cache = original.getCache(name);
-            return cache == null ? null : caches.computeIfAbsent(name, absent -> new Filtered(cache));
+            return cache == null ? null : caches.computeIfAbsent(name, _ -> new Filtered(cache));
         }
 
         @Override

@@ -173,7 +173,7 @@ final class Registrar implements SmartLifecycle, ApplicationListener<Availabilit
             try {
                 thread.join(DEADLINE.toMillis());
                 TimeUnit.NANOSECONDS.sleep(knownUntil - System.nanoTime());
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
             } finally {
                 thread.interrupt();

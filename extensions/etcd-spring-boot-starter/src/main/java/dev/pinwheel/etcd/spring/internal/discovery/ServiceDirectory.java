@@ -162,7 +162,7 @@ final class ServiceDirectory implements AutoCloseable {
         thread.interrupt();
         try {
             thread.join(MAX_CLOSE_MILLIS);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

@@ -29,7 +29,7 @@ public final class RunningJobs {
 
     /** Records that the owner's lock may now last until {@code end}. */
     public synchronized void extend(String owner, Instant end) {
-        ends.computeIfPresent(owner, (same, old) -> old.isAfter(end) ? old : end);
+        ends.computeIfPresent(owner, (_, old) -> old.isAfter(end) ? old : end);
     }
 
     public synchronized void remove(String owner) {
@@ -56,7 +56,7 @@ public final class RunningJobs {
                 left = deadline - System.nanoTime();
                 locks = nanosUntilEnds();
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
         return locks.size();

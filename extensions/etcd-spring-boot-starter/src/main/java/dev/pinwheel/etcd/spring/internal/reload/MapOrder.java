@@ -60,7 +60,7 @@ final class MapOrder {
                         .mapToObj(index -> name.getElement(index, Form.ORIGINAL))
                         .toList();
                 keysByMap
-                        .computeIfAbsent(name.chop(i), map -> new LinkedHashSet<>())
+                        .computeIfAbsent(name.chop(i), _ -> new LinkedHashSet<>())
                         .add(key);
                 i += key.size() - 1;
             } else if (Collection.class.isAssignableFrom(type.toClass())) {

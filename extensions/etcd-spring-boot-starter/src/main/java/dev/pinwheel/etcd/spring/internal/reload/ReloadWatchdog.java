@@ -61,7 +61,7 @@ final class ReloadWatchdog {
             if (isStopped || finished.await(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
                 return false;
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return false;
         }

@@ -13,7 +13,7 @@ class EventThreadTest {
     @Test
     void listener_hasNoUserOfThePublisher() {
         CompletableFuture<String> seen = new CompletableFuture<>();
-        EventThread events = new EventThread(event -> seen.complete(USER.get()));
+        EventThread events = new EventThread(_ -> seen.complete(USER.get()));
         USER.set("alice");
         try {
             events.publish(new PayloadApplicationEvent<>(this, "changed"));

@@ -69,7 +69,7 @@ class FailedTriesTest {
     }
 
     private <T> T failing(Class<T> type) {
-        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, args) -> {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (_, _, _) -> {
             requests.add(Duration.ofNanos(now.get()));
             throw failure;
         }));

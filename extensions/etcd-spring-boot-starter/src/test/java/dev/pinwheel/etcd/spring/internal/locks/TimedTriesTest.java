@@ -114,7 +114,7 @@ class TimedTriesTest {
         pass(Duration.ofMinutes(1));
         awaitPollWithoutWrite();
         EtcdReentrantLock unavailable = (EtcdReentrantLock) Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {EtcdReentrantLock.class}, (proxy, method, args) -> {
+                getClass().getClassLoader(), new Class<?>[] {EtcdReentrantLock.class}, (_, _, _) -> {
                     throw new ClusterException("no endpoint works", List.of(), Outcome.NOT_APPLIED);
                 });
 

@@ -77,7 +77,7 @@ enum ClientOption {
 
     /** Returns a client that supports only {@code kv()}. */
     private static EtcdClient with(Kv kv) {
-        return (EtcdClient) Proxy.newProxyInstance(
-                Kv.class.getClassLoader(), new Class<?>[] {EtcdClient.class}, (proxy, method, arguments) -> kv);
+        return (EtcdClient)
+                Proxy.newProxyInstance(Kv.class.getClassLoader(), new Class<?>[] {EtcdClient.class}, (_, _, _) -> kv);
     }
 }

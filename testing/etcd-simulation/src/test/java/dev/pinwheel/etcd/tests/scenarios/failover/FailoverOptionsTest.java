@@ -76,12 +76,9 @@ class FailoverOptionsTest {
             EtcdClient client = world.client("a", builder -> option.configure(builder.waitForReady(), world));
             List<CompletableFuture<?>> contenders = List.of(
                     world.spawn("a", () -> client.locks().acquire("lock")).result(),
-                    world.spawn(
-                                    "a",
-                                    Executors.callable(
-                                            () -> client.elections().lead("election", "a", leadership -> {})))
+                    world.spawn("a", Executors.callable(() -> client.elections().lead("election", "a", _ -> {})))
                             .result(),
-                    world.spawn("a", () -> Recipes.of(client).shards("jobs", 1, shard -> world.sleep(ofSeconds(60))))
+                    world.spawn("a", () -> Recipes.of(client).shards("jobs", 1, _ -> world.sleep(ofSeconds(60))))
                             .result());
 
             world.sleep(ofSeconds(50));

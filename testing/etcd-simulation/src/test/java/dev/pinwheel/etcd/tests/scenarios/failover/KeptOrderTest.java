@@ -68,7 +68,7 @@ class KeptOrderTest {
     private static int lastMemberOf(World world, String method) {
         return world.requests().stream()
                 .filter(request -> request.method().equals(method))
-                .reduce((earlier, later) -> later)
+                .reduce((_, later) -> later)
                 .orElseThrow()
                 .member();
     }

@@ -82,7 +82,7 @@ class OutageEventsTest {
 
     /** Returns a listener that records each state change, along with the affected key or lock name. */
     private static ClientListener into(List<String> events) {
-        InvocationHandler handler = (listener, method, arguments) -> {
+        InvocationHandler handler = (_, method, arguments) -> {
             if (method.getName().matches("(un)?available|.*(Lost|Restored|Gap)")) {
                 events.add(method.getName() + (arguments[0] instanceof String subject ? " " + subject : ""));
             }

@@ -24,7 +24,7 @@ final class ConcurrentGets {
     static EtcdClient busyClient(World world, Consumer<EtcdClient.Builder> settings) {
         EtcdClient client = world.client("client", settings);
         client.kv().put("first", "1");
-        IntStream.range(0, 5).forEach(round -> results(world, gets(client)));
+        IntStream.range(0, 5).forEach(_ -> results(world, gets(client)));
         return client;
     }
 
@@ -49,6 +49,6 @@ final class ConcurrentGets {
 
     static Optional<Throwable> failure(World world, CompletableFuture<?> call) {
         assertThat(world.await(call, LIMIT)).isTrue();
-        return call.handle((result, failure) -> Optional.ofNullable(failure)).join();
+        return call.handle((_, failure) -> Optional.ofNullable(failure)).join();
     }
 }

@@ -60,8 +60,8 @@ class DefaultBatchingTest {
             Named.of("one is empty", world -> world.network().replaceByEmptyMember(lastUsedMember(world))),
             Named.of("all hang", world -> IntStream.range(0, 3).forEach(world.cluster()::freeze)),
             Named.of("all stop", world -> IntStream.range(0, 3).forEach(world.cluster()::stop)),
-            Named.of("no leader", world -> world.requestFaults(request -> RequestFault.NO_LEADER)),
-            Named.of("etcd times out", world -> world.requestFaults(request -> RequestFault.TIMEOUT_NOT_APPLIED)),
+            Named.of("no leader", world -> world.requestFaults(_ -> RequestFault.NO_LEADER)),
+            Named.of("etcd times out", world -> world.requestFaults(_ -> RequestFault.TIMEOUT_NOT_APPLIED)),
             Named.of(
                     "no leader, and one is down behind a proxy",
                     world -> world.requestFaults(request ->
@@ -100,7 +100,7 @@ class DefaultBatchingTest {
             EtcdClient client = world.client("client");
             client.kv().get("first");
             IntStream.range(0, 5)
-                    .forEach(round ->
+                    .forEach(_ ->
                             results(world, start(8, i -> client.async().kv().get("k" + i))));
 
             assertThat(versionChecks(world)).isZero();
@@ -142,9 +142,9 @@ class DefaultBatchingTest {
             results(world, gets(client));
             assertThat(batches(world)).isEqualTo(sent);
 
-            world.requestFaults(request -> RequestFault.NONE);
+            world.requestFaults(_ -> RequestFault.NONE);
             world.sleep(LIMIT);
-            IntStream.range(0, 5).forEach(round -> results(world, gets(client)));
+            IntStream.range(0, 5).forEach(_ -> results(world, gets(client)));
             assertThat(batches(world)).isGreaterThan(sent);
         });
     }
@@ -217,7 +217,7 @@ class DefaultBatchingTest {
     @Test
     void resentGets_thatWaitForAPermit_skipTheProxyThatTheClientHasLeft() {
         run(builder -> builder.endpoints(FIRST, SECOND).keepEndpointOrder(), (world, client) -> {
-            IntStream.range(0, 100).forEach(round -> results(world, gets(client)));
+            IntStream.range(0, 100).forEach(_ -> results(world, gets(client)));
             world.network().slowDown(Duration.ofMillis(100));
             world.requestFaults(
                     request -> request.member() == 0 ? RequestFault.BAD_GATEWAY_APPLIED : RequestFault.NONE);
@@ -325,7 +325,7 @@ class DefaultBatchingTest {
     @Test
     void failedBatch_doesNotRestartTheOtherBatches() {
         run((world, client) -> {
-            world.requestFaults(request -> RequestFault.NO_LEADER);
+            world.requestFaults(_ -> RequestFault.NO_LEADER);
             gets(client);
             world.sleep(Duration.ofSeconds(1));
             Duration start = world.now();
@@ -363,7 +363,7 @@ class DefaultBatchingTest {
     @Test
     void largeValuesAfterSmallOnes_areReadIndividually() {
         run(builder -> builder.bodyLimit(300_000), (world, client) -> {
-            IntStream.range(0, 100).forEach(round -> results(world, gets(client)));
+            IntStream.range(0, 100).forEach(_ -> results(world, gets(client)));
             IntStream.range(0, MANY).forEach(i -> world.cluster().put("k" + i, "v".repeat(200_000)));
             int before = batches(world);
 
@@ -381,7 +381,7 @@ class DefaultBatchingTest {
             world.cluster().restore(backup);
             world.sleep(Duration.ofSeconds(3));
 
-            assertThat(results(world, start(MANY, i -> client.async().kv().get("k0"))))
+            assertThat(results(world, start(MANY, _ -> client.async().kv().get("k0"))))
                     .allMatch(entry -> entry.orElseThrow().value().equals("old"));
         });
     }
@@ -389,7 +389,7 @@ class DefaultBatchingTest {
     @ParameterizedTest
     @FieldSource("MEMBER_FAULTS")
     void batchedGets_endLikeSingleGetsAndNoLater(Consumer<World> fault) {
-        assertEndsLikeSingleGets(builder -> {}, fault);
+        assertEndsLikeSingleGets(_ -> {}, fault);
     }
 
     @ParameterizedTest
@@ -402,7 +402,7 @@ class DefaultBatchingTest {
     void batchedGets_withWaitForReadyAndADeadlineShorterThanAnElection_endLikeSingleGets() {
         assertEndsLikeSingleGets(
                 builder -> builder.waitForReady().deadline(Duration.ofSeconds(1)),
-                world -> world.requestFaults(request -> RequestFault.NO_LEADER));
+                world -> world.requestFaults(_ -> RequestFault.NO_LEADER));
     }
 
     @Test // F21
@@ -423,11 +423,11 @@ class DefaultBatchingTest {
     @Test // F21.1
     void batchedGets_thatWaitForEtcd_allResumeSoonAfterSetEndpoints() {
         run(EtcdClient.Builder::waitForReady, (world, client) -> {
-            world.requestFaults(request -> RequestFault.NOT_SENT);
+            world.requestFaults(_ -> RequestFault.NOT_SENT);
             List<CompletableFuture<Get.Result>> waiting =
                     start(2_000, i -> client.async().kv().get(Get.key("k" + i)));
             world.sleep(Duration.ofSeconds(4));
-            world.requestFaults(request -> RequestFault.NONE);
+            world.requestFaults(_ -> RequestFault.NONE);
             Duration start = world.now();
 
             client.setEndpoints(client.endpoints().stream().map(URI::toString).toArray(String[]::new));
@@ -501,7 +501,7 @@ class DefaultBatchingTest {
     }
 
     private static void run(BiConsumer<World, EtcdClient> scenario) {
-        run(builder -> {}, (world, client) -> {
+        run(_ -> {}, (world, client) -> {
             assertThat(batches(world)).isPositive();
             scenario.accept(world, client);
         });

@@ -90,7 +90,7 @@ class SlowBatchTest {
     @CsvSource({"REFUSED, false", "HUNG, false", "OTHER_CLUSTER, false", "OTHER_CLUSTER, true"})
     void brokenLane_leavesTheResultsToTheBatch(LaneFault fault, boolean hasLogin) {
         List<EndpointFailure> observed = new ArrayList<>();
-        CallObserver observer = call -> result -> observed.addAll(result.failedAttempts());
+        CallObserver observer = _ -> result -> observed.addAll(result.failedAttempts());
         run(
                 WorldOptions.of(1).withLogin(hasLogin),
                 builder -> builder.observer(observer),
@@ -203,7 +203,7 @@ class SlowBatchTest {
 
     /** Starts gets on a slow link after many with small values. {@code sizes} has the large values by position. */
     private static void run(Map<Integer, Integer> sizes, Consumer<Slow> scenario) {
-        run(WorldOptions.of(1), builder -> {}, sizes, scenario);
+        run(WorldOptions.of(1), _ -> {}, sizes, scenario);
     }
 
     private static void run(
@@ -213,7 +213,7 @@ class SlowBatchTest {
             Consumer<Slow> scenario) {
         World.run(options, world -> {
             EtcdClient client = busyClient(world, settings);
-            IntStream.range(0, 100).forEach(round -> results(world, gets(client)));
+            IntStream.range(0, 100).forEach(_ -> results(world, gets(client)));
             IntStream.range(0, MANY)
                     .forEach(i ->
                             world.cluster().put("k" + i, sizes.containsKey(i) ? "v".repeat(sizes.get(i)) : "v" + i));

@@ -37,7 +37,7 @@ class MovingRegistrationsTest {
 
             world.cluster().start(0);
             world.sleep(RECOVERY);
-            world.requestFaults(request -> RequestFault.NONE);
+            world.requestFaults(_ -> RequestFault.NONE);
             world.sleep(RECOVERY);
 
             KeyValue after = client.kv().get("it").orElseThrow();

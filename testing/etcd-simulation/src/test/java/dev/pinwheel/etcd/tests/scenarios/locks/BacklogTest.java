@@ -22,7 +22,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Semaphores, read-write locks and shard workers must return to their normal throughput after a backlog. */
-@SuppressWarnings("try") // Some try blocks hold a lock without referencing it.
 class BacklogTest {
     private static final Duration ROUND_TRIP = ofMillis(250);
 
@@ -32,7 +31,7 @@ class BacklogTest {
         run(world -> {
             EtcdSemaphore exports = Recipes.of(world.client("a")).semaphore("exports", 20);
 
-            new Callers(world, number -> exports.acquire(), ofMillis(1_250)).assertRecovery();
+            new Callers(world, _ -> exports.acquire(), ofMillis(1_250)).assertRecovery();
         });
     }
 
@@ -51,12 +50,12 @@ class BacklogTest {
     void shards_ofAWorkerThatHasLeft_moveAllAtOnce() {
         run(world -> {
             Set<Integer> served = new HashSet<>();
-            Worker leaving = Recipes.of(world.client("a")).shards("tasks", 64, shard -> work(world));
+            Worker leaving = Recipes.of(world.client("a")).shards("tasks", 64, _ -> work(world));
             Shard.Job noting = shard -> {
                 served.add(shard.number());
                 work(world);
             };
-            try (Worker staying = Recipes.of(world.client("b")).shards("tasks", 64, noting)) {
+            try (Worker _ = Recipes.of(world.client("b")).shards("tasks", 64, noting)) {
                 world.sleep(ofSeconds(10));
                 assertThat(served).hasSize(32);
 
@@ -129,7 +128,7 @@ class BacklogTest {
 
         private int call(int number) {
             Duration asked = world.now();
-            try (Lock lock = acquire.apply(number)) {
+            try (Lock _ = acquire.apply(number)) {
                 waits.add(world.now().minus(asked));
                 world.sleep(use);
                 if (world.now().compareTo(hangsUntil) < 0) {

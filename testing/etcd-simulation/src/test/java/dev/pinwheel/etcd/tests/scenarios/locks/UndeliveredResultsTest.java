@@ -102,7 +102,7 @@ class UndeliveredResultsTest extends HoldScenarios {
         run((world, client) -> {
             AutoCloseable shared = () -> events.add("closed");
 
-            cancelBeforeReturning(world, client, etcd -> shared);
+            cancelBeforeReturning(world, client, _ -> shared);
 
             assertThat(events).isEmpty();
         });

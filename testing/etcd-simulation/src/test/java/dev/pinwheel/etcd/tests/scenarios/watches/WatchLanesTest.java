@@ -198,7 +198,7 @@ class WatchLanesTest {
         return world.requests().stream()
                 .filter(request -> request.method().equals("Watch/Watch"))
                 .filter(request -> request.keys().contains(Bytes.utf8(KEY)))
-                .reduce((earlier, later) -> later)
+                .reduce((_, later) -> later)
                 .orElseThrow();
     }
 

@@ -34,7 +34,7 @@ public record DisturbanceWindow(List<Disturbance> disturbances, Duration from, D
     public static DisturbanceWindow of(Journal journal, String client, Duration from, Duration to) {
         return new DisturbanceWindow(
                 journal.disturbances.stream()
-                        .filter(one -> journal.recovered.isAfter(from))
+                        .filter(_ -> journal.recovered.isAfter(from))
                         .filter(one -> one.affects(client, from.minus(afterEffectsOf(one)), to))
                         .toList(),
                 from,

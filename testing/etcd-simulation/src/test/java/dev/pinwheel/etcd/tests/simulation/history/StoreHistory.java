@@ -109,8 +109,8 @@ public final class StoreHistory {
         states.put(-1L, new TreeMap<>());
         for (Entry entry : entries) {
             for (Change change : entry.changes) {
-                state.compute(change.key, (key, old) -> change.entry.orElse(null));
-                change.entry.ifPresent(put -> byValue.computeIfAbsent(put.valueBytes(), value -> new ArrayList<>())
+                state.compute(change.key, (_, _) -> change.entry.orElse(null));
+                change.entry.ifPresent(put -> byValue.computeIfAbsent(put.valueBytes(), _ -> new ArrayList<>())
                         .add(entry));
             }
             states.put(entry.revision, new TreeMap<>(state));

@@ -57,7 +57,7 @@ final class SentRequest {
 
     /** Returns when the request was forwarded to etcd, or empty if it was rejected or never forwarded. */
     Optional<Duration> departure() {
-        return departure.filter(time -> !isRefused);
+        return departure.filter(_ -> !isRefused);
     }
 
     Optional<Response> response() {

@@ -76,7 +76,7 @@ final class SerialScheduler implements AutoCloseable {
         ThreadFactory threads = new SystemRuntime().threads(prefix);
         return task -> {
             Thread thread = threads.newThread(task);
-            thread.setUncaughtExceptionHandler((dead, failure) -> uncaught.add(failure));
+            thread.setUncaughtExceptionHandler((_, failure) -> uncaught.add(failure));
             owners.put(thread, owner);
             return thread;
         };

@@ -56,7 +56,7 @@ final class StoreHistoryBuilder {
             if (!entry.changes().isEmpty()) {
                 entries.add(entry);
             }
-            changes.forEach(change -> keys.compute(change.key(), (key, old) -> change.isDeletion() ? null : change));
+            changes.forEach(change -> keys.compute(change.key(), (_, _) -> change.isDeletion() ? null : change));
         });
         requests.stream()
                 .filter(SentRequest::isGrant)

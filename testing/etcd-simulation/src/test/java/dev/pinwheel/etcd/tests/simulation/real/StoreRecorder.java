@@ -154,9 +154,8 @@ final class StoreRecorder implements AutoCloseable {
         }
         directClient
                 .read(member)
-                .flatMap(current -> directClient
-                        .call(member, "Lease/LeaseLeases", request -> {})
-                        .join())
+                .flatMap(_ ->
+                        directClient.call(member, "Lease/LeaseLeases", _ -> {}).join())
                 .ifPresent(list -> {
                     see(list);
                     list.messages(2).forEach(lease -> missing.remove(lease.number(1)));

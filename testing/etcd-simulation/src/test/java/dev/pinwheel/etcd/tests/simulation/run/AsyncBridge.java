@@ -27,7 +27,7 @@ public final class AsyncBridge {
     public static <T> T of(Class<T> type, T blocking, Object async, Actor actor) {
         Class<?> asyncType = twinOf(type).orElseThrow();
         return type.cast(Proxy.newProxyInstance(
-                type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
+                type.getClassLoader(), new Class<?>[] {type}, (_, method, arguments) -> {
                     try {
                         Optional<Method> twin = twinOf(method, asyncType);
                         return twin.isPresent()

@@ -28,7 +28,7 @@ record ClientConfigurer(ClientSettings settings) {
             case ONE_THREAD -> builder.callbackExecutor(oneThread(run.testBed, client));
             case DIRECT -> builder.callbackExecutor(Runnable::run);
             case REFUSED ->
-                builder.callbackExecutor(task -> {
+                builder.callbackExecutor(_ -> {
                     throw new RejectedExecutionException("injected executor rejection");
                 });
         }
@@ -65,7 +65,7 @@ record ClientConfigurer(ClientSettings settings) {
     private CallObserver observer(Journal journal) {
         return call -> {
             Journal.ObserverLog observerLog = journal.note(new Journal.ObserverLog(call.operation()));
-            return result -> {
+            return _ -> {
                 observerLog.ends++;
                 ThrowingCallbacks.when(settings.hasThrowingHooks(), journal.calls.size());
             };

@@ -41,7 +41,7 @@ public final class LockCalls {
     public static void use(Actor actor, Call opening, Duration ttl, Lock lock, Consumer<Lock> work) {
         Optional<Holding> held = note(actor, opening, ttl, lock);
         try {
-            held.ifPresent(noted -> work.accept(lock));
+            held.ifPresent(_ -> work.accept(lock));
         } finally {
             Call closing = actor.begin("close", 2);
             held.ifPresent(noted -> {

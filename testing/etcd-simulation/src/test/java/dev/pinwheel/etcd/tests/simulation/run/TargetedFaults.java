@@ -89,6 +89,6 @@ final class TargetedFaults {
     private static Optional<Request> latestRequest(World world, FaultContext at) {
         return world.requests().stream()
                 .filter(request -> request.client().equals(at.client()) && !request.isProbe())
-                .reduce((earlier, later) -> later);
+                .reduce((_, later) -> later);
     }
 }

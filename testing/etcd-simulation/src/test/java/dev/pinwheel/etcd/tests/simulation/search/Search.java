@@ -80,7 +80,7 @@ public final class Search {
     private String report(Script script, String rule, String replay) {
         Script shortest = Boolean.getBoolean("simulation.whole")
                 ? script
-                : script.shrink(fewer -> runAndCheck(fewer, result -> {}).violations().stream()
+                : script.shrink(fewer -> runAndCheck(fewer, _ -> {}).violations().stream()
                         .anyMatch(found -> found.rule().equals(rule)));
         StringBuilder trace = new StringBuilder();
         Checker.CheckResult checkResult = runAndCheck(shortest, result -> {

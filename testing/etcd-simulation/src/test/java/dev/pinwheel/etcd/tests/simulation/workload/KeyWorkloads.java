@@ -121,15 +121,9 @@ final class KeyWorkloads {
         String value = actor.run.newValue();
         Txn txn = Txn.when().then(Put.of(key, value));
         switch (actor.random.nextInt(3)) {
-            case 0 ->
-                call(actor, actor.begin("put", 1), txn, () -> actor.kv().put(key, value), (result, model) -> true);
+            case 0 -> call(actor, actor.begin("put", 1), txn, () -> actor.kv().put(key, value), (_, _) -> true);
             case 1 ->
-                call(
-                        actor,
-                        actor.begin("put", 1),
-                        txn,
-                        () -> actor.kv().put(key, Bytes.utf8(value)),
-                        (result, model) -> true);
+                call(actor, actor.begin("put", 1), txn, () -> actor.kv().put(key, Bytes.utf8(value)), (_, _) -> true);
             default -> put(actor, newPut(actor, key));
         }
     }
@@ -164,7 +158,7 @@ final class KeyWorkloads {
         putsAtOnce(
                 actor,
                 IntStream.range(0, 6)
-                        .mapToObj(i -> Put.of(actor.dataKey(), actor.run.newValue()))
+                        .mapToObj(_ -> Put.of(actor.dataKey(), actor.run.newValue()))
                         .map(put -> actor.random.nextInt(4) == 0 ? put.withTtl(actor.ttl()) : put)
                         .toList());
     }
@@ -177,7 +171,7 @@ final class KeyWorkloads {
             CompletableFuture<Put.Result> future =
                     actor.make(call, () -> actor.asyncKv().put(put));
             call.end = Moment.NEVER;
-            ends.add(future.handle((result, failure) -> {
+            ends.add(future.handle((_, failure) -> {
                 actor.finish(call, Optional.ofNullable(failure));
                 return call;
             }));

@@ -15,8 +15,8 @@ public final class Subscriptions {
     public static <T> CompletableFuture<Void> consume(Flow.Publisher<T> publisher, Consumer<T> consumer) {
         CompletableFuture<Void> end = new CompletableFuture<>();
         CompletableFuture<Flow.Subscription> subscribed = new CompletableFuture<>();
-        var _ = end.whenComplete((value, failure) ->
-                subscribed.thenAccept(Flow.Subscription::cancel).isDone());
+        var _ = end.whenComplete(
+                (_, _) -> subscribed.thenAccept(Flow.Subscription::cancel).isDone());
         publisher.subscribe(new Flow.Subscriber<T>() {
             @Override
             public void onSubscribe(Flow.Subscription subscription) {

@@ -157,7 +157,7 @@ final class WatchWorkloads {
             return watcher.position();
         } catch (EtcdException | IllegalStateException failure) {
             watch.failure = Optional.<Throwable>of(failure)
-                    .filter(thrown -> !Thread.currentThread().isInterrupted());
+                    .filter(_ -> !Thread.currentThread().isInterrupted());
             throw new WorkloadStopped();
         } finally {
             watch.closing = actor.run.now();
@@ -185,7 +185,7 @@ final class WatchWorkloads {
                                     throwsAlways, event.position().revision());
                         }));
         actor.journal.watches.add(watch);
-        var _ = end.whenComplete((value, failure) -> {
+        var _ = end.whenComplete((_, failure) -> {
             watch.failure = Optional.ofNullable(failure).filter(thrown -> !(thrown instanceof CancellationException));
             watch.closing = actor.run.now();
         });

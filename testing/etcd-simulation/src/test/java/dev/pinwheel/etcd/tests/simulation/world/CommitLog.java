@@ -93,7 +93,7 @@ public final class CommitLog {
         SortedMap<Bytes, KeyValue> keys = new TreeMap<>();
         for (long next = FIRST_REVISION; next <= revision; next++) {
             for (Event change : changesOf(next)) {
-                keys.compute(change.keyValue().key(), (key, old) -> change.isDeletion() ? null : change.keyValue());
+                keys.compute(change.keyValue().key(), (_, _) -> change.isDeletion() ? null : change.keyValue());
             }
         }
         return keys;

@@ -48,7 +48,7 @@ class RequestFaultTest {
     void put_withRequestFault_isAppliedAndAnsweredAsItSays(
             RequestFault requestFault, int appliedSoon, int appliedInTheEnd, String seen) {
         World.run(WorldOptions.of(1), world -> {
-            world.requestFaults(request -> requestFault);
+            world.requestFaults(_ -> requestFault);
             RawCall put = RawCall.put(world, 0);
 
             world.sleep(Duration.ofMillis(9));
@@ -72,7 +72,7 @@ class RequestFaultTest {
         Set<Integer> applied = new HashSet<>();
         for (long seed = 0; seed < 12; seed++) {
             World.run(WorldOptions.of(seed), world -> {
-                world.requestFaults(request -> requestFault);
+                world.requestFaults(_ -> requestFault);
                 RawCall put = RawCall.put(world, world.cluster().leader().orElseThrow());
                 world.sleep(Duration.ofMinutes(1));
 
@@ -90,7 +90,7 @@ class RequestFaultTest {
     @EnumSource(names = {"RESPONSE_LATE", "MEMBER_FREEZES"})
     void put_withDelay_isAnsweredLate(RequestFault requestFault) {
         World.run(WorldOptions.of(1).withMembers(1), world -> {
-            world.requestFaults(request -> requestFault);
+            world.requestFaults(_ -> requestFault);
             RawCall put = RawCall.put(world, 0);
 
             world.sleep(Duration.ofMillis(9));
@@ -119,7 +119,7 @@ class RequestFaultTest {
     @Test
     void settle_withALateResponse_waitsForIt() {
         World.run(WorldOptions.of(1), world -> {
-            world.requestFaults(request -> RequestFault.RESPONSE_LATE);
+            world.requestFaults(_ -> RequestFault.RESPONSE_LATE);
             RawCall put = RawCall.put(world, 0);
             world.sleep(Duration.ofMillis(9));
             assertThat(put.outcome()).isEmpty();
@@ -133,7 +133,7 @@ class RequestFaultTest {
     @Test
     void lateLogin_afterAReset_isSilentUntilItsClientSeesAnEnd() {
         World.run(WorldOptions.of(1).withLogin(true), world -> {
-            world.requestFaults(request -> RequestFault.RESPONSE_LATE);
+            world.requestFaults(_ -> RequestFault.RESPONSE_LATE);
             RawCall login = RawCall.unary(world, 0, "Auth/Authenticate", request -> request.text(1, "user"));
             world.sleep(Duration.ofMillis(5));
 
@@ -219,7 +219,7 @@ class RequestFaultTest {
     @Test
     void heldPut_afterItsTransportClosed_stillArrives() {
         World.run(WorldOptions.of(1), world -> {
-            world.requestFaults(request -> RequestFault.HELD);
+            world.requestFaults(_ -> RequestFault.HELD);
             try (Transport transport = RawCall.transport(world)) {
                 RawCall.put(transport, 0, Route.DEFAULT);
             }

@@ -39,7 +39,7 @@ final class SimulatedThread extends Thread {
         this.owner = owner;
         this.task = task;
         setDaemon(true);
-        setUncaughtExceptionHandler((thread, failure) -> scheduler.report(failure));
+        setUncaughtExceptionHandler((_, failure) -> scheduler.report(failure));
     }
 
     @Override

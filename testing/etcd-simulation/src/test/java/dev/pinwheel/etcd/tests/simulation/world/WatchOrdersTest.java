@@ -93,7 +93,7 @@ class WatchOrdersTest {
             RawCall stream = RawCall.stream(world, 0, "Watch/Watch");
             stream.send(request ->
                     request.message(1, create -> create.text(1, "key").number(3, 2)));
-            stream.send(request -> request.message(3, progress -> {}));
+            stream.send(request -> request.message(3, _ -> {}));
             world.sleep(Duration.ofSeconds(1));
 
             List<Message> messages = stream.messages().stream().map(Message::of).toList();
@@ -119,13 +119,13 @@ class WatchOrdersTest {
                                 .flag(4, true)
                                 .number(7, id)
                                 .flag(8, true)));
-                stream.send(request -> request.message(3, progress -> {}));
+                stream.send(request -> request.message(3, _ -> {}));
                 for (int i = 0; i < 3; i++) {
                     world.sleep(Duration.ofMillis(world.random().nextInt(150)));
                     world.cluster().put("key", "value");
                 }
                 world.sleep(Duration.ofMillis(2));
-                stream.send(request -> request.message(3, progress -> {}));
+                stream.send(request -> request.message(3, _ -> {}));
             }
             stream.send(request -> request.message(2, cancel -> cancel.number(1, 1)));
             if (seed % 2 == 0) {

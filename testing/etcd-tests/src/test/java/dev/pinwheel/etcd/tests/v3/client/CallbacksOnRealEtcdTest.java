@@ -67,7 +67,7 @@ class CallbacksOnRealEtcdTest {
             runAfterPut(client, "slow", blocking);
             await().until(() -> blocked.get() == 3);
 
-            assertThat(client.async().kv().put("quick", "1").thenApply(put -> "done"))
+            assertThat(client.async().kv().put("quick", "1").thenApply(_ -> "done"))
                     .succeedsWithin(Duration.ofSeconds(30));
             await().until(() -> events.get() == 2);
             end.countDown();
@@ -95,7 +95,7 @@ class CallbacksOnRealEtcdTest {
     /** Watches from an explicit position, because an asynchronous {@code fromNow()} watch could miss the next put. */
     private static void watch(EtcdClient client, String key, Runnable callback) {
         WatchOptions now = WatchOptions.from(client.kv().get(Get.key(key)).position());
-        client.async().kv().watch(KeyRange.key(key), now, event -> callback.run());
+        client.async().kv().watch(KeyRange.key(key), now, _ -> callback.run());
     }
 
     private static void awaitUninterrupted(CountDownLatch latch) {
@@ -109,7 +109,7 @@ class CallbacksOnRealEtcdTest {
     @Test
     void blockingCalls_needNoThreadForCallbacks() {
         CountDownLatch refused = new CountDownLatch(1);
-        try (EtcdClient client = builder().callbackExecutor(never -> {}).build()) {
+        try (EtcdClient client = builder().callbackExecutor(_ -> {}).build()) {
             URI endpoint = client.endpoints().get(0);
             Kv kv = client.kv();
             long lease = client.leases().grantOnce(Duration.ofMinutes(1));
@@ -150,7 +150,7 @@ class CallbacksOnRealEtcdTest {
                 test.setContextClassLoader(before);
                 Lock lock = client.locks().acquire("lock");
                 try (Mirror mirror = client.kv().mirror(KeyRange.key("a"))) {
-                    mirror.onChange(entries -> {
+                    mirror.onChange(_ -> {
                         if (Thread.currentThread() != test) {
                             note("mirror", loaders);
                         }
@@ -185,7 +185,7 @@ class CallbacksOnRealEtcdTest {
         EtcdClient client = builder().build();
         try (Lock held = SERVER.client().locks().acquire("held")) {
             CompletableFuture<Thread> last =
-                    client.async().locks().acquire("held").handle((lock, closed) -> Thread.currentThread());
+                    client.async().locks().acquire("held").handle((_, _) -> Thread.currentThread());
             CompletableFuture<Void> closing = new CompletableFuture<>();
             watch(client, "end", () -> {
                 threads.add(Thread.currentThread());

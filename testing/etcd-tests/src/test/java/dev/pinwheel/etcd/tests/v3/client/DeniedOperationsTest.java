@@ -80,7 +80,7 @@ class DeniedOperationsTest {
                 "watch on prefix \"a/\"",
                 () -> team.async()
                         .kv()
-                        .watch(PREFIX, WatchOptions.fromNow(), event -> {})
+                        .watch(PREFIX, WatchOptions.fromNow(), _ -> {})
                         .join());
         assertDenied("mirror of prefix \"a/\"", () -> team.kv().mirror(PREFIX).close());
         assertDenied(
@@ -97,7 +97,7 @@ class DeniedOperationsTest {
 
     @Test
     void cancelledWatch_showsItsPrefix() {
-        var watch = root.async().kv().watch(PREFIX, WatchOptions.after(1), event -> {});
+        var watch = root.async().kv().watch(PREFIX, WatchOptions.after(1), _ -> {});
         root.close();
 
         assertThatThrownBy(watch::join).hasMessageContaining("prefix \"a/\" was cancelled");
@@ -143,7 +143,7 @@ class DeniedOperationsTest {
         assertDenied("leader lookup for " + election, () -> team.elections().leader("e"));
         assertDenied(
                 "observe " + election,
-                () -> team.elections().observe("e", leader -> {}).close());
+                () -> team.elections().observe("e", _ -> {}).close());
     }
 
     @Test

@@ -155,7 +155,7 @@ class FromJetcdOnRealEtcdTest {
         etcd.kv().put("a/1", "1");
         etcd.maintenance().compact(etcd.kv().put(Put.of("a/1", "2")).header().revision());
 
-        CompletableFuture<Boolean> loop = etcd.async().call(same -> invalidate(cache, start));
+        CompletableFuture<Boolean> loop = etcd.async().call(_ -> invalidate(cache, start));
         await().until(cache::isEmpty);
         cache.putAll(Map.of("a/1", "2", "a/2", "1"));
         etcd.kv().put("a/2", "2");

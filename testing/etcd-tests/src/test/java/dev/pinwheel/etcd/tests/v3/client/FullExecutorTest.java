@@ -17,7 +17,7 @@ class FullExecutorTest {
 
     @Test // E13
     void executorThatRefusesTasks_mirrorLosesNoChange() {
-        Executor full = task -> {
+        Executor full = _ -> {
             throw new RejectedExecutionException("full");
         };
         try (EmbeddedEtcd cluster = EmbeddedEtcd.start(1);

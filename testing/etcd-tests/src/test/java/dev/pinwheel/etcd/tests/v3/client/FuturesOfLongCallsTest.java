@@ -74,7 +74,7 @@ class FuturesOfLongCallsTest {
         List<Put> buffer = puts(300);
         CompletableFuture<Void> written = async.kv().guardedBy(lock).putAll(buffer);
         buffer.clear();
-        written.thenCompose(done -> async.close(lock)).join();
+        written.thenCompose(_ -> async.close(lock)).join();
 
         assertThat(count("old/")).isEqualTo(300);
         assertThatThrownBy(() -> async.kv().guardedBy(lock).putAll(puts(1)).join())
@@ -96,7 +96,7 @@ class FuturesOfLongCallsTest {
         try (Mirror mirror = async.kv()
                 .exactlyOnce()
                 .putAll(copies::iterator)
-                .thenCompose(done -> async.kv().mirror(KeyRange.prefix("new/")))
+                .thenCompose(_ -> async.kv().mirror(KeyRange.prefix("new/")))
                 .join()) {
             assertThat(mirror.entries()).hasSize(600);
         }
@@ -120,7 +120,7 @@ class FuturesOfLongCallsTest {
         stepwise.close();
         runStages();
 
-        assertThat(written.handle((done, failure) -> failure).join())
+        assertThat(written.handle((_, failure) -> failure).join())
                 .isInstanceOfSatisfying(
                         EtcdException.class,
                         failure -> assertThat(failure.outcome()).isEqualTo(Outcome.UNKNOWN))

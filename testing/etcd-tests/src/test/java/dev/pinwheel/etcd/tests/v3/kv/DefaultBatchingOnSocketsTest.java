@@ -147,7 +147,7 @@ class DefaultBatchingOnSocketsTest {
                 .toList();
         Map<Integer, Throwable> failures = new TreeMap<>();
         for (int i = 0; i < GETS; i++) {
-            Throwable failure = gets.get(i).handle((entry, thrown) -> thrown).join();
+            Throwable failure = gets.get(i).handle((_, thrown) -> thrown).join();
             if (failure != null) {
                 failures.put(i, failure);
             }

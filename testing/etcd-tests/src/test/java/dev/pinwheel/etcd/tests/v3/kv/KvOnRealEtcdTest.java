@@ -83,8 +83,8 @@ class KvOnRealEtcdTest {
         try (EtcdClient client = client(transport, open)) {
             Kv kv = client.withNamespace(transport + "/transact/").kv();
             CompletableFuture<?>[] threads = IntStream.range(0, 4)
-                    .mapToObj(i -> client.async().call(any -> {
-                        IntStream.range(0, 20).forEach(j -> visit(kv));
+                    .mapToObj(i -> client.async().call(_ -> {
+                        IntStream.range(0, 20).forEach(_ -> visit(kv));
                         return i;
                     }))
                     .toArray(CompletableFuture[]::new);

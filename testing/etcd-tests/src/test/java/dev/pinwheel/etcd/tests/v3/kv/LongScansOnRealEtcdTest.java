@@ -39,8 +39,7 @@ class LongScansOnRealEtcdTest {
                         .transport(transport)
                         .endpoints(server.endpoints())
                         .credentials("root", "root")
-                        .observer(
-                                call -> result -> result.failedAttempts().forEach(one -> failures.add(one.toString())))
+                        .observer(_ -> result -> result.failedAttempts().forEach(one -> failures.add(one.toString())))
                         .build()) {
                     Kv kv = etcd.withNamespace(transport + "/").kv();
                     LongRange.write(kv, "v");
@@ -66,12 +65,12 @@ class LongScansOnRealEtcdTest {
                 EtcdClient etcd = V3Clients.builder()
                         .transport(transport)
                         .endpoints(server.endpoints())
-                        .observer(call -> result -> failures.addAll(result.failedAttempts()))
+                        .observer(_ -> result -> failures.addAll(result.failedAttempts()))
                         .build()) {
             LongRange.write(etcd.kv(), "vvv"); // This makes the first page of each scan 6 MB.
             CompletableFuture<Long> scans = etcd.async()
                     .call(client -> IntStream.range(0, 5)
-                            .mapToLong(i -> client.kv().scan(ALL).stream().count())
+                            .mapToLong(_ -> client.kv().scan(ALL).stream().count())
                             .sum());
             while (!scans.isDone()) {
                 etcd.kv().put("other", "1");
@@ -88,13 +87,13 @@ class LongScansOnRealEtcdTest {
             List<URI> answered = new ArrayList<>();
             try (EtcdClient etcd = V3Clients.withDefaultTimes()
                     .endpoints(cluster.endpoints())
-                    .observer(call -> result -> result.endpoint().ifPresent(answered::add))
+                    .observer(_ -> result -> result.endpoint().ifPresent(answered::add))
                     .build()) {
                 LongRange.write(etcd.kv(), "v");
                 List<KeyValue> expected = etcd.kv().get(ALL).entries();
                 Iterator<KeyValue> scan = etcd.kv().scan(ALL).iterator();
                 List<KeyValue> entries = new ArrayList<>();
-                IntStream.range(0, 251).forEach(i -> entries.add(scan.next()));
+                IntStream.range(0, 251).forEach(_ -> entries.add(scan.next()));
                 URI first = answered.get(answered.size() - 1);
                 LongRange.write(etcd.kv(), "w");
 

@@ -39,7 +39,6 @@ import org.junit.jupiter.api.Test;
  * Checks that an unexpected exception inside a lease or lock operation fails the operation with that cause, and
  * releases its keys and leases.
  */
-@SuppressWarnings("try") // Some try blocks hold a resource without referencing it.
 class BrokenLeaseStepsTest {
     private static final Duration TTL = Duration.ofSeconds(60);
 
@@ -113,9 +112,9 @@ class BrokenLeaseStepsTest {
     @Test
     void checkedExceptionOfAJob_isTheCause() {
         IOException checked = new IOException("of the job");
-        assertThatThrownBy(() -> client.locks().whileHeld("a", lock -> sneak(checked)))
+        assertThatThrownBy(() -> client.locks().whileHeld("a", _ -> sneak(checked)))
                 .hasCause(checked);
-        assertThatThrownBy(() -> client.elections().lead("a", "me", leadership -> sneak(checked)))
+        assertThatThrownBy(() -> client.elections().lead("a", "me", _ -> sneak(checked)))
                 .hasCause(checked);
         assertThat(client.clientStats().leases()).isZero();
         assertThat(client.kv().get(Get.prefix("a/")).entries()).isEmpty();
@@ -125,7 +124,7 @@ class BrokenLeaseStepsTest {
     void whatAJobThrowsAfterTheLoss_isReported() throws InterruptedException {
         IOException checked = new IOException("of the job");
         AtomicInteger runs = new AtomicInteger();
-        client.elections().lead("a", "me", leadership -> {
+        client.elections().lead("a", "me", _ -> {
             if (runs.incrementAndGet() == 1) {
                 try {
                     client.kv().delete(Delete.prefix("a/"));
@@ -142,7 +141,7 @@ class BrokenLeaseStepsTest {
     void interruptThatAJobWraps_isNotReported() throws InterruptedException {
         RuntimeException other = new IllegalArgumentException("of the second run");
         AtomicInteger runs = new AtomicInteger();
-        client.elections().lead("a", "me", leadership -> {
+        client.elections().lead("a", "me", _ -> {
             if (runs.incrementAndGet() < 3) {
                 try {
                     client.kv().delete(Delete.prefix("a/"));
@@ -168,7 +167,7 @@ class BrokenLeaseStepsTest {
                     .isEmpty());
         }
         etcd.faults().clear();
-        try (Lock lock = client.locks().acquire("a")) {
+        try (Lock _ = client.locks().acquire("a")) {
             CompletableFuture<Lock> contender = client.async().locks().acquire("a");
             await().until(() -> client.leases().list().size() == 2);
             contender.cancel(true);

@@ -99,7 +99,6 @@ class LeaseEdgeCasesTest {
 
     @Test
     @Tag("slow")
-    @SuppressWarnings("try") // The try blocks hold resources without referencing them.
     void observe_afterRoleIsRevokedAndRestored_resumes() {
         try (RealEtcdCommand etcd = RealEtcdCommand.start(V3Clients.VERSION, "--auth");
                 EtcdClient root = client(etcd, "root", "root")) {
@@ -107,11 +106,11 @@ class LeaseEdgeCasesTest {
             root.auth().users().grant("guest", "root");
             List<Optional<String>> leaders = new CopyOnWriteArrayList<>();
             try (EtcdClient guest = client(etcd, "guest", "guest");
-                    Elections.Observation observation = guest.elections().observe("boss", leaders::add)) {
+                    Elections.Observation _ = guest.elections().observe("boss", leaders::add)) {
                 root.auth().users().revoke("guest", "root");
                 await().atMost(HANG).until(() -> guest.clientStats().watches() == 0);
 
-                try (Lock leadership = root.elections().campaign("boss", "next")) {
+                try (Lock _ = root.elections().campaign("boss", "next")) {
                     root.auth().users().grant("guest", "root");
                     await().atMost(HANG)
                             .untilAsserted(

@@ -43,7 +43,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Checks the outcome that a failed lease, lock or election method reports. The outcome must account for every request
  * that the method sent.
  */
-@SuppressWarnings("try") // Some try blocks hold a resource without referencing it.
 class LeaseOutcomesTest {
     private static final Duration TTL = Duration.ofSeconds(60);
     private static final String GRANT = "Lease/LeaseGrant";
@@ -87,8 +86,8 @@ class LeaseOutcomesTest {
                         TXN,
                         etcd -> () ->
                                 etcd.locks().tryAcquire("a", TTL).orElseThrow().close()),
-                row("whileHeld", TXN, etcd -> () -> etcd.locks().whileHeld("a", lock -> true)),
-                row("lead", TXN, etcd -> () -> etcd.elections().lead("a", "me", leadership -> {})),
+                row("whileHeld", TXN, etcd -> () -> etcd.locks().whileHeld("a", _ -> true)),
+                row("lead", TXN, etcd -> () -> etcd.elections().lead("a", "me", _ -> {})),
                 row("revoke", REVOKE, etcd -> {
                     long id = etcd.leases().grantOnce(TTL);
                     return () -> etcd.leases().revoke(id);
@@ -153,7 +152,7 @@ class LeaseOutcomesTest {
                         .endpoints(etcd.endpoints())
                         .listener(listener)
                         .build();
-                var lease = listening.leases().grant(Duration.ofSeconds(2))) {
+                var _ = listening.leases().grant(Duration.ofSeconds(2))) {
             assertThat(loss)
                     .succeedsWithin(Duration.ofSeconds(20))
                     .asString()
@@ -208,7 +207,7 @@ class LeaseOutcomesTest {
 
     @Test
     void acquire_interruptedInTheQueue_isNotApplied() {
-        try (Lock lock = client.locks().acquire("a")) {
+        try (Lock _ = client.locks().acquire("a")) {
             Thread caller = Thread.currentThread();
             CompletableFuture<Void> interrupt = whenWritten("a/", 2, caller::interrupt);
             assertOutcome(NOT_APPLIED, () -> client.locks().acquire("a").close());
@@ -222,7 +221,7 @@ class LeaseOutcomesTest {
     void whileHeld_lostDuringTheJob_isUnknown() {
         assertOutcome(
                 UNKNOWN,
-                () -> client.locks().whileHeld("a", lock -> {
+                () -> client.locks().whileHeld("a", _ -> {
                     client.kv().delete(Delete.prefix("a/"));
                     return new CountDownLatch(1).await(1, TimeUnit.MINUTES);
                 }));
@@ -232,14 +231,14 @@ class LeaseOutcomesTest {
     void whileHeld_lossFoundByTheRelease_isUnknown() {
         always("Watch/Watch", Fault.stallBeforeHead());
         assertOutcome(
-                UNKNOWN, () -> client.locks().whileHeld("a", lock -> client.kv().delete(Delete.prefix("a/"))));
+                UNKNOWN, () -> client.locks().whileHeld("a", _ -> client.kv().delete(Delete.prefix("a/"))));
     }
 
     @Test
     void lead_refusedAfterAJobHasRun_isUnknown() {
         assertOutcome(
                 UNKNOWN,
-                () -> client.elections().lead("a", "me", leadership -> {
+                () -> client.elections().lead("a", "me", _ -> {
                     always(GRANT, REFUSAL);
                     client.kv().delete(Delete.prefix("a/"));
                     new CountDownLatch(1).await();
@@ -250,7 +249,7 @@ class LeaseOutcomesTest {
     void lead_interruptedDuringTheJob_isUnknown() {
         assertOutcome(
                 UNKNOWN,
-                () -> client.elections().lead("a", "me", leadership -> {
+                () -> client.elections().lead("a", "me", _ -> {
                     throw new InterruptedException();
                 }));
     }

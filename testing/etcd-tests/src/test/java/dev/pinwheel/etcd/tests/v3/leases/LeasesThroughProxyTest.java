@@ -47,7 +47,7 @@ class LeasesThroughProxyTest {
                         .endpoints(proxy.endpoint().toString())
                         .build()) {
             List<Lease> leases = IntStream.range(0, 5)
-                    .mapToObj(i -> client.leases().grant(TTL))
+                    .mapToObj(_ -> client.leases().grant(TTL))
                     .toList();
             long once = client.leases().grantOnce(TTL);
             client.leases().renew(once);

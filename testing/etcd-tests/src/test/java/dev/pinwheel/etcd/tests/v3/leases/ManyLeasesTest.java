@@ -35,7 +35,7 @@ class ManyLeasesTest {
             long begin = System.nanoTime();
             List<Lease> leases =
                     IntStream.range(0, LEASES)
-                            .mapToObj(i -> client.async().leases().grant(TTL))
+                            .mapToObj(_ -> client.async().leases().grant(TTL))
                             .toList()
                             .stream()
                             .map(CompletableFuture::join)

@@ -120,9 +120,9 @@ class RegistrationsOnRealEtcdTest {
 
     @Test
     void keyOfAnotherProcess_isWrittenOnlyOnceItIsAbsent() {
-        try (Registration me = register("mine")) {
+        try (Registration _ = register("mine")) {
             long lease = kv.get("me").orElseThrow().leaseId();
-            try (Registration other = SERVER.client().leases().register(Put.of("me", "other"), TTL)) {
+            try (Registration _ = SERVER.client().leases().register(Put.of("me", "other"), TTL)) {
                 KeyValue taken = kv.get("me").orElseThrow();
                 await().until(() -> events.size() == 1);
                 assertThat(events.get(0)).contains("another process overwrote");

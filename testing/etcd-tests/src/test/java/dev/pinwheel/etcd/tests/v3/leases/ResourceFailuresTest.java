@@ -52,7 +52,7 @@ class ResourceFailuresTest {
     @Test
     void interruptOfAJob_leavesNoFlag() {
         Thread caller = Thread.currentThread();
-        assertThatThrownBy(() -> client.locks().whileHeld("a", lock -> {
+        assertThatThrownBy(() -> client.locks().whileHeld("a", _ -> {
                     caller.interrupt();
                     return new CountDownLatch(1).await(1, TimeUnit.MINUTES);
                 }))

@@ -174,7 +174,7 @@ class SessionProgramsTest {
     /** Starts claiming the key, and then revokes the previous owner's lease to simulate its expiry. */
     private static ExclusiveKey claimAfterTheOldLease(EtcdClient etcd, Session session, Put me) {
         long old = leaseOf(etcd, "nodes/7");
-        CompletableFuture<Optional<ExclusiveKey>> claim = etcd.async().call(any -> session.tryClaim(me, TTL));
+        CompletableFuture<Optional<ExclusiveKey>> claim = etcd.async().call(_ -> session.tryClaim(me, TTL));
         await().during(Duration.ofMillis(200)).until(() -> !claim.isDone());
         etcd.leases().revoke(old);
         return claim.join().orElseThrow();

@@ -44,7 +44,7 @@ class CancelledTooLateTest {
         try (EmbeddedEtcd etcd = EmbeddedEtcd.start(1)) {
             EtcdClient.Builder builder =
                     V3Clients.builder().endpoints(etcd.endpoints()).listener(listener);
-            try (EtcdClient client = (isObserved ? builder.observer(call -> result -> {}) : builder).build()) {
+            try (EtcdClient client = (isObserved ? builder.observer(_ -> _ -> {}) : builder).build()) {
                 CompletableFuture<Lock> reachable =
                         cancelLate(client.async().locks().acquire("reachable"));
                 dropWanted(client);
@@ -67,10 +67,10 @@ class CancelledTooLateTest {
         cancelLate(locks.acquire("unwanted/derived").thenApply(lock -> lock));
 
         CompletableFuture<Lock> acquired = locks.acquire("unwanted/stage");
-        CompletableFuture<String> neverRuns = acquired.thenApplyAsync(Lock::toString, busy -> {});
+        CompletableFuture<String> neverRuns = acquired.thenApplyAsync(Lock::toString, _ -> {});
         await().until(acquired::isDone);
         neverRuns.completeExceptionally(new TimeoutException());
-        assertThat(neverRuns.exceptionally(timeout -> "timed out").join()).isEqualTo("timed out");
+        assertThat(neverRuns.exceptionally(_ -> "timed out").join()).isEqualTo("timed out");
     }
 
     private static void dropWanted(EtcdClient client) {

@@ -49,7 +49,7 @@ class ElectionDataTest {
             assertThat(elections.leader("e")).contains("ann");
             assertThat(bob).isNotDone();
             ann.close();
-            try (Leadership next = bob.get(20, TimeUnit.SECONDS)) {
+            try (Leadership _ = bob.get(20, TimeUnit.SECONDS)) {
                 assertThat(elections.leader("e")).contains("bob");
             }
         }
@@ -74,7 +74,7 @@ class ElectionDataTest {
                         .endpoints(SERVER.command().endpoints())
                         .bodyLimit(100_000)
                         .build();
-                Leadership ann =
+                Leadership _ =
                         client.async().elections().campaign("large", "ann").get(20, TimeUnit.SECONDS)) {
             assertThat(client.elections().leader("large")).contains("ann");
         }
@@ -86,7 +86,7 @@ class ElectionDataTest {
         List<String> leaders = new CopyOnWriteArrayList<>();
         long lease = client.leases().grantOnce(Duration.ofMinutes(5));
         try (Leadership ann = client.elections().campaign("binary", "ann");
-                Elections.Observation observation =
+                Elections.Observation _ =
                         client.elections().observe("binary", leader -> leader.ifPresent(leaders::add))) {
             String key = "binary/" + Long.toHexString(lease);
             client.kv()
@@ -113,8 +113,7 @@ class ElectionDataTest {
         List<String> leaders = new CopyOnWriteArrayList<>();
         long lease = client.leases().grantOnce(Duration.ofMinutes(5));
         client.kv().put(Put.of(name + "/" + lease, "node").withLease(lease));
-        try (Elections.Observation observation =
-                client.elections().observe(name, leader -> leader.ifPresent(leaders::add))) {
+        try (Elections.Observation _ = client.elections().observe(name, leader -> leader.ifPresent(leaders::add))) {
             CompletableFuture<Leadership> ann = client.async().elections().campaign(name, "ann");
             await().until(() ->
                     client.kv().get(Get.prefix(name + "/").countOnly()).count() == 2);
@@ -123,7 +122,7 @@ class ElectionDataTest {
 
             client.leases().revoke(lease);
 
-            try (Leadership next = ann.get(20, TimeUnit.SECONDS)) {
+            try (Leadership _ = ann.get(20, TimeUnit.SECONDS)) {
                 await().untilAsserted(() -> assertThat(leaders).containsExactly("node", "ann"));
             }
         }
@@ -197,7 +196,7 @@ class ElectionDataTest {
             client.kv().put(Put.of("alike/pod-1", "10.0.0.1").withLease(lease));
             client.kv().put(Put.of("alike/nested/pod-1", "pod-1").withLease(lease));
 
-            try (Leadership ann = client.elections().campaign("alike", "ann")) {
+            try (Leadership _ = client.elections().campaign("alike", "ann")) {
                 assertThat(client.elections().leader("alike")).contains("ann");
             }
         } finally {

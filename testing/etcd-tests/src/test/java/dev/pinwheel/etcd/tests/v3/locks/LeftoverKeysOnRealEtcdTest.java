@@ -23,7 +23,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @Tag("real-etcd")
 @Tag("slow")
-@SuppressWarnings("try") // One try block holds a lock without referencing it.
 class LeftoverKeysOnRealEtcdTest {
     @RegisterExtension
     static final SharedEtcd SERVER = new SharedEtcd();
@@ -34,7 +33,7 @@ class LeftoverKeysOnRealEtcdTest {
         try (EtcdClient other = SERVER.newClient()) {
             Kv kv = other.kv();
             long lease;
-            try (Lock first = client.locks().acquire("first")) {
+            try (Lock _ = client.locks().acquire("first")) {
                 lease = kv.get(Get.prefix("team/")).first().orElseThrow().leaseId();
                 kv.put(Put.of("earlier", "").withLease(lease));
             }

@@ -36,7 +36,6 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Tag("real-etcd")
 @Tag("slow")
-@SuppressWarnings("try") // The worker runs in the background.
 class BatchAfterRoleChangeTest {
     private static final List<String> KEYS =
             IntStream.range(0, 10).mapToObj(i -> "x/owners/" + i).toList();
@@ -64,7 +63,7 @@ class BatchAfterRoleChangeTest {
                 EtcdClient app = client(etcd, "app").transport(transport).build()) {
             CompletableFuture<Boolean> isApplied = changeBeforeBatch(root, change, "owners");
 
-            try (Worker worker = Recipes.of(app).shards("x", KEYS.size(), shard -> new CountDownLatch(1).await())) {
+            try (Worker _ = Recipes.of(app).shards("x", KEYS.size(), _ -> new CountDownLatch(1).await())) {
                 assertThat(isApplied).succeedsWithin(MINUTE).isEqualTo(false);
             }
         }
@@ -99,7 +98,7 @@ class BatchAfterRoleChangeTest {
                 String last = keys.get(keys.size() - 1);
                 CompletableFuture.runAsync(() -> apply(change, root.auth().roles(), KeyRange.key(last)))
                         .join();
-                transport.beforeTransaction(later -> {});
+                transport.beforeTransaction(_ -> {});
                 transport.loseResponse(
                         () -> isApplied.complete(root.kv().get(last).isPresent()));
             }

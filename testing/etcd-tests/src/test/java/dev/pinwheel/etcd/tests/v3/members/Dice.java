@@ -26,7 +26,7 @@ final class Dice {
 
     Dice(long seed) {
         random = new SplittableRandom(seed);
-        features.removeIf(feature -> oneIn(4));
+        features.removeIf(_ -> oneIn(4));
     }
 
     Set<Feature> features() {

@@ -61,7 +61,7 @@ class WatchLoadTest {
                 long opened = System.nanoTime() - begun;
                 assertThat(mirror.entries()).hasSize(ENTRIES);
                 AtomicInteger notified = new AtomicInteger();
-                mirror.onChange(entries -> notified.incrementAndGet());
+                mirror.onChange(_ -> notified.incrementAndGet());
 
                 List<Long> delays = change(client.async().kv(), mirror);
 
@@ -112,7 +112,7 @@ class WatchLoadTest {
             CountDownLatch second = new CountDownLatch(2 * WATCHES);
             long begun = System.nanoTime();
             List<CompletableFuture<Void>> watches = IntStream.range(0, WATCHES)
-                    .mapToObj(i -> client.async().kv().watch(KeyRange.key("many"), WatchOptions.from(start), event -> {
+                    .mapToObj(_ -> client.async().kv().watch(KeyRange.key("many"), WatchOptions.from(start), _ -> {
                         first.countDown();
                         second.countDown();
                     }))

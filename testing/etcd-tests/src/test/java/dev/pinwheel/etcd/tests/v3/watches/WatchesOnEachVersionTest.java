@@ -152,7 +152,7 @@ class WatchesOnEachVersionTest {
         client.maintenance().compact(kv.put("many", "").position().revision());
 
         List<CompletableFuture<Void>> watches = IntStream.range(0, 1000)
-                .mapToObj(i -> client.async().kv().watch(KeyRange.key("many/" + i), stored, event -> {}))
+                .mapToObj(i -> client.async().kv().watch(KeyRange.key("many/" + i), stored, _ -> {}))
                 .toList();
 
         await().atMost(Duration.ofMinutes(1)).until(() -> watches.stream().allMatch(CompletableFuture::isDone));

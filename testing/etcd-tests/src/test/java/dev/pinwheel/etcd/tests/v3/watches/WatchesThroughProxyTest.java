@@ -47,7 +47,6 @@ import org.junit.jupiter.params.provider.FieldSource;
 @Tag("more-etcd")
 @ParameterizedClass
 @FieldSource(EtcdVersions.EACH_VERSION)
-@SuppressWarnings("try") // Some resources work in the background, so the try blocks never reference them.
 class WatchesThroughProxyTest {
     /** Shorter than the 30 s after which the client reads a key again without an event. */
     private static final Duration SOON = Duration.ofSeconds(20);
@@ -168,9 +167,9 @@ class WatchesThroughProxyTest {
     @Test // V1.5
     void observer_seesEachLeader_evenAfterALostConnection() throws Exception {
         List<Optional<String>> leaders = new CopyOnWriteArrayList<>();
-        try (AutoCloseable observation = client.elections().observe("leader", leaders::add)) {
+        try (AutoCloseable _ = client.elections().observe("leader", leaders::add)) {
             for (String name : List.of("first", "second")) {
-                try (AutoCloseable leadership = direct.elections().campaign("leader", name)) {
+                try (AutoCloseable _ = direct.elections().campaign("leader", name)) {
                     await().atMost(SOON).until(() -> leaders.contains(Optional.of(name)));
                 }
                 relay.switchTo(proxy.endpoint());
@@ -181,7 +180,7 @@ class WatchesThroughProxyTest {
     @Test // V1.5
     void shards_run_andMove() {
         Set<Integer> running = ConcurrentHashMap.newKeySet();
-        try (Worker worker = Recipes.of(client).shards("work", 4, shard -> {
+        try (Worker _ = Recipes.of(client).shards("work", 4, shard -> {
             running.add(shard.number());
             try {
                 new CountDownLatch(1).await();
@@ -191,7 +190,7 @@ class WatchesThroughProxyTest {
         })) {
             await().atMost(SOON).until(() -> running.size() == 4);
             relay.switchTo(proxy.endpoint());
-            try (Worker second = Recipes.of(direct).shards("work", 4, shard -> new CountDownLatch(1).await())) {
+            try (Worker _ = Recipes.of(direct).shards("work", 4, _ -> new CountDownLatch(1).await())) {
                 await().atMost(SOON).until(() -> running.equals(Set.of(0, 1)));
             }
         }

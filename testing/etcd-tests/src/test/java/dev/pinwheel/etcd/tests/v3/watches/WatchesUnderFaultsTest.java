@@ -70,7 +70,7 @@ class WatchesUnderFaultsTest {
             // The watch stream is connected to the client's first endpoint.
             RealEtcd.Member victim = etcd.member(client.endpoints().get(0));
             AtomicBoolean isWriting = new AtomicBoolean(true);
-            CompletableFuture<Integer> writes = writer.async().call(any -> write(writer, prefix, isWriting));
+            CompletableFuture<Integer> writes = writer.async().call(_ -> write(writer, prefix, isWriting));
             List<WatchEvent> events = new ArrayList<>();
             read(watcher, events, Duration.ofSeconds(1));
 

@@ -82,7 +82,7 @@ final class WriteHistory {
             Map<String, Long> state = new TreeMap<>();
             states.put(0L, Map.of());
             changes.forEach((revision, all) -> {
-                all.forEach(one -> state.compute(one.key(), (key, before) -> one.isDelete() ? null : revision));
+                all.forEach(one -> state.compute(one.key(), (_, _) -> one.isDelete() ? null : revision));
                 states.put(revision, Map.copyOf(state));
             });
         }

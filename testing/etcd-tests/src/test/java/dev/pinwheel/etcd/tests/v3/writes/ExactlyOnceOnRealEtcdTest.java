@@ -149,7 +149,7 @@ class ExactlyOnceOnRealEtcdTest {
     private static void closeLost(Lock lock) {
         try {
             lock.close();
-        } catch (LockLostException expected) {
+        } catch (LockLostException _) {
             // The test deleted the lock's key on purpose.
         }
     }

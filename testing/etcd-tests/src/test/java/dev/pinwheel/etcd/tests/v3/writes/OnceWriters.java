@@ -54,7 +54,7 @@ final class OnceWriters {
     void start(int writers) {
         for (int i = 0; i < writers; i++) {
             int writer = i;
-            threads.add(client.async().call(any -> {
+            threads.add(client.async().call(_ -> {
                 EtcdClient limited = client.withDeadline(Duration.ofMillis(writer % 2 == 0 ? 10_000 : 800));
                 for (int number = 0; !isOver; number++) {
                     if (writer % 4 == 3) {

@@ -55,7 +55,7 @@ final class ReportedOutcomes {
         /** Waits for the client to determine whether the write was applied. Returns an empty Optional if it cannot. */
         private Optional<Boolean> outcome() {
             return wasApplied.flatMap(known -> known.orTimeout(60, TimeUnit.SECONDS)
-                    .handle((applied, unknown) -> Optional.ofNullable(applied))
+                    .handle((applied, _) -> Optional.ofNullable(applied))
                     .join());
         }
     }
@@ -119,7 +119,7 @@ final class ReportedOutcomes {
                 unknown.add(reported.toString());
             }
             boolean isInOrder = found.isEmpty()
-                    || writers.computeIfAbsent(reported.step().writer(), writer -> new Revisions())
+                    || writers.computeIfAbsent(reported.step().writer(), _ -> new Revisions())
                             .isInOrder(reported.step().number(), found.get());
             if (!isInOrder || !reported.isRight(found, applied)) {
                 wrong.add(reported + ", but the history has " + found + (isInOrder ? "" : ", out of order"));

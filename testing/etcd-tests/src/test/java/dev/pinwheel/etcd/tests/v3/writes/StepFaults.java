@@ -146,7 +146,7 @@ final class StepFaults extends InterceptingTransport {
 
     private static void fail(ResponseListener listener, CompletableFuture<Void> after) {
         listener.onStart(new IdleExchange());
-        var _ = after.whenCompleteAsync((done, failure) -> listener.onFailure(
+        var _ = after.whenCompleteAsync((_, failure) -> listener.onFailure(
                 new TransportException(TransportException.Kind.CONNECTION_LOST, false, "lost by the test", failure)));
     }
 }

@@ -32,7 +32,7 @@ record User(String name, Optional<Password> password, SortedSet<String> roles) {
 
     /** Returns a copy with the new password. A user that was created without a password stays passwordless. */
     User with(Password newPassword) {
-        return new User(name, password.map(old -> newPassword), roles);
+        return new User(name, password.map(_ -> newPassword), roles);
     }
 
     boolean isRoot() {
