@@ -66,7 +66,7 @@ class PagingTest {
             if (!page.hasMore()) {
                 break;
             }
-            KeyValue last = page.entries().get(page.entries().size() - 1);
+            KeyValue last = page.entries().getLast();
             range = new KeyRange(range.start(), last.keyBytes());
         }
         return log;
