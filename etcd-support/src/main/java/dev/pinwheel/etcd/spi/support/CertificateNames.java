@@ -75,10 +75,8 @@ public final class CertificateNames {
                             .map(name -> String.valueOf(name.get(1)))
                             .toList();
         } catch (CertificateParsingException malformed) {
-            SSLPeerUnverifiedException failure = new SSLPeerUnverifiedException(
-                    "failed to parse the subject alternative names in the server's certificate");
-            failure.initCause(malformed);
-            throw failure;
+            throw new SSLPeerUnverifiedException(
+                    "failed to parse the subject alternative names in the server's certificate", malformed);
         }
     }
 

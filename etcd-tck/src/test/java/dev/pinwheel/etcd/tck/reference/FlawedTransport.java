@@ -47,9 +47,7 @@ final class FlawedTransport implements Transport {
             Origin.of(request, flaws);
         }
         if (flaws.has(Flaw.STARTS_ON_ITS_OWN_THREAD)) {
-            Thread late = new Thread(() -> transport.execute(request, flawed));
-            late.setDaemon(true);
-            late.start();
+            Thread.ofPlatform().daemon().start(() -> transport.execute(request, flawed));
         } else if (flaws.has(Flaw.WAITS_FOR_DNS_IN_EXECUTE) && !isKnown(request.uri())) {
             listener.onStart(new EndedExchange());
             listener.onFailure(new TransportException(Kind.CONNECT_FAILED, true, "unknown host", new IOException()));

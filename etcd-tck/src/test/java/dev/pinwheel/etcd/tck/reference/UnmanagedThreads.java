@@ -5,9 +5,7 @@ final class UnmanagedThreads {
     private UnmanagedThreads() {}
 
     static Thread daemon(Runnable task) {
-        Thread thread = new Thread(task, "of-its-own");
-        thread.setDaemon(true);
-        return thread;
+        return Thread.ofPlatform().name("of-its-own").daemon().unstarted(task);
     }
 
     static void join(Thread thread) {

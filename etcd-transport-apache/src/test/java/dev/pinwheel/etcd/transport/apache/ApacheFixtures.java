@@ -48,9 +48,9 @@ final class ApacheFixtures {
 
     /** Calls the blocking {@code executeOnCaller} on a new thread, and returns that thread. */
     static Thread executeOnCaller(Transport transport, HttpRequest request, RecordingListener listener) {
-        Thread caller = new Thread(() -> transport.executeOnCaller(request, listener), "test-caller");
-        caller.setDaemon(true);
-        caller.start();
-        return caller;
+        return Thread.ofPlatform()
+                .name("test-caller")
+                .daemon()
+                .start(() -> transport.executeOnCaller(request, listener));
     }
 }

@@ -84,9 +84,7 @@ class BackPressureTest {
                         .build()));
         try (ServerSocket listening = sockets.createServerSocket(0, 10, InetAddress.getLoopbackAddress());
                 Transport transport = ApacheFixtures.transport(factory, options -> options.tls(tls))) {
-            Thread server = new Thread(() -> flood(listening, framing, kernelBuffer), "flooding-server");
-            server.setDaemon(true);
-            server.start();
+            Thread.ofPlatform().name("flooding-server").daemon().start(() -> flood(listening, framing, kernelBuffer));
             URI uri = URI.create((encrypted ? "https" : "http") + "://127.0.0.1:" + listening.getLocalPort() + "/");
 
             RecordingListener listener = execute(transport, get(uri), RecordingListener.withoutDemand());

@@ -72,8 +72,7 @@ class IoThreadDeathTest {
     }
 
     private Thread newThread(Runnable task) {
-        Thread thread = new Thread(task, "test-transport");
-        thread.setDaemon(true);
+        Thread thread = Thread.ofPlatform().name("test-transport").daemon().unstarted(task);
         thread.setUncaughtExceptionHandler((_, error) -> {
             uncaught.add(error);
             deaths.release();

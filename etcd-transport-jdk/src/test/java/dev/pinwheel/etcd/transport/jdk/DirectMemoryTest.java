@@ -33,8 +33,8 @@ class DirectMemoryTest {
     @Test
     void callersOverTls_keepNoLargeBuffers() throws Exception {
         Certificates certificates = Certificates.ofAnotherAuthority();
-        ExecutorService callers = Executors.newFixedThreadPool(THREADS); // Starts a thread for each task.
-        try (RawServer server = RawServer.tls(
+        try (ExecutorService callers = Executors.newFixedThreadPool(THREADS); // Starts a thread for each task.
+                RawServer server = RawServer.tls(
                         certificates.server().agreeingTo("h2"), Http2Peer.speaking(JdkFixtures::answerAll));
                 Transport transport = new JdkTransport(
                         JdkFixtures.config().tls(certificates.client()).build())) {
@@ -47,8 +47,6 @@ class DirectMemoryTest {
             }
 
             assertThat((directMemory() - before) / THREADS).isLessThan(16 * 1024);
-        } finally {
-            callers.shutdownNow();
         }
     }
 

@@ -47,14 +47,10 @@ class CallerThreadTest {
 
     private Thread call(Transport transport, HttpRequest request, RecordingListener listener)
             throws InterruptedException {
-        Thread caller = new Thread(
-                () -> {
-                    transport.executeOnCaller(request, listener);
-                    interrupted.set(Thread.currentThread().isInterrupted());
-                },
-                "caller");
-        caller.setDaemon(true);
-        caller.start();
+        Thread caller = Thread.ofPlatform().name("caller").daemon().start(() -> {
+            transport.executeOnCaller(request, listener);
+            interrupted.set(Thread.currentThread().isInterrupted());
+        });
         fixture.timeouts().await(() -> !listener.signals().isEmpty(), "onStart");
         return caller;
     }

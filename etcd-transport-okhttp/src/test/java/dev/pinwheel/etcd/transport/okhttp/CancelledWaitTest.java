@@ -73,9 +73,8 @@ class CancelledWaitTest {
 
     private RecordingListener callUntilItWaits(URI uri, Class<?> waitsIn) throws InterruptedException {
         RecordingListener listener = fixture.unlimited();
-        Thread caller = new Thread(() -> transport.executeOnCaller(get(uri), listener), "caller");
-        caller.setDaemon(true);
-        caller.start();
+        Thread caller =
+                Thread.ofPlatform().name("caller").daemon().start(() -> transport.executeOnCaller(get(uri), listener));
         fixture.timeouts().await(() -> isWaiting(caller, waitsIn), "the caller waits");
         return listener;
     }

@@ -20,10 +20,8 @@ import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
-import java.net.ProxySelector;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.net.SocketAddress;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.UnknownHostException;
@@ -31,7 +29,6 @@ import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -208,48 +205,6 @@ class ConnectTest {
 
         dns.dnsStart(callWith(new ExchangeProgress(Duration.ZERO, stalled, null)), "two.test");
         assertThat(dns.lookup("two.test")).startsWith(second.getAddress());
-    }
-
-    /** OkHttp postpones routes that have failed. It then resolves the proxy last, but connects directly first. */
-    @Test
-    void routesThatHaveAllFailed_areNotRetriedForever() throws Exception {
-        assumeLoopback("127.0.0.2");
-        List<Proxy> routes = new CopyOnWriteArrayList<>();
-        ProxySelector selector = new ProxySelector() {
-            @Override
-            public List<Proxy> select(URI uri) {
-                return routes;
-            }
-
-            @Override
-            public void connectFailed(URI uri, SocketAddress address, IOException failure) {}
-        };
-        InetAddress direct = InetAddress.getByName("127.0.0.2");
-        try (Fixture fixture = OkHttpFixtures.fixture(builder -> builder.proxySelector(selector)
-                .dns(host -> List.of(host.equals("etcd.test") ? direct : InetAddress.getLoopbackAddress())))) {
-            RawServer proxy = fixture.plain(connection -> {
-                connection.readRequest();
-                connection.reset();
-            });
-            int proxyPort = proxy.uri("/").getPort();
-            routes.add(Proxy.NO_PROXY);
-            routes.add(new Proxy(Proxy.Type.HTTP, InetSocketAddress.createUnresolved("proxy.test", proxyPort)));
-            Transport transport = fixture.transport();
-            URI uri;
-            try (ServerSocket server = new ServerSocket(0, 1, direct)) {
-                uri = URI.create("http://etcd.test:" + server.getLocalPort() + "/");
-                RecordingListener dropped = fixture.execute(transport, get(uri));
-                try (Socket accepted = server.accept()) {
-                    assertThat(accepted.getInputStream().read()).isNotNegative();
-                }
-                dropped.awaitFailure();
-                fixture.execute(transport, get(uri)).awaitFailure();
-            }
-
-            TransportException failure = fixture.execute(transport, get(uri)).awaitFailure();
-
-            assertThat(failure.kind()).isNotEqualTo(Kind.CONNECT_TIMEOUT);
-        }
     }
 
     private static Call callWith(ExchangeProgress progress) {

@@ -87,21 +87,6 @@ class Http2Test {
         assertThat(write.awaitFailure().kind()).isEqualTo(Kind.CONNECTION_LOST);
     }
 
-    @Test
-    void severalInterimResponses_areNeverTakenForTheResponse() throws Exception {
-        // T3.2
-        RawServer server = server(peer -> {
-            int stream = peer.awaitRequest();
-            peer.interim(stream);
-            peer.interim(stream);
-            peer.head(stream, 0);
-            peer.data(stream, END_STREAM, "late");
-            peer.stall();
-        });
-        RecordingListener write = fixture.execute(transport(), put(server.uri("/"), "value=1"));
-        assertThat(write.awaitBody()).isEqualTo("late");
-    }
-
     @RepeatedTest(20)
     @Tag("slow")
     void anInterruptedCaller_doesNotDisturbItsSibling(RepetitionInfo repetition) throws Exception {

@@ -113,15 +113,13 @@ class RequestWriterTest {
         AtomicBoolean isNextThreadLate = new AtomicBoolean();
         ThreadFactory threads = task -> {
             boolean isWriter = isNextThreadLate.getAndSet(false);
-            Thread thread = new Thread(() -> {
+            return Thread.ofPlatform().daemon().unstarted(() -> {
                 if (isWriter) {
                     isLate.release();
                     mayWrite.acquireUninterruptibly();
                 }
                 task.run();
             });
-            thread.setDaemon(true);
-            return thread;
         };
         Interceptor beforeWriter = chain -> {
             isNextThreadLate.set(chain.request().method().equals("PUT"));

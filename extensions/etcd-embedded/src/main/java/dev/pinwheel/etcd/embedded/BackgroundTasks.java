@@ -54,8 +54,8 @@ final class BackgroundTasks implements Scheduler, AutoCloseable {
     }
 
     private Thread newThread(Runnable work) {
-        Thread thread = new Thread(work, "embedded-etcd-background");
-        thread.setDaemon(true);
+        Thread thread =
+                Thread.ofPlatform().name("embedded-etcd-background").daemon().unstarted(work);
         threads.add(thread);
         return thread;
     }

@@ -75,9 +75,7 @@ final class Http {
      */
     static Future<String> lineAfterSilence(BufferedReader watch) {
         FutureTask<String> line = new FutureTask<>(watch::readLine);
-        Thread reader = new Thread(line, "watch-reader");
-        reader.setDaemon(true);
-        reader.start();
+        Thread.ofPlatform().name("watch-reader").daemon().start(line);
         assertThatExceptionOfType(TimeoutException.class).isThrownBy(() -> line.get(200, TimeUnit.MILLISECONDS));
         return line;
     }

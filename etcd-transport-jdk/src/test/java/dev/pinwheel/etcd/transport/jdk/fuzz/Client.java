@@ -43,8 +43,7 @@ final class Client implements AutoCloseable {
     }
 
     private Thread newThread(Runnable task) {
-        Thread thread = new Thread(task, "fuzzed-client");
-        thread.setDaemon(true);
+        Thread thread = Thread.ofPlatform().name("fuzzed-client").daemon().unstarted(task);
         thread.setUncaughtExceptionHandler((_, thrown) -> uncaught.set(thrown));
         threads.add(thread);
         return thread;

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -56,14 +55,13 @@ final class RequestJournalTest {
     }
 
     @Test
-    void manyThreads_loseNoEntry() throws Exception {
+    void manyThreads_loseNoEntry() {
         RequestJournal journal = new RequestJournal();
-        ExecutorService threads = Executors.newFixedThreadPool(4);
-        for (int i = 0; i < 4; i++) {
-            threads.execute(() -> receive(journal, 1_000, 1));
+        try (ExecutorService threads = Executors.newFixedThreadPool(4)) {
+            for (int i = 0; i < 4; i++) {
+                threads.execute(() -> receive(journal, 1_000, 1));
+            }
         }
-        threads.shutdown();
-        assertThat(threads.awaitTermination(1, TimeUnit.MINUTES)).isTrue();
 
         List<Long> numbers = LongStream.rangeClosed(1, 4_000).boxed().toList();
         assertThat(journal.entries()).extracting(Entry::number).containsExactlyElementsOf(numbers);

@@ -20,9 +20,7 @@ final class OpenResponse implements AutoCloseable {
 
     OpenResponse(Wire wire) {
         this.wire = wire;
-        Thread reader = new Thread(this::read, "golden-reader");
-        reader.setDaemon(true);
-        reader.start();
+        Thread.ofPlatform().name("golden-reader").daemon().start(this::read);
     }
 
     static boolean isLast(Object line) {

@@ -204,13 +204,11 @@ final class FullHeapProgram {
 
     /** Records a watcher's events on another thread, and returns a test for whether the watcher has thrown. */
     private BooleanSupplier drain(Supplier<Object> next) {
-        Thread reader = new Thread(() -> {
+        Thread reader = Thread.ofPlatform().daemon().start(() -> {
             while (true) {
                 record(next.get());
             }
         });
-        reader.setDaemon(true);
-        reader.start();
         return () -> !reader.isAlive();
     }
 

@@ -141,8 +141,7 @@ class AddressMistakesTest {
         older.init(null, new TrustManager[] {AUTHORITY.trustManager()}, null);
         try (TlsEtcd etcd = kind.start(AUTHORITY, AUTHORITY.issue(CertificateSpec.server()), ClientAuth.REQUIRED)) {
             for (Tls tls : List.of(CONTEXT, tls(older))) {
-                // Accept several messages. For example, on JDK 25 the embedded server sends no specific alert over TLS
-                // 1.2.
+                // Accept several messages. For example, the embedded server sends no specific alert over TLS 1.2.
                 assertExplained(
                         client -> client.endpoints(etcd.endpoint().toString()).tls(tls),
                         "reason sent",

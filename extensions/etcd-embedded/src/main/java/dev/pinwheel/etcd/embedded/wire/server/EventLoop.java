@@ -33,8 +33,8 @@ final class EventLoop {
 
     EventLoop(String threadPrefix) throws IOException {
         this.selector = Selector.open();
-        this.thread = new Thread(this::loop, threadPrefix + "-selector");
-        thread.setDaemon(true);
+        this.thread =
+                Thread.ofPlatform().name(threadPrefix + "-selector").daemon().unstarted(this::loop);
     }
 
     /** Starts the thread. */

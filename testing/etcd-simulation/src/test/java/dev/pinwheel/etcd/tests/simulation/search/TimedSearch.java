@@ -46,17 +46,13 @@ final class TimedSearch {
     }
 
     private void run() {
-        ExecutorService threads = Executors.newFixedThreadPool(options.threads());
         // Capture the log for the whole search, so that a finishing run does not re-enable logging for the others.
-        InternalErrorLog log = InternalErrorLog.open();
-        try {
+        try (var _ = InternalErrorLog.open();
+                ExecutorService threads = Executors.newFixedThreadPool(options.threads())) {
             CompletableFuture.allOf(Stream.generate(() -> CompletableFuture.runAsync(this::work, threads))
                             .limit(options.threads())
                             .toArray(CompletableFuture<?>[]::new))
                     .join();
-        } finally {
-            threads.shutdown();
-            log.close();
         }
         long count = Math.min(started.get(), options.histories().orElse(Long.MAX_VALUE));
         System.out.printf(

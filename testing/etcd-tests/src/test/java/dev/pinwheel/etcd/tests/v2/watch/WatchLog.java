@@ -37,19 +37,15 @@ final class WatchLog implements Flow.Subscriber<WatchEvent> {
     static WatchLog of(String key, Watcher watcher) {
         WatchLog log = new WatchLog(key);
         log.position = () -> watcher.position().toString();
-        Thread thread = new Thread(
-                () -> {
-                    try (watcher) {
-                        while (!log.done.isDone()) {
-                            log.onNext(watcher.next());
-                        }
-                    } catch (RuntimeException failure) {
-                        log.onError(failure);
-                    }
-                },
-                "watcher of " + key);
-        thread.setDaemon(true);
-        thread.start();
+        Thread.ofPlatform().name("watcher of " + key).daemon().start(() -> {
+            try (watcher) {
+                while (!log.done.isDone()) {
+                    log.onNext(watcher.next());
+                }
+            } catch (RuntimeException failure) {
+                log.onError(failure);
+            }
+        });
         return log;
     }
 
