@@ -4,6 +4,8 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,32 +24,44 @@ final class LogQueue {
     // These fields are guarded by this queue's monitor.
     private final Queue<Runnable> lines = new ArrayDeque<>();
     private long dropped;
-    private @Nullable Thread writer;
+    private @Nullable Writer writer;
 
     LogQueue(System.Logger dropWarnings) {
         this.dropWarnings = dropWarnings;
     }
 
     /** Queues the task that writes a line. Never blocks. */
-    synchronized void add(Runnable line) {
+    void add(Runnable line) {
+        Writer created = enqueue(line);
+        if (created != null) {
+            created.start(); // Starting a thread is slow, and other callers would queue at the monitor meanwhile.
+        }
+    }
+
+    /** Returns the writer that the caller has to start, or null if there already is one. */
+    private synchronized @Nullable Writer enqueue(Runnable line) {
         if (lines.size() == MAX_LINES) {
             lines.remove();
             dropped++;
         }
         lines.add(line);
-        if (writer == null) {
-            startWriter();
+        if (writer != null) {
+            return null;
         }
+        writer = new Writer();
+        return writer;
     }
 
     void flush() {
-        Thread running;
+        Writer running;
         synchronized (this) {
             running = writer;
         }
-        if (running != null && !running.equals(Thread.currentThread())) {
+        if (running != null && !running.thread.equals(Thread.currentThread())) {
             try {
-                running.join(MAX_FLUSH_TIME.toMillis());
+                if (running.started.await(MAX_FLUSH_TIME.toMillis(), TimeUnit.MILLISECONDS)) {
+                    running.thread.join(MAX_FLUSH_TIME.toMillis());
+                }
             } catch (InterruptedException interrupted) {
                 Thread.currentThread().interrupt();
             }
@@ -64,17 +78,48 @@ final class LogQueue {
         }
     }
 
-    private void startWriter() {
-        try {
-            Thread hook = daemon("etcd-log-flush", this::flush);
-            Thread started = daemon("etcd-log", () -> writeAll(hook));
-            started.start();
-            writer = started;
-            Runtime.getRuntime().addShutdownHook(hook);
-        } catch (IllegalStateException exiting) {
-            // It is too late for a hook, but closing the client still flushes the queue.
-        } catch (OutOfMemoryError noThread) {
-            // The caller may be about to report a loss, so don't throw. The next line tries again.
+    /** The thread that writes the lines until the queue is empty, and the shutdown hook that waits for it. */
+    private final class Writer {
+        private final Thread hook = daemon("etcd-log-flush", LogQueue.this::flush);
+        private final Thread thread = daemon("etcd-log", this::writeAll);
+        private final CountDownLatch started = new CountDownLatch(1); // join() ignores a thread that has not started.
+
+        void start() {
+            try {
+                addHook();
+                thread.start();
+            } catch (OutOfMemoryError noThread) {
+                // The caller may be about to report a loss, so don't throw. The next line tries again.
+                synchronized (LogQueue.this) {
+                    writer = null;
+                }
+                removeHook();
+            } finally {
+                started.countDown();
+            }
+        }
+
+        private void writeAll() {
+            for (Runnable line = next(); line != null; line = next()) {
+                write(line);
+            }
+            removeHook();
+        }
+
+        private void addHook() {
+            try {
+                Runtime.getRuntime().addShutdownHook(hook);
+            } catch (IllegalStateException exiting) {
+                // It is too late for a hook, but closing the client still flushes the queue.
+            }
+        }
+
+        private void removeHook() {
+            try {
+                Runtime.getRuntime().removeShutdownHook(hook);
+            } catch (IllegalStateException exiting) {
+                // The hook is already running, and ends with the writer.
+            }
         }
     }
 
@@ -84,17 +129,6 @@ final class LogQueue {
                 .daemon()
                 .inheritInheritableThreadLocals(false)
                 .unstarted(task);
-    }
-
-    private void writeAll(Thread hook) {
-        for (Runnable line = next(); line != null; line = next()) {
-            write(line);
-        }
-        try {
-            Runtime.getRuntime().removeShutdownHook(hook);
-        } catch (IllegalStateException exiting) {
-            // The hook is already running, and ends with this thread.
-        }
     }
 
     private static void write(Runnable line) {
