@@ -40,6 +40,7 @@ final class SessionLease {
     private final CompletableFuture<String> application = new CompletableFuture<>();
 
     private volatile @Nullable ManagedLease lease;
+    private Runnable stopWarning = () -> {};
     private @Nullable CompletableFuture<ManagedLease> grant;
     private Timer.Task next = Timer.Task.NEVER;
 
@@ -74,9 +75,16 @@ final class SessionLease {
         return lease == other;
     }
 
-    /** Makes a granted lease the session's current one, and listens for its loss. */
+    /**
+     * Makes a granted lease the session's current one, and listens for its loss. Only holders are warned without a
+     * lock, so the session is a holder until its mailbox has noticed the loss.
+     */
     void adopt(ManagedLease granted) {
         lease = granted;
+        CompletableFuture<String> warning = new CompletableFuture<>();
+        Futures.onSuccess(warning, _ -> session.warnOfLoss());
+        granted.addHolder(warning);
+        stopWarning = () -> granted.removeHolder(warning);
         granted.addLossListener(_ -> mailbox.execute(this::noticeLoss));
     }
 
@@ -106,6 +114,7 @@ final class SessionLease {
         if (last != null && !last.isAlive()) {
             lease = null;
             session.onLeaseLost();
+            stopWarning.run();
             requestGrant();
         }
     }

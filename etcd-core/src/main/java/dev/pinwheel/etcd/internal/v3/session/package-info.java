@@ -43,7 +43,8 @@
  * <p><b>Threads.</b> The package has no threads of its own. Each {@code ManagedKey}, {@code ManagedSession},
  * {@code KeyClaim} and {@link KeyBatches} has a {@code Mailbox}, which runs its tasks in order on the thread that
  * delivers them: the application's, a timer's or the transport's. Tasks must therefore not block. Session state
- * listeners run on the threads of {@code LossNotices}.
+ * listeners run on the threads of {@code LossNotices}. A second mailbox feeds them, and takes no lock, so that they see
+ * {@code LOST} in time even if the session's own mailbox is stalled; see {@code v3.lease}.
  *
  * <p><b>Example: a session is partitioned from etcd for longer than its TTL.</b>
  *
