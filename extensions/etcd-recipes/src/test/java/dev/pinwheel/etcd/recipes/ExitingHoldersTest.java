@@ -1,7 +1,6 @@
 package dev.pinwheel.etcd.recipes;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.testing.ChildJvm;
 import dev.pinwheel.etcd.v3.EtcdClient;
@@ -12,23 +11,24 @@ import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A thread that has called System.exit no longer uses its locks, so a closing client hands them over (L12.3). */
+/** A job that has called System.exit has ended, so a closing client hands its lock over, but no other (L12.3). */
 @Tag("slow")
 class ExitingHoldersTest extends WithCluster {
     private static final int STATUS = 7;
     private static final int STATUS_AFTER_LOSS = 8;
 
     @Test
-    void holdersCallExit_beforeOrDuringTheClose_locksAreReleased() {
+    void jobsCallExit_beforeOrDuringTheClose_onlyTheirLocksAreReleased() {
         ChildJvm.of(Application.class)
                 .arguments(cluster.endpoints().get(0).toString())
                 .start()
                 .awaitExit(STATUS, Duration.ofSeconds(50));
 
         assertThat(entries("held/")).isEmpty();
+        assertThat(entries("open/")).hasSize(1);
     }
 
-    /** The main thread exits with an open lock. Another holder exits once the shutdown hook waits for it. */
+    /** One job exits while it has another lock open. A second job exits once the shutdown hook waits for it. */
     static final class Application {
         private Application() {}
 
@@ -40,18 +40,24 @@ class ExitingHoldersTest extends WithCluster {
             Thread hook = new Thread(etcd::close);
             Runtime.getRuntime().addShutdownHook(hook);
             CompletableFuture<Void> acquired = new CompletableFuture<>();
-            new Thread(new FutureTask<>(() -> exitWhenAwaited(etcd, acquired, hook))).start();
+            new Thread(new FutureTask<>(
+                            () -> etcd.locks().whileHeld("held/during", lock -> exitWhenAwaited(lock, acquired, hook))))
+                    .start();
             acquired.join();
 
-            Lock lock = etcd.locks().acquire("held/before");
-            lock.onLost(() -> Runtime.getRuntime().halt(STATUS_AFTER_LOSS));
-            System.exit(STATUS);
+            etcd.locks().whileHeld("held/before", lock -> {
+                lock.onLost(() -> Runtime.getRuntime().halt(STATUS_AFTER_LOSS));
+                var _ = etcd.locks().acquire("open/lock");
+                System.exit(STATUS);
+                return true;
+            });
         }
 
-        private static boolean exitWhenAwaited(EtcdClient etcd, CompletableFuture<Void> acquired, Thread hook) {
-            Lock lock = etcd.locks().acquire("held/during");
+        private static boolean exitWhenAwaited(Lock lock, CompletableFuture<Void> acquired, Thread hook) {
             acquired.complete(null);
-            await().until(() -> !lock.isHeld() && hook.getState() != Thread.State.RUNNABLE);
+            while (lock.isHeld() || hook.getState() == Thread.State.RUNNABLE) {
+                Thread.yield(); // The close interrupts this job, so it cannot use a blocking wait.
+            }
             System.exit(STATUS);
             return true;
         }

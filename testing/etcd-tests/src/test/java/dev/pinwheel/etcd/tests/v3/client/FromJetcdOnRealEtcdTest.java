@@ -22,6 +22,7 @@ import dev.pinwheel.etcd.v3.kv.KeyValue;
 import dev.pinwheel.etcd.v3.kv.Operation;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.kv.Txn;
+import dev.pinwheel.etcd.v3.lease.Lease;
 import dev.pinwheel.etcd.v3.lease.Session;
 import dev.pinwheel.etcd.v3.lock.Lock;
 import dev.pinwheel.etcd.v3.watch.WatchEvent;
@@ -66,19 +67,20 @@ class FromJetcdOnRealEtcdTest {
     }
 
     @Test
-    void close_ofClientWithNamespace_releasesItsLock() {
+    void close_ofClientWithNamespace_revokesItsLease() {
         EtcdClient shop = V3Clients.builder()
                 .endpoints(server.endpoints())
                 .namespace("shop/")
                 .build();
-        try (Lock lock = shop.locks().acquire("job")) {
+        try (Lease lease = shop.leases().grant(Duration.ofMinutes(1))) {
+            shop.kv().put(Put.of("job", "me").withLease(lease));
             shop.withNamespace("eu/").async().kv().put("color", "blue").join();
             shop.withNamespace("eu/").close();
             assertThat(keysBelow("shop/")).hasSize(2).contains("shop/eu/color");
 
             shop.close();
 
-            assertThat(lock.isHeld()).isFalse();
+            assertThat(lease.isAlive()).isFalse();
             assertThat(keysBelow("shop/")).containsExactly("shop/eu/color");
         }
     }
