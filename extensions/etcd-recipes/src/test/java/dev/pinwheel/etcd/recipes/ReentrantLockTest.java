@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.recipes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pinwheel.etcd.CallCancelledException;
 import dev.pinwheel.etcd.LockLostException;
 import dev.pinwheel.etcd.v3.kv.Delete;
 import dev.pinwheel.etcd.v3.lock.Lock;
@@ -116,12 +117,14 @@ class ReentrantLockTest extends WithCluster {
 
         etcd.close();
 
-        for (Future<?> call : List.of(waiter, threads.submit(lock::lock))) {
-            assertThatThrownBy(() -> call.get(10, TimeUnit.SECONDS))
-                    .cause()
-                    .isInstanceOf(IllegalStateException.class)
-                    .hasMessageContaining("closed");
-        }
+        assertThatThrownBy(() -> waiter.get(10, TimeUnit.SECONDS))
+                .cause()
+                .isInstanceOf(CallCancelledException.class)
+                .hasMessageContaining("closed");
+        assertThatThrownBy(() -> threads.submit(lock::lock).get(10, TimeUnit.SECONDS))
+                .cause()
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessageContaining("closed");
         assertThatThrownBy(lock::unlock).isInstanceOf(LockLostException.class);
     }
 

@@ -7,6 +7,7 @@ import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.RefusedException.Reason;
 import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.internal.engine.Calls;
+import dev.pinwheel.etcd.internal.runtime.ClientClosed;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.internal.runtime.Durations;
 import dev.pinwheel.etcd.internal.runtime.Futures;
@@ -412,9 +413,14 @@ final class ManagedKey {
         giveUp();
         mailbox.execute(() -> {
             if (phase != Phase.CLOSED) {
-                end(_ -> rules.closedException());
+                end(_ -> discardedException());
             }
         });
+    }
+
+    /** A closing client also closes its sessions. Calls that wait for their keys then count as cancelled. */
+    private RuntimeException discardedException() {
+        return leases.jobs().isClosed() && !rules.isLost() ? ClientClosed.exception() : rules.closedException();
     }
 
     private void giveUp() {

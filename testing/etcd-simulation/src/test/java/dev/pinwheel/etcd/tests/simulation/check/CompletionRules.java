@@ -122,6 +122,13 @@ final class CompletionRules {
         call.failure.ifPresent(failure -> checkFailure(call, failure));
     }
 
+    /** Returns whether a call without a time limit had begun before its client closed, and so is cancelled (L12.4). */
+    private boolean wasWaitingAtClose(Call call) {
+        Duration begun = journal.afterRunning(call.client, call.start.time(), DisturbanceWindow.SOON);
+        return call.limit.equals(Call.UNLIMITED)
+                && journal.closingOf(call.client).isAfter(begun);
+    }
+
     private void checkFailure(Call call, Throwable failure) {
         boolean isClosed = !call.end.isBefore(journal.closingOf(call.client));
         boolean isLeft = isClosed || call.wasCancelled;
@@ -129,7 +136,7 @@ final class CompletionRules {
         if (failure instanceof CallCancelledException) {
             isDocumented = isLeft && failure.getCause() == null;
         } else if (failure instanceof IllegalStateException) {
-            isDocumented = isClosed;
+            isDocumented = isClosed && !wasWaitingAtClose(call);
         } else {
             isDocumented = failure instanceof EtcdException
                     || (call.wasCancelled
