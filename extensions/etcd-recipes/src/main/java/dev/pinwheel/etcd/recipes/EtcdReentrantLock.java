@@ -4,7 +4,7 @@ import dev.pinwheel.etcd.v3.lock.Lock;
 
 /**
  * A distributed, reentrant lock that is owned by a thread. It does not support conditions. If the owning thread dies,
- * the lock stays held until the client is closed.
+ * the lock stays held until the client is closed and the TTL has run out.
  *
  * <p>A client's threads wait in FIFO order, and only the first one contends in etcd. It does so through
  * {@link dev.pinwheel.etcd.v3.lock.Locks}, so the same timeouts and exceptions apply. For example, {@code tryLock}
