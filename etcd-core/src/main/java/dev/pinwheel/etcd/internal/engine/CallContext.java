@@ -342,10 +342,6 @@ public record CallContext(
                 : gate.end().thenCompose(_ -> prepare());
     }
 
-    boolean isClosed() {
-        return engine.isClosed();
-    }
-
     /** Checks that the client is not closed. */
     public void requireOpen() {
         engine.requireOpen();

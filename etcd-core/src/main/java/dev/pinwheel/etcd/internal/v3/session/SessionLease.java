@@ -1,5 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.session;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.RefusedException;
@@ -21,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The current lease of a session. After a loss, requests a new lease until etcd grants one. Only the session's mailbox
- * calls this class, except for {@link #supply}, {@link #idForHolder} and {@link #isAlive}.
+ * calls this class, except for {@link #supply}, {@link #idForHolder}, {@link #endJobs} and {@link #isAlive}.
  */
 final class SessionLease {
     private final ManagedSession session;
@@ -40,7 +42,8 @@ final class SessionLease {
     private final CompletableFuture<String> application = new CompletableFuture<>();
 
     private volatile @Nullable ManagedLease lease;
-    private Runnable stopWarning = () -> {};
+    private volatile @Nullable ManagedLease lastAdopted; // Unlike "lease", it outlasts a loss.
+    private CompletableFuture<String> warning = new CompletableFuture<>();
     private @Nullable CompletableFuture<ManagedLease> grant;
     private Timer.Task next = Timer.Task.NEVER;
 
@@ -71,6 +74,13 @@ final class SessionLease {
         return now.isAlive() ? OptionalLong.of(now.id()) : OptionalLong.empty();
     }
 
+    /**
+     * Keeps a closing client from waiting for the exclusive keys. Their holds stay open if it has already warned them.
+     */
+    void endJobs() {
+        leases.jobs().removeAll(requireNonNull(lastAdopted));
+    }
+
     boolean is(ManagedLease other) {
         return lease == other;
     }
@@ -81,10 +91,10 @@ final class SessionLease {
      */
     void adopt(ManagedLease granted) {
         lease = granted;
-        CompletableFuture<String> warning = new CompletableFuture<>();
+        lastAdopted = granted;
+        warning = new CompletableFuture<>();
         Futures.onSuccess(warning, _ -> session.warnOfLoss());
         granted.addHolder(warning);
-        stopWarning = () -> granted.removeHolder(warning);
         granted.addLossListener(_ -> mailbox.execute(this::noticeLoss));
     }
 
@@ -114,7 +124,7 @@ final class SessionLease {
         if (last != null && !last.isAlive()) {
             lease = null;
             session.onLeaseLost();
-            stopWarning.run();
+            last.removeHolder(warning);
             requestGrant();
         }
     }

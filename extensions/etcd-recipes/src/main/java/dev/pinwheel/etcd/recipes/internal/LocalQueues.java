@@ -1,13 +1,13 @@
 package dev.pinwheel.etcd.recipes.internal;
 
 import dev.pinwheel.etcd.v3.lock.Lock;
-import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 final class LocalQueues {
-    private final Map<String, Deque<Place>> queues = new HashMap<>();
+    private final Map<String, Deque<Place>> queues = new ConcurrentHashMap<>();
     private boolean isClosed;
 
     private LocalQueues() {}
@@ -58,7 +58,7 @@ final class LocalQueues {
         Place place = new Place();
         Place first;
         synchronized (this) {
-            Deque<Place> queue = queues.computeIfAbsent(name, _ -> new ArrayDeque<>());
+            Deque<Place> queue = queues.computeIfAbsent(name, _ -> new ConcurrentLinkedDeque<>());
             queue.add(place);
             first = isClosed ? place : queue.element();
         }
@@ -78,10 +78,10 @@ final class LocalQueues {
         }
     }
 
-    /** Returns the place of this thread, if it owns the lock. */
-    synchronized Optional<Place> owned(String name) {
+    /** Returns the place of this thread, if it owns the lock. Takes no monitor, so a holder's check can't stall. */
+    Optional<Place> owned(String name) {
         return Optional.ofNullable(queues.get(name))
-                .map(Deque::element)
+                .map(Deque::peek)
                 .filter(place -> place.thread.equals(Thread.currentThread()) && place.count > 0);
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.embedded.EmbeddedEtcd;
+import dev.pinwheel.etcd.recipes.EtcdReentrantLock;
 import dev.pinwheel.etcd.recipes.Recipes;
 import dev.pinwheel.etcd.spi.support.BackgroundLog;
 import dev.pinwheel.etcd.tests.support.V3Clients;
@@ -27,6 +28,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -58,7 +61,7 @@ class StalledMonitorsTest {
             key.onLost(() -> warned.add("key"));
             await().until(() -> warned.equals(Set.of("session ALIVE")));
 
-            whileMonitorsAreTaken(List.of(client, lock, lease, session, key), () -> {
+            whileMonitorsAreTaken(List.of(client, lock, lease, session, key), "ManagedSession", () -> {
                 await().atMost(HANG)
                         .untilAsserted(() -> assertThat(warned)
                                 .contains("whileHeld", "lead", "shard", "lock", "lease", "session LOST", "key"));
@@ -68,6 +71,26 @@ class StalledMonitorsTest {
                         .succeedsWithin(HANG)
                         .isEqualTo(List.of(false, false, false, Session.State.LOST));
             });
+        }
+    }
+
+    @Test
+    void reentrantLock_whileEveryMonitorIsTaken_canBeChecked() {
+        try (EmbeddedEtcd etcd = EmbeddedEtcd.start(1);
+                EtcdClient client =
+                        V3Clients.builder().endpoints(etcd.endpoints()).build();
+                ExecutorService owner = Executors.newSingleThreadExecutor()) {
+            EtcdReentrantLock lock = Recipes.of(client).reentrantLock("lock");
+            assertThat(owner.submit(lock::lock)).succeedsWithin(HANG);
+
+            whileMonitorsAreTaken(
+                    List.of(client, lock),
+                    "LocalQueues",
+                    () -> assertThat(owner.submit(() -> lock.held().isHeld()))
+                            .succeedsWithin(HANG)
+                            .isEqualTo(true));
+
+            owner.execute(lock::unlock);
         }
     }
 
@@ -98,14 +121,17 @@ class StalledMonitorsTest {
     }
 
     /** Uses one thread for each monitor, because a single thread could deadlock with the client's lock order. */
-    private static void whileMonitorsAreTaken(List<Object> roots, Runnable action) {
+    private static void whileMonitorsAreTaken(List<Object> roots, String expected, Runnable action) {
         // The search fails if the client changes a collection at the same time.
         Set<Object> monitors = await().ignoreExceptions().until(() -> ownObjects(roots), all -> !all.isEmpty());
         assertThat(monitors.stream().map(object -> object.getClass().getSimpleName()))
-                .contains("ManagedLease", "ManagedSession", "ThreadPool", "LogQueue");
+                .contains("ManagedLease", "ThreadPool", "LogQueue", expected);
         CompletableFuture<Void> end = new CompletableFuture<>();
         try {
-            monitors.forEach(monitor -> Thread.startVirtualThread(() -> hold(monitor, end)));
+            List<Thread> holders = monitors.stream()
+                    .map(monitor -> Thread.startVirtualThread(() -> hold(monitor, end)))
+                    .toList();
+            await().until(() -> holders.stream().allMatch(holder -> holder.getState() != Thread.State.RUNNABLE));
             action.run();
         } finally {
             end.complete(null);

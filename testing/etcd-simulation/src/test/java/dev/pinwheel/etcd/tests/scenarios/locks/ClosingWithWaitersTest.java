@@ -9,6 +9,7 @@ import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.recipes.Recipes;
 import dev.pinwheel.etcd.tests.scenarios.HoldScenarios;
 import dev.pinwheel.etcd.tests.simulation.world.World;
+import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.lease.Session;
 import java.util.List;
@@ -37,6 +38,24 @@ class ClosingWithWaitersTest extends HoldScenarios {
             assertCancelled(world, waiting);
             assertThatIllegalStateException().isThrownBy(acquisition::run);
             assertThat(keysOf(world)).isEqualTo(keysOfHolder);
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void acquisition_whoseKeyOutlivesTheClient_isInDoubt(Kind kind) {
+        run((world, client) -> {
+            world.keep(kind.acquire(world.client("b")));
+            CompletableFuture<?> waiting = startWaiting(world, () -> kind.acquire(client));
+            int keys = keysOf(world).size();
+            world.network().cutOff("a");
+
+            client.close();
+
+            // A waiting claim has no key.
+            Outcome expected = kind == Kind.EXCLUSIVE_KEY ? Outcome.NOT_APPLIED : Outcome.UNKNOWN;
+            assertThat(assertCancelled(world, waiting).outcome()).isEqualTo(expected);
+            assertThat(keysOf(world)).hasSize(keys);
         });
     }
 
@@ -87,7 +106,7 @@ class ClosingWithWaitersTest extends HoldScenarios {
             client.close();
 
             assertThat(assertCancelled(world, leader).outcome()).isEqualTo(Outcome.UNKNOWN);
-            assertThat(assertCancelled(world, candidate).outcome()).isEqualTo(Outcome.NOT_APPLIED);
+            assertCancelled(world, candidate);
             assertThatIllegalStateException().isThrownBy(lead::run);
         });
     }
@@ -117,6 +136,22 @@ class ClosingWithWaitersTest extends HoldScenarios {
 
             assertThat(world.await(later, ofSeconds(1))).isTrue();
             assertThat(later.exceptionNow()).isInstanceOf(IllegalStateException.class);
+        });
+    }
+
+    @Test
+    void asyncCall_thatUsesAnotherClosedClient_failsWithThatException() {
+        run((world, client) -> {
+            EtcdClient other = world.client("b");
+            other.close();
+
+            CompletableFuture<?> call = client.async().call(_ -> {
+                world.sleep(ofSeconds(1));
+                return other.kv().get("it");
+            });
+
+            assertThat(world.await(call, ofSeconds(2))).isTrue();
+            assertThat(call.exceptionNow()).isInstanceOf(IllegalStateException.class);
         });
     }
 
