@@ -35,15 +35,10 @@ final class SessionLease {
     private final List<CompletableFuture<ManagedLease>> callers = new ArrayList<>();
     private final List<CompletableFuture<ManagedLease>> backgroundWaiters = new ArrayList<>();
 
-    /**
-     * Represents the application as a holder of the lease, so that it gets time to stop before a lost lease is revoked.
-     * No code waits for this future, because the application learns of a loss from the session's state.
-     */
-    private final CompletableFuture<String> application = new CompletableFuture<>();
-
     private volatile @Nullable ManagedLease lease;
     private volatile @Nullable ManagedLease lastAdopted; // Unlike "lease", it outlasts a loss.
-    private CompletableFuture<String> warning = new CompletableFuture<>();
+    private volatile boolean isIdKnown; // Whether the application has asked for the ID of that lease.
+    private Runnable removeHolder = () -> {};
     private @Nullable CompletableFuture<ManagedLease> grant;
     private Timer.Task next = Timer.Task.NEVER;
 
@@ -63,14 +58,14 @@ final class SessionLease {
 
     /**
      * Returns the ID of the lease, if the lease is alive. The application may attach its own keys to that lease, so it
-     * becomes a holder, and gets time to stop before a lost lease is revoked (L1.2).
+     * gets time to stop before a lost lease is revoked (L1.2).
      */
     OptionalLong idForHolder() {
         ManagedLease now = lease;
         if (now == null) {
             return OptionalLong.empty();
         }
-        now.addHolder(application); // Add the holder first, so that a loss right after isAlive() finds it.
+        isIdKnown = true; // Set it first, so that a loss right after isAlive() finds it.
         return now.isAlive() ? OptionalLong.of(now.id()) : OptionalLong.empty();
     }
 
@@ -87,14 +82,16 @@ final class SessionLease {
 
     /**
      * Makes a granted lease the session's current one, and listens for its loss. Only holders are warned without a
-     * lock, so the session is a holder until its mailbox has noticed the loss.
+     * lock, so the session is a holder until its mailbox has noticed the loss, or longer if the application knows the
+     * ID.
      */
     void adopt(ManagedLease granted) {
+        isIdKnown = false;
         lease = granted;
         lastAdopted = granted;
-        warning = new CompletableFuture<>();
+        CompletableFuture<String> warning = new CompletableFuture<>();
         Futures.onSuccess(warning, _ -> session.warnOfLoss());
-        granted.addHolder(warning);
+        removeHolder = granted.addHolder(warning);
         granted.addLossListener(_ -> mailbox.execute(this::noticeLoss));
     }
 
@@ -124,7 +121,9 @@ final class SessionLease {
         if (last != null && !last.isAlive()) {
             lease = null;
             session.onLeaseLost();
-            last.removeHolder(warning);
+            if (!isIdKnown) {
+                removeHolder.run();
+            }
             requestGrant();
         }
     }

@@ -2,15 +2,30 @@ package dev.pinwheel.etcd.internal.v3.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pinwheel.etcd.internal.runtime.SystemRuntime;
+import dev.pinwheel.etcd.internal.runtime.Timer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 class LeaseHoldersTest {
-    private final LeaseHolders holders = new LeaseHolders();
+    @AutoClose
+    private final Timer timer = new Timer(new SystemRuntime());
+
+    @SuppressWarnings("NullAway") // A lease that is never renewed needs no Renewals.
+    private final ManagedLease lease = new ManagedLease(
+            1,
+            LeaseTiming.startingAt(System.nanoTime(), Duration.ofHours(1)),
+            null,
+            timer,
+            timer,
+            new LostLeases(),
+            (_, _) -> {});
 
     @Test
     @Timeout(20) // If adding a holder took linear time, this would take minutes.
@@ -20,27 +35,27 @@ class LeaseHoldersTest {
         IntStream.range(0, count).forEach(number -> {
             CompletableFuture<String> notice = new CompletableFuture<>();
             var _ = notice.thenRun(() -> notified.add(number));
-            holders.add(notice);
+            lease.addHolder(notice);
         });
 
-        holders.notifyOfLoss("lost");
+        lease.lose("a test");
 
         assertThat(notified).hasSize(count).isSorted();
     }
 
     @Test
-    void holderThatWasAddedTwice_isRemovedOnce() {
-        CompletableFuture<String> first = new CompletableFuture<>();
-        CompletableFuture<String> second = new CompletableFuture<>();
-        List.of(first, second, first).forEach(holders::add);
+    void lostLease_isRevocableOnceItsLastHolderHasStopped() {
+        CompletableFuture<String> stopped = new CompletableFuture<>();
+        Runnable removeStopped = lease.addHolder(stopped);
+        Runnable removeLast = lease.addHolder(new CompletableFuture<>());
+        removeStopped.run();
 
-        assertThat(holders.remove(first)).isFalse();
-        holders.notifyOfLoss("lost");
+        lease.lose("a test");
+        removeStopped.run();
 
-        assertThat(first).isNotDone();
-        assertThat(second).isCompletedWithValue("lost");
-        assertThat(holders.remove(second)).isTrue();
-        assertThat(holders.remove(second)).isFalse();
-        assertThat(holders.isEmpty()).isTrue();
+        assertThat(stopped).isNotDone();
+        assertThat(lease.revocable()).isNotDone();
+        removeLast.run();
+        assertThat(lease.revocable()).isDone();
     }
 }
