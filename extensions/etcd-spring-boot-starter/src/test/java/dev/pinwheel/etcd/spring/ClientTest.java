@@ -101,6 +101,19 @@ class ClientTest extends ApplicationFixture {
                 .run(context -> assertThat(context).getFailure().hasMessageContaining("empty"));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"\n", "\r\n"})
+    void passwordWithATrailingLineBreak_servesImportAndClient(String end) {
+        etcd.kv().put("app/shop/limit", "3");
+        enableAuthentication();
+
+        ApplicationContext context =
+                start(IMPORT, "pinwheel.etcd.username=root" + end, "pinwheel.etcd.password=" + SECRET + end);
+
+        assertThat(context.getBean(Shop.class).getLimit()).isEqualTo(3);
+        assertThat(context.getBean(EtcdClient.class).kv().get("app/shop/limit")).isPresent();
+    }
+
     @Test
     void customizers_runInOrderAfterProperties() {
         sources.add(Customizers.class);
