@@ -60,6 +60,10 @@ class BeanOutageTest extends ApplicationFixture {
         }
 
         public void clear() {}
+
+        /** Makes every reload recreate the bean. */
+        @PreDestroy
+        void disconnect() {}
     }
 
     @RefreshScope
@@ -111,15 +115,15 @@ class BeanOutageTest extends ApplicationFixture {
     }
 
     @Test
-    void rollbackDuringAnOutage_recreatesTheOtherBeans(CapturedOutput output) {
+    void rollbackDuringAnOutage_recreatesTheBeansThatCannotWait(CapturedOutput output) {
         Servers servers = startInOutage(Cache.class).getBean(Servers.class);
         servers.created.clear();
 
         etcd.kv().put("app/host", "unknown");
 
         awaitLog(output, "configuration refused");
-        // The beans are created first with the new values, and then with the previous ones.
-        assertThat(servers.created).containsExactly("greeter", "report", "greeter", "report");
+        // The bean is created first with the new values, and then with the previous ones.
+        assertThat(servers.created).containsExactly("report", "report");
     }
 
     @Test
@@ -366,6 +370,10 @@ class BeanOutageTest extends ApplicationFixture {
         PainterWithProvider(ObjectProvider<Shop> shop) {
             Assert.state(!shop.getObject().getColor().equals("plaid"), "not a color");
         }
+
+        /** Without this, the bean would wait for a call. */
+        @PreDestroy
+        void close() {}
     }
 
     @RefreshScope
@@ -374,6 +382,10 @@ class BeanOutageTest extends ApplicationFixture {
         PainterWithStaticField() {
             Assert.state(!StaticPaint.color.equals("plaid"), "not a color");
         }
+
+        /** Without this, the bean would wait for a call. */
+        @PreDestroy
+        void close() {}
     }
 
     @ConfigurationProperties("paint")

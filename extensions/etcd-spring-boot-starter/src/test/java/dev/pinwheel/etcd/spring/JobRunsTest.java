@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.pinwheel.etcd.spring.internal.reload.WaitingRefresh;
+import jakarta.annotation.PostConstruct;
 import jakarta.annotation.PreDestroy;
 import java.time.Duration;
 import java.util.List;
@@ -40,10 +41,11 @@ import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
 import org.springframework.scheduling.config.ScheduledTask;
 import org.springframework.scheduling.config.ScheduledTaskHolder;
 import org.springframework.scheduling.config.ScheduledTaskRegistrar;
+import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.util.Assert;
 import reactor.core.publisher.Mono;
 
-/** Checks that a reload neither loses nor repeats a job's run, for reactive jobs and unusual schedules too. */
+/** Checks that a reload neither delays nor repeats a job's run, for reactive jobs and unusual schedules too. */
 @Tag("slow")
 @SuppressWarnings("NullAway.Init") // Spring injects the fields of the beans, and each test starts the context.
 class JobRunsTest extends ApplicationFixture {
@@ -57,6 +59,7 @@ class JobRunsTest extends ApplicationFixture {
     static class Runs {
         final List<String> seen = new CopyOnWriteArrayList<>();
         final AtomicReference<Runnable> duringReload = new AtomicReference<>(() -> {});
+        final AtomicReference<Runnable> duringCreation = new AtomicReference<>(() -> {});
 
         @Autowired
         Environment environment;
@@ -99,13 +102,13 @@ class JobRunsTest extends ApplicationFixture {
 
     @ParameterizedTest
     @ValueSource(classes = {Reactive.class, RefreshedReactive.class})
-    void reactiveRunIsDueDuringARefusedChange_followsWithTheOldValue(Class<?> job) {
+    void reactiveRunIsDueDuringARefusedChange_happensAtOnceAndIsNotRepeated(Class<?> job) {
         startWith(job);
         runs.duringReload.set(fireAll());
 
         assertThat(change("days", "0")).isEqualTo(409);
 
-        awaitRuns("30");
+        awaitRuns("0");
     }
 
     @Test
@@ -136,7 +139,10 @@ class JobRunsTest extends ApplicationFixture {
     }
 
     @RefreshScope
-    static class RefreshedEndless extends Endless {}
+    static class RefreshedEndless extends Endless {
+        @Value("${days}")
+        int days;
+    }
 
     @Test
     void endlessPublisher_isCancelledByAChangeAndByClosing() {
@@ -151,9 +157,82 @@ class JobRunsTest extends ApplicationFixture {
         awaitRuns("30", "cancelled", "20", "cancelled");
     }
 
+    @RefreshScope
+    static class EndlessWithoutTheProperty extends Endless {}
+
+    @RefreshScope
+    static class EndlessAtAFixedRate extends Job {
+        @Value("${days}")
+        int days;
+
+        @Scheduled(fixedRateString = "PT1H")
+        Mono<Void> run() {
+            return Mono.<Void>never().doOnRequest(_ -> runs.record()).doOnCancel(() -> runs.seen.add("cancelled"));
+        }
+    }
+
     @Test
-    void endlessPublisherOfASingleton_isOnlyCancelledByClosing() {
-        startWith(Endless.class);
+    void endlessPublisherAtAFixedRate_isReplacedByTheNextRunOfANewInstance() {
+        startWith(EndlessAtAFixedRate.class);
+        awaitRuns("30");
+        assertThat(change("days", "20")).isEqualTo(200);
+
+        fireAll().run();
+
+        awaitRuns("30", "cancelled", "20");
+        context.close();
+        awaitRuns("30", "cancelled", "20", "cancelled");
+    }
+
+    @RefreshScope
+    static class EndlessLater extends Job {
+        @Value("${days}")
+        int days;
+
+        @Scheduled(initialDelayString = "PT1H", fixedDelayString = "PT1H")
+        Mono<Void> run() {
+            return Mono.<Void>never().doOnRequest(_ -> runs.record()).doOnCancel(() -> runs.seen.add("cancelled"));
+        }
+    }
+
+    @Test
+    void endlessPublisherStartsDuringARefusedChange_losesTheRefusedValue() {
+        startWith(EndlessLater.class);
+        runs.duringReload.set(() -> {
+            Thread.ofPlatform().name("due").daemon().start(fireAll());
+            awaitRuns("0");
+        });
+
+        assertThat(change("days", "0")).isEqualTo(409);
+
+        awaitRuns("0", "cancelled");
+        assertThat(tasks()).hasSize(1);
+    }
+
+    @RefreshScope
+    static class ReactiveCron extends Job {
+        @Scheduled(cron = "${cron:" + YEARLY + "}")
+        Mono<Void> run() {
+            return Mono.fromRunnable(runs::record);
+        }
+    }
+
+    @Test
+    void reactiveRunIsDueWhileItsScheduleChanges_jobKeepsWorking() {
+        startWith(ReactiveCron.class);
+        runs.duringReload.set(fireAll());
+        etcd.kv().put("app/cron", "0 0 1 29 2 *");
+        ReflectionTestUtils.invokeMethod((Object) context.getBean("etcdConfigWatch"), "refresh"); // Keeps the instance.
+
+        fireAll().run();
+
+        awaitRuns("30", "30");
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {Endless.class, EndlessWithoutTheProperty.class, EndlessAtAFixedRate.class})
+    void endlessPublisherThatKeepsItsInstance_isCancelledByClosing(Class<?> job) {
+        startWith(job);
         awaitRuns("30");
 
         assertThat(change("days", "20")).isEqualTo(200);
@@ -201,19 +280,50 @@ class JobRunsTest extends ApplicationFixture {
         awaitRuns("30");
     }
 
-    @ParameterizedTest
-    @ValueSource(classes = {Plain.class, Reactive.class})
-    void applicationStopsAJobWhoseRunIsDelayed_dropsThatRun(Class<?> job) {
-        startWith(job);
-        runs.duringReload.set(() -> {
+    @Test
+    void contextRestarts_keepsOneJob() {
+        startWith(Refreshed.class);
+
+        context.stop();
+        context.start();
+
+        fireAll().run();
+        awaitRuns("30");
+    }
+
+    @RefreshScope
+    static class SlowToCreate extends Job {
+        @Value("${days}")
+        String days;
+
+        @PostConstruct
+        void onCreated() {
+            runs.duringCreation.getAndSet(() -> {}).run();
+        }
+
+        @Scheduled(cron = YEARLY)
+        void run() {
+            runs.seen.add(days);
+        }
+    }
+
+    /** Spring Cloud never destroys such an instance. */
+    @Test
+    void reloadOverlapsTheCreationOfAnInstance_jobEndsUpWithTheNewOne() {
+        startWith(SlowToCreate.class);
+        context.getBean(org.springframework.cloud.context.scope.refresh.RefreshScope.class)
+                .destroy();
+        runs.duringCreation.set(() -> assertThat(CompletableFuture.supplyAsync(() -> change("days", "20")))
+                .succeedsWithin(LIMIT));
+
+        context.getBean(nameOf(SlowToCreate.class));
+
+        await().untilAsserted(() -> {
+            runs.seen.clear();
             fireAll().run();
-            processor().postProcessBeforeDestruction(context.getBean(job), nameOf(job));
-            runs.seen.add("stopped");
+            fireAll().run();
+            assertThat(runs.seen).containsExactly("20", "20");
         });
-
-        assertThat(change("days", "20")).isEqualTo(200);
-
-        await().during(QUIET).untilAsserted(() -> assertThat(runs.seen).endsWith("stopped"));
     }
 
     @RefreshScope
@@ -359,26 +469,37 @@ class JobRunsTest extends ApplicationFixture {
         void close() {
             scheduler.close();
         }
+    }
 
-        @Scheduled(initialDelayString = "PT1H", fixedDelayString = "PT1H")
+    @RefreshScope
+    static class SlowAndFailing extends Job {
+        @Autowired
+        WithErrorHandler handler;
+
+        @Scheduled(fixedRateString = "${rate:PT1H}")
         void run() {
             runs.record();
-            mayEnd.completeOnTimeout(false, LIMIT.toSeconds(), TimeUnit.SECONDS).join();
+            handler.mayEnd
+                    .completeOnTimeout(false, LIMIT.toSeconds(), TimeUnit.SECONDS)
+                    .join();
             throw new IllegalStateException("failed");
         }
     }
 
     @Test
-    void lateRun_doesNotOverlapTheNextOne_andReportsToTheErrorHandler() {
-        startWith(WithErrorHandler.class);
-        runs.duringReload.set(fireAll());
-        change("days", "20");
-        awaitRuns("20");
+    void runOutlastsAChangeOfItsSchedule_isNotOverlapped_andReportsToTheErrorHandler() {
+        startWith(WithErrorHandler.class, SlowAndFailing.class);
+        awaitRuns("30");
 
+        assertThat(change("rate", "PT2H")).isEqualTo(200);
         fireAll().run();
-        context.getBean(WithErrorHandler.class).mayEnd.complete(true);
+        awaitRuns("30");
 
-        awaitRuns("20", "failed");
+        context.getBean(WithErrorHandler.class).mayEnd.complete(true);
+        awaitRuns("30", "failed");
+
+        assertThat(change("rate", "PT3H")).isEqualTo(200);
+        awaitRuns("30", "failed", "30", "failed");
     }
 
     static class WithOptionalJob {

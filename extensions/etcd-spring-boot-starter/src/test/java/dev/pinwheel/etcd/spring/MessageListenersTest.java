@@ -248,11 +248,14 @@ class MessageListenersTest extends ManualReloadFixture {
     @Test
     void applicationDefinesTheScope_keepsItsOwnCache() {
         ApplicationContext context = startWith(OwnScope.class);
+        StandardScopeCache cache = context.getBean(StandardScopeCache.class);
+        Object before = cache.get("scopedTarget.settings");
 
         reload(context, List.of("other=1"));
+        context.getBean(Handler.class).handle();
 
-        assertThat(context.getBean(StandardScopeCache.class).get("scopedTarget.settings"))
-                .isNotNull();
+        assertThat(before).isNotNull();
+        assertThat(cache.get("scopedTarget.settings")).isNotNull().isNotSameAs(before);
     }
 
     static class UsedEarly {
