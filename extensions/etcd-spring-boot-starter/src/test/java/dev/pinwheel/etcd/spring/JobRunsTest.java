@@ -280,6 +280,18 @@ class JobRunsTest extends ApplicationFixture {
         awaitRuns("30");
     }
 
+    /** The scope passes the same arguments when it destroys the instance, which keeps the timer. */
+    @Test
+    void applicationStopsAJobWithItsBeansOwnName_cancelsTheTimer() {
+        startWith(Refreshed.class);
+        String name = nameOf(Refreshed.class);
+        assertThat(change("days", "20")).isEqualTo(200);
+
+        processor().postProcessBeforeDestruction(context.getBean(name), name);
+
+        assertThat(tasks()).isEmpty();
+    }
+
     @Test
     void contextRestarts_keepsOneJob() {
         startWith(Refreshed.class);
