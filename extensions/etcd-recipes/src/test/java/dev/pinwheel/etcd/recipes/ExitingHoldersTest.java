@@ -56,7 +56,7 @@ class ExitingHoldersTest extends WithCluster {
         private static boolean exitWhenAwaited(Lock lock, CompletableFuture<Void> acquired, Thread hook) {
             acquired.complete(null);
             while (lock.isHeld() || hook.getState() == Thread.State.RUNNABLE) {
-                Thread.yield(); // The close interrupts this job, so it cannot use a blocking wait.
+                Thread.onSpinWait(); // The close interrupts this job, so it cannot use a blocking wait.
             }
             System.exit(STATUS);
             return true;

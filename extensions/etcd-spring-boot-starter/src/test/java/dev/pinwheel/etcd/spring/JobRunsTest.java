@@ -222,7 +222,7 @@ class JobRunsTest extends ApplicationFixture {
         startWith(ReactiveCron.class);
         runs.duringReload.set(fireAll());
         etcd.kv().put("app/cron", "0 0 1 29 2 *");
-        ReflectionTestUtils.invokeMethod((Object) context.getBean("etcdConfigWatch"), "refresh"); // Keeps the instance.
+        ReflectionTestUtils.invokeMethod(context.getBean("etcdConfigWatch"), "refresh"); // Keeps the instance.
 
         fireAll().run();
 

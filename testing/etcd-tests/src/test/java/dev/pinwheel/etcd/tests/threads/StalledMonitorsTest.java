@@ -23,6 +23,7 @@ import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -168,8 +169,8 @@ class StalledMonitorsTest {
         for (Class<?> owner = type; owner != null && isOwn(owner); owner = owner.getSuperclass()) {
             for (Field field : owner.getDeclaredFields()) {
                 boolean isWanted = Modifier.isStatic(field.getModifiers()) == areStatic;
-                if (isWanted && field.trySetAccessible() && field.get(object) instanceof Object value) {
-                    values.add(value);
+                if (isWanted && field.trySetAccessible()) {
+                    Optional.ofNullable(field.get(object)).ifPresent(values::add);
                 }
             }
         }
