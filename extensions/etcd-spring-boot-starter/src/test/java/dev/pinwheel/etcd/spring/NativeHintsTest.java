@@ -8,6 +8,7 @@ import dev.pinwheel.etcd.spring.internal.locks.LockRegistryConfiguration;
 import dev.pinwheel.etcd.spring.internal.locks.ShedLockConfiguration;
 import java.io.File;
 import java.io.IOException;
+import java.lang.reflect.Constructor;
 import java.lang.reflect.RecordComponent;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -20,7 +21,6 @@ import org.junit.jupiter.api.Test;
 import org.springframework.aot.generate.DefaultGenerationContext;
 import org.springframework.aot.generate.GenerationContext;
 import org.springframework.aot.generate.InMemoryGeneratedFiles;
-import org.springframework.aot.generate.NameGenerator;
 import org.springframework.aot.hint.ExecutableHint;
 import org.springframework.aot.hint.ReflectionHints;
 import org.springframework.aot.hint.TypeHint;
@@ -37,7 +37,7 @@ class NativeHintsTest {
             Pattern.compile("shedlock|spring-integration|spring-cloud|etcd-recipes|etcd-embedded|actuator|boot-health");
 
     @Test
-    void featuresAreOff_allSettingsHaveHintsForTheirComponents() {
+    void featuresAreOff_allSettingsHaveHintsForTheirComponents() throws ReflectiveOperationException {
         ReflectionHints hints = Application.processAheadOfTime();
 
         for (Class<?> settings : List.of(
@@ -89,9 +89,8 @@ class NativeHintsTest {
     static final class Application {
         private Application() {}
 
-        static ReflectionHints processAheadOfTime() {
-            GenerationContext generated = new DefaultGenerationContext(
-                    new NameGenerator(ClassName.get("shop", "Shop")), new InMemoryGeneratedFiles());
+        static ReflectionHints processAheadOfTime() throws ReflectiveOperationException {
+            GenerationContext generated = newGenerationContext();
             try (AnnotationConfigApplicationContext context = newContext()) {
                 new ApplicationContextAotGenerator().processAheadOfTime(context, generated);
             }
@@ -112,6 +111,19 @@ class NativeHintsTest {
                     EtcdDiscoveryAutoConfiguration.class,
                     EtcdLocksAutoConfiguration.class);
             return context;
+        }
+
+        /** Calls the constructor by reflection, because its first parameter's type differs between Spring versions. */
+        private static GenerationContext newGenerationContext() throws ReflectiveOperationException {
+            Constructor<?> constructor = Stream.of(DefaultGenerationContext.class.getConstructors())
+                    .filter(one -> one.getParameterCount() == 2)
+                    .findFirst()
+                    .orElseThrow();
+            Object names = constructor
+                    .getParameterTypes()[0]
+                    .getConstructor(ClassName.class)
+                    .newInstance(ClassName.get("shop", "Shop"));
+            return (GenerationContext) constructor.newInstance(names, new InMemoryGeneratedFiles());
         }
     }
 }
