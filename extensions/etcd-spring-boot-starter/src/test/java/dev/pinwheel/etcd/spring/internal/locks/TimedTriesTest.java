@@ -51,6 +51,9 @@ class TimedTriesTest {
 
     @AfterEach
     void close() {
+        if (holder.isHeldByCurrentThread()) {
+            holder.unlock(); // An open lock would delay closing the client by its margin.
+        }
         other.close();
         etcd.close();
         cluster.close();
@@ -71,7 +74,7 @@ class TimedTriesTest {
         pass(Duration.ofSeconds(1));
         awaitPollWithoutWrite();
 
-        FutureTask<Boolean> next = new FutureTask<>(() -> tries.tryLock(NAME, follower, MINUTES.toNanos(5)));
+        FutureTask<Boolean> next = new FutureTask<>(this::waitForTheLock);
         Thread waiting = new Thread(next);
         waiting.start();
         await().atMost(LIMIT).until(() -> waiting.getState() == Thread.State.TIMED_WAITING);
@@ -136,7 +139,7 @@ class TimedTriesTest {
 
     private void assertJoinsTheQueue() {
         awaitContenders(1);
-        FutureTask<Boolean> next = new FutureTask<>(() -> tries.tryLock(NAME, follower, MINUTES.toNanos(5)));
+        FutureTask<Boolean> next = new FutureTask<>(this::waitForTheLock);
         new Thread(next).start();
 
         awaitContenders(2);
@@ -163,6 +166,14 @@ class TimedTriesTest {
 
     private boolean poll() throws InterruptedException {
         return tries.tryLock(NAME, follower, MILLISECONDS.toNanos(200));
+    }
+
+    private boolean waitForTheLock() throws InterruptedException {
+        boolean isLocked = tries.tryLock(NAME, follower, MINUTES.toNanos(5));
+        if (isLocked) {
+            follower.unlock();
+        }
+        return isLocked;
     }
 
     private Get.Result queue() {
