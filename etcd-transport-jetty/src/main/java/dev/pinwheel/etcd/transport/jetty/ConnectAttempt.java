@@ -43,6 +43,7 @@ final class ConnectAttempt extends Transport.TCPIP implements Promise<Connection
     private volatile @Nullable Http2Streams streams;
     // The connection must not expire before it is in the pool, because an exchange is waiting for it.
     private volatile boolean isInPool;
+    private volatile boolean isOutdated;
 
     ConnectAttempt(JettyDestination destination, Promise<Connection> pool, long idleMillis) {
         this.destination = destination;
@@ -77,6 +78,7 @@ final class ConnectAttempt extends Transport.TCPIP implements Promise<Connection
 
     /** Closes the connection, unless an exchange uses it or waits for it. */
     void closeIfIdle() {
+        isOutdated = true;
         if (socket instanceof SocketEndPoint endPoint && endPoint.expire()) {
             close();
         }
@@ -132,6 +134,9 @@ final class ConnectAttempt extends Transport.TCPIP implements Promise<Connection
             }
             waiting.succeeded(connection);
             isInPool = true;
+            if (isOutdated) {
+                closeIfIdle(); // The first exchange may have ended before isInPool was set.
+            }
             if (socket instanceof EndPoint endPoint && !endPoint.isOpen()) {
                 destination.closed(connection); // onClose() may have run before result was set.
             }
