@@ -33,10 +33,13 @@ class JetcdTest {
 
     @Test
     void valueSurvivesTheLossOfAMember(EmbeddedEtcd cluster) throws Exception {
+        ByteSequence key = ByteSequence.from("greeting", UTF_8);
         try (Client client = Client.builder().endpoints(cluster.endpoints()).build()) {
-            ByteSequence key = ByteSequence.from("greeting", UTF_8);
             client.getKVClient().put(key, ByteSequence.from("hello", UTF_8)).get();
-            cluster.members().get(2).kill();
+        }
+        cluster.members().get(2).kill();
+        // Use a new client, because jetcd doesn't retry a read whose connection closes just as it is sent.
+        try (Client client = Client.builder().endpoints(cluster.endpoints()).build()) {
             GetResponse response = client.getKVClient().get(key).get();
             assertEquals("hello", response.getKvs().get(0).getValue().toString(UTF_8));
         }
