@@ -95,7 +95,7 @@ class ClientStateTest {
     @Test
     void closing_isNoLoss() {
         EtcdClient etcd = Timeouts.steady(v3()).build();
-        var locks = etcd.locks().withTtl(Duration.ofMinutes(5));
+        var locks = etcd.locks().withTtl(Duration.ofSeconds(30)); // Closing waits for a tenth of it.
         locks.acquire("x").close();
         Lock lock = locks.acquire("x");
         var registration = etcd.leases().register(Put.of("web", "1"), Duration.ofMinutes(5));
