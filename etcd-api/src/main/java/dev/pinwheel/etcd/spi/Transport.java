@@ -25,11 +25,12 @@ public interface Transport extends AutoCloseable {
      * <p>All signals come on the calling thread. The exchange ends within a second if another thread calls
      * {@link Exchange#cancel}, or if the calling thread is interrupted.
      *
-     * @throws UnsupportedOperationException if the transport does not declare the capability
+     * @throws UnsupportedOperationException unless the transport overrides this method
      */
     default void executeOnCaller(HttpRequest request, ResponseListener listener) {
-        throw new UnsupportedOperationException(
-                getClass().getName() + " does not declare " + Capability.CALLER_RUNS + ". Call execute() instead");
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement executeOnCaller. Implement"
+                + " it, delegate it to the wrapped transport, or remove " + Capability.CALLER_RUNS
+                + " from the factory's capabilities");
     }
 
     /**
