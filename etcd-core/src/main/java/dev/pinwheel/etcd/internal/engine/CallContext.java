@@ -120,16 +120,6 @@ public record CallContext(
         return login.to(Purpose.LOGIN_FOR_MEMBER, new RingHolder(memberFirst));
     }
 
-    /**
-     * Returns the context for an extra request that races one already running at this target. It neither fails over nor
-     * changes the order of the client's endpoints, and never occupies the caller's thread.
-     */
-    public CallContext forHedge(URI target) {
-        return to(purpose, new RingHolder(EndpointRing.of(target)))
-                .inBackground()
-                .withThreads(Runnable::run, Optional.empty());
-    }
-
     CallContext to(Purpose other, RingHolder endpoints) {
         return new CallContext(
                 engine, other, endpoints, responseTimeout, deadline, callbacks, caller, observed, inOutage);
@@ -298,18 +288,6 @@ public record CallContext(
         boolean canCheck = settings().replacesSilentConnections()
                 && shared().clusterIdentity().known().id() != 0;
         return canCheck ? connections().lane(target, slot) : Optional.empty();
-    }
-
-    /** Like {@link #lane}, but needs no probes, because no call depends on a hedged request's response (K8.5). */
-    public Optional<Connection> laneForHedges(URI target) {
-        boolean canCheck =
-                settings().hasRoutes() && shared().clusterIdentity().known().id() != 0;
-        return canCheck ? connections().lane(target, 0) : Optional.empty();
-    }
-
-    /** Returns the highest revision that the client has seen (F16), or 0. */
-    public long highestRevision() {
-        return shared().highestRevision().seen().highest();
     }
 
     public StreamTargets streamTargets() {

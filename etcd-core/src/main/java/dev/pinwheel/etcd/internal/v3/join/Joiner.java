@@ -40,22 +40,22 @@ public final class Joiner<C extends Joinable> {
     private final JoinRules rules;
     private final BatchSize size;
     private final AdaptiveWait adaptiveWait = new AdaptiveWait();
-    private final Map<Object, Lane> lanes = new HashMap<>();
-    private final Set<Lane> withCalls = new LinkedHashSet<>();
+    private final Map<Object, ScopeQueue> queues = new HashMap<>();
+    private final Set<ScopeQueue> withCalls = new LinkedHashSet<>();
     // The open calls for each key, in order. Only the first call for a key can be sent.
     private final Map<Bytes, SequencedSet<C>> byKey = new HashMap<>();
     private int open;
     private int cooldownLeft;
 
     /** The queue of calls that may share a transaction with each other, and the number of their requests in flight. */
-    private final class Lane {
+    private final class ScopeQueue {
         private final Object scope;
         private final Set<C> fresh = new LinkedHashSet<>();
         private final Set<C> repeated = new LinkedHashSet<>();
         private int requests;
         private OptionalLong waitsSince = OptionalLong.empty();
 
-        Lane(Object scope) {
+        ScopeQueue(Object scope) {
             this.scope = scope;
         }
 
@@ -94,7 +94,7 @@ public final class Joiner<C extends Joinable> {
     public void markReady(C call) {
         if (call.state == State.NOT_READY) {
             if (call.key.isEmpty() || firstOf(call.key.get()).equals(call)) {
-                laneFor(call).fresh.add(call);
+                queueFor(call).fresh.add(call);
             }
             call.state = State.WAITING;
         }
@@ -102,25 +102,25 @@ public final class Joiner<C extends Joinable> {
 
     /** Returns the calls of the next request; an empty list if no request is due. */
     public List<C> next(long now) {
-        for (Lane lane : withCalls) {
-            if (lane.hasRoom() && isTimeFor(lane, now)) {
-                List<C> calls = take(lane.repeated.isEmpty() ? lane.fresh : lane.repeated, now);
-                lane.requests++;
-                removeIfEmpty(lane);
+        for (ScopeQueue queue : withCalls) {
+            if (queue.hasRoom() && isTimeFor(queue, now)) {
+                List<C> calls = take(queue.repeated.isEmpty() ? queue.fresh : queue.repeated, now);
+                queue.requests++;
+                removeIfEmpty(queue);
                 return calls;
             }
         }
         return List.of();
     }
 
-    private boolean isTimeFor(Lane lane, long now) {
-        if (cooldownLeft == 0 || lane.requests < rules.normalRequests() || lane.fresh.size() >= size.calls()) {
+    private boolean isTimeFor(ScopeQueue queue, long now) {
+        if (cooldownLeft == 0 || queue.requests < rules.normalRequests() || queue.fresh.size() >= size.calls()) {
             return true;
         }
-        if (lane.waitsSince.isEmpty()) {
-            lane.waitsSince = OptionalLong.of(now);
+        if (queue.waitsSince.isEmpty()) {
+            queue.waitsSince = OptionalLong.of(now);
         }
-        return now - lane.due() >= 0;
+        return now - queue.due() >= 0;
     }
 
     private List<C> take(Set<C> waiting, long now) {
@@ -148,9 +148,9 @@ public final class Joiner<C extends Joinable> {
      */
     OptionalLong due() {
         OptionalLong first = OptionalLong.empty();
-        for (Lane lane : withCalls) {
-            if (lane.hasRoom() && (first.isEmpty() || lane.due() - first.getAsLong() < 0)) {
-                first = OptionalLong.of(lane.due());
+        for (ScopeQueue queue : withCalls) {
+            if (queue.hasRoom() && (first.isEmpty() || queue.due() - first.getAsLong() < 0)) {
+                first = OptionalLong.of(queue.due());
             }
         }
         return first;
@@ -161,10 +161,10 @@ public final class Joiner<C extends Joinable> {
      * still wait until {@link #remove} is called.
      */
     public void onRequestEnded(List<C> calls) {
-        Lane lane = requireNonNull(lanes.get(calls.get(0).scope), "lane was removed with a request in flight");
-        lane.requests--;
+        ScopeQueue queue = requireNonNull(queues.get(calls.get(0).scope), "queue was removed with a request in flight");
+        queue.requests--;
         size.onRequestEnded();
-        removeIfEmpty(lane);
+        removeIfEmpty(queue);
     }
 
     /** Records the average size of the results in a response. */
@@ -192,7 +192,7 @@ public final class Joiner<C extends Joinable> {
     public void requeue(C call, int maxBatchSize) {
         call.state = State.WAITING;
         call.maxBatchSize = maxBatchSize;
-        laneFor(call).repeated.add(call);
+        queueFor(call).repeated.add(call);
     }
 
     /** Forgets a call, and unblocks the next call for its key. Returns false if the joiner does not have the call. */
@@ -200,9 +200,9 @@ public final class Joiner<C extends Joinable> {
         if (call.state == State.OUTSIDE) {
             return false;
         }
-        Lane lane = call.state == State.WAITING ? lanes.get(call.scope) : null;
-        if (lane != null && (lane.fresh.remove(call) || lane.repeated.remove(call))) {
-            removeIfEmpty(lane);
+        ScopeQueue queue = call.state == State.WAITING ? queues.get(call.scope) : null;
+        if (queue != null && (queue.fresh.remove(call) || queue.repeated.remove(call))) {
+            removeIfEmpty(queue);
         }
         call.state = State.OUTSIDE;
         open--;
@@ -219,7 +219,7 @@ public final class Joiner<C extends Joinable> {
         if (calls.isEmpty()) {
             byKey.remove(key);
         } else if (wasFirst && firstOf(key).state == State.WAITING) {
-            laneFor(firstOf(key)).fresh.add(firstOf(key));
+            queueFor(firstOf(key)).fresh.add(firstOf(key));
         }
     }
 
@@ -227,18 +227,18 @@ public final class Joiner<C extends Joinable> {
         return requireNonNull(byKey.get(key)).getFirst();
     }
 
-    private Lane laneFor(C call) {
-        Lane lane = lanes.computeIfAbsent(call.scope, Lane::new);
-        withCalls.add(lane);
-        return lane;
+    private ScopeQueue queueFor(C call) {
+        ScopeQueue queue = queues.computeIfAbsent(call.scope, ScopeQueue::new);
+        withCalls.add(queue);
+        return queue;
     }
 
-    private void removeIfEmpty(Lane lane) {
-        if (lane.fresh.isEmpty() && lane.repeated.isEmpty()) {
-            withCalls.remove(lane);
-            lane.waitsSince = OptionalLong.empty();
-            if (lane.requests == 0) {
-                lanes.remove(lane.scope);
+    private void removeIfEmpty(ScopeQueue queue) {
+        if (queue.fresh.isEmpty() && queue.repeated.isEmpty()) {
+            withCalls.remove(queue);
+            queue.waitsSince = OptionalLong.empty();
+            if (queue.requests == 0) {
+                queues.remove(queue.scope);
             }
         }
     }

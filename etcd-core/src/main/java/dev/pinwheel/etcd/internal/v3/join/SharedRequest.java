@@ -4,18 +4,14 @@ import static java.util.Objects.requireNonNull;
 
 import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Calls;
-import dev.pinwheel.etcd.internal.engine.Connection;
 import dev.pinwheel.etcd.internal.observe.ObservedCall;
 import dev.pinwheel.etcd.internal.protocol.Request;
 import dev.pinwheel.etcd.internal.protocol.Unbatchable;
 import dev.pinwheel.etcd.internal.runtime.Deadline;
 import dev.pinwheel.etcd.internal.runtime.Futures;
 import dev.pinwheel.etcd.internal.v3.GrpcCalls;
-import dev.pinwheel.etcd.internal.v3.wire.OriginReader;
-import dev.pinwheel.etcd.internal.v3.wire.PartialTxn;
 import dev.pinwheel.etcd.v3.kv.Operation;
 import dev.pinwheel.etcd.v3.kv.OperationResult;
-import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,7 +20,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 
 /**
@@ -87,7 +82,7 @@ final class SharedRequest {
         return calls.get(0).work.check();
     }
 
-    private ApiCall<Results> transactionOf(List<JoinedCall<?>> calls) {
+    private static ApiCall<Results> transactionOf(List<JoinedCall<?>> calls) {
         JoinedCall<?> first = calls.get(0);
         List<Operation> operations = new ArrayList<>(calls.size());
         Map<Operation, Integer> gets = new HashMap<>();
@@ -103,12 +98,8 @@ final class SharedRequest {
             }
         }
         String subject = "a transaction of " + calls.size() + (first.isWrite() ? " joined puts" : " joined gets");
-        Optional<BiConsumer<URI, byte[]>> whenLate = check().map(check -> (target, received) -> {
-            check.onBatchFailed();
-            // On the batch's connection, the responses would queue behind the server's socket buffer.
-            first.context.laneForHedges(target).ifPresent(lane -> hedge(received, places, lane));
-        });
-        var txn = first.work.view().together(operations, new Request.Shared(subject, largest, whenLate));
+        boolean isByDefault = first.work.check().isPresent();
+        var txn = first.work.view().together(operations, new Request.Shared(subject, largest, isByDefault));
         return new ApiCall<>(txn.request(), (request, response) -> {
             List<OperationResult> read = txn.reader().read(request, response).results();
             List<OperationResult> results = new ArrayList<>(places.length);
@@ -117,25 +108,6 @@ final class SharedRequest {
             }
             return new Results(calls, results, response.body().length / read.size());
         });
-    }
-
-    /**
-     * Also sends the gets individually, except those of the operation whose result is arriving. That is probably the
-     * large value, which must not cross the link twice (K8.5).
-     *
-     * @param received the response body so far
-     * @param places the index of each call's operation
-     */
-    private void hedge(byte[] received, int[] places, Connection lane) {
-        int arriving = PartialTxn.completeResults(received, GrpcCalls.PREFIX_LENGTH);
-        long revision = OriginReader.revision(received, GrpcCalls.PREFIX_LENGTH);
-        for (int i = 0; i < places.length; i++) {
-            JoinedCall<?> call = calls.get(i);
-            if (places[i] != arriving) {
-                // Leave the transport's thread, which is in the middle of a response.
-                call.context.timer().after(Duration.ZERO, () -> call.hedge(lane, revision));
-            }
-        }
     }
 
     CompletableFuture<Results> start(ApiCall<Results> transaction) {

@@ -65,14 +65,7 @@ class DefaultBatchingTest {
             Named.of(
                     "no leader, and one is down behind a proxy",
                     world -> world.requestFaults(request ->
-                            request.member() == 0 ? RequestFault.BAD_GATEWAY_APPLIED : RequestFault.NO_LEADER)),
-            Named.of("no leader, which a proxy notices later", world -> {
-                Duration noticedAt = world.now().plusMillis(1_500);
-                world.requestFaults(
-                        request -> request.member() == 0 && world.now().compareTo(noticedAt) > 0
-                                ? RequestFault.BAD_GATEWAY_APPLIED
-                                : RequestFault.NO_LEADER);
-            }));
+                            request.member() == 0 ? RequestFault.BAD_GATEWAY_APPLIED : RequestFault.NO_LEADER)));
 
     @ParameterizedTest
     @EnumSource(EtcdVersion.class)
@@ -396,6 +389,32 @@ class DefaultBatchingTest {
     @FieldSource("MEMBER_FAULTS")
     void batchedGets_withWaitForReady_endLikeSingleGetsAndNoLater(Consumer<World> fault) {
         assertEndsLikeSingleGets(EtcdClient.Builder::waitForReady, fault);
+    }
+
+    @Test // K8.4
+    void batchedGets_thatAProxyRejectsLateInAnOutage_failAtMostTwiceAsLate() {
+        Consumer<World> fault = DefaultBatchingTest::loseLeaderBeforeAProxyNotices;
+        for (EndpointLayout layout : List.of(EndpointLayout.MEMBERS, EndpointLayout.BALANCER)) {
+            Ending single = earliestEnding(layout, _ -> {}, false, fault);
+            Ending batched = earliestEnding(layout, _ -> {}, true, fault);
+
+            assertThat(batched.failures()).as("%s", layout).isEqualTo(single.failures());
+            assertThat(batched.after())
+                    .as("%s", layout)
+                    .isLessThan(single.after().multipliedBy(2));
+        }
+    }
+
+    @Test // F21
+    void batchedGets_thatAProxyRejectsLateInAnOutage_withWaitForReady_endLikeSingleGets() {
+        assertEndsLikeSingleGets(EtcdClient.Builder::waitForReady, DefaultBatchingTest::loseLeaderBeforeAProxyNotices);
+    }
+
+    private static void loseLeaderBeforeAProxyNotices(World world) {
+        Duration noticedAt = world.now().plusMillis(1_500);
+        world.requestFaults(request -> request.member() == 0 && world.now().compareTo(noticedAt) > 0
+                ? RequestFault.BAD_GATEWAY_APPLIED
+                : RequestFault.NO_LEADER);
     }
 
     @Test // F21
