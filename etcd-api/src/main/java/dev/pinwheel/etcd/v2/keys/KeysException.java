@@ -10,8 +10,8 @@ import java.net.URI;
 /**
  * Thrown when etcd rejects a key operation. Nothing was changed.
  *
- * <p>If a {@code prevValue} comparison fails, the message and {@link #detail()} contain both the expected and the
- * stored value. Do not log them if the values are secret.
+ * <p>If a {@code prevValue} comparison fails, only {@link #detail()} has the expected and the stored value. The message
+ * omits them, because they may be secret.
  */
 public final class KeysException extends RefusedException {
     @Serial
@@ -24,13 +24,36 @@ public final class KeysException extends RefusedException {
     private final URI endpoint;
 
     /**
-     * Creates an exception.
+     * Creates an exception. Its message includes the detail, except after a failed comparison.
      *
      * @param call the method and path of the request
      * @param index the store's index, or 0 if the request did not reach the store
      */
     public KeysException(String call, int number, String serverMessage, String detail, long index, URI endpoint) {
-        super(reasonOf(number), describe(call, number, serverMessage, detail, index, endpoint));
+        this(
+                call,
+                number,
+                serverMessage,
+                detail,
+                number == ErrorCode.COMPARE_FAILED.number() ? "" : detail,
+                index,
+                endpoint);
+    }
+
+    /**
+     * Creates an exception whose message includes only a part of the detail.
+     *
+     * @param shownDetail the part of the detail that has no values, which may be empty
+     */
+    public KeysException(
+            String call,
+            int number,
+            String serverMessage,
+            String detail,
+            String shownDetail,
+            long index,
+            URI endpoint) {
+        super(reasonOf(number), describe(call, number, serverMessage, shownDetail, index, endpoint));
         this.number = number;
         this.serverMessage = requireNonNull(serverMessage, "serverMessage");
         this.detail = requireNonNull(detail, "detail");

@@ -103,13 +103,13 @@ class KeysValuesTest {
     }
 
     @Test // E4
-    void refusal_showsAllFieldsOfTheError() {
+    void failedComparison_hasItsValuesOnlyInTheDetail() {
         KeysException refused = new KeysException(
                 "PUT /v2/keys/foo", 101, "Compare failed", "[a != b]", 9, URI.create("http://a:2379"));
 
         assertThat(refused)
-                .hasMessage("PUT /v2/keys/foo was rejected: Compare failed: [a != b]"
-                        + " (code 101, index 9, from http://a:2379)");
+                .hasMessage("PUT /v2/keys/foo was rejected: Compare failed (code 101, index 9, from http://a:2379)");
+        assertThat(refused.detail()).isEqualTo("[a != b]");
         assertThat(refused.isCompareFailed()).isTrue();
         assertThat(refused.isKeyNotFound()).isFalse();
         assertThat(refused.isNodeExists()).isFalse();

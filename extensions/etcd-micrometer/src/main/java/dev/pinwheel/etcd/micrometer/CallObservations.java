@@ -3,7 +3,6 @@ package dev.pinwheel.etcd.micrometer;
 import static io.micrometer.observation.Observation.createNotStarted;
 
 import dev.pinwheel.etcd.CallObserver;
-import dev.pinwheel.etcd.v2.keys.KeysException;
 import io.micrometer.observation.ObservationRegistry;
 import java.io.Serial;
 import org.jspecify.annotations.Nullable;
@@ -42,25 +41,12 @@ record CallObservations(
                     observation.lowCardinalityKeyValue(LockConvention.outcomeTag(context));
                 }
                 result.failure()
-                        .map(failure -> hasKeysInSpans
-                                ? withoutValues(call, failure)
-                                : new FailedCallException(context.errorType()))
+                        .map(failure -> hasKeysInSpans ? failure : new FailedCallException(context.errorType()))
                         .ifPresent(observation::error);
             } finally {
                 observation.stop();
             }
         };
-    }
-
-    /** Removes the detail of a failed v2 compare, in which etcd quotes both the expected and the stored value. */
-    private static Throwable withoutValues(Call call, Throwable failure) {
-        if (!(failure instanceof KeysException refused) || !refused.isCompareFailed()) {
-            return failure;
-        }
-        KeysException redacted = new KeysException(
-                call.description(), refused.number(), refused.serverMessage(), "", refused.index(), refused.endpoint());
-        redacted.setStackTrace(refused.getStackTrace());
-        return redacted;
     }
 
     /** Marks a span as failed without recording the real exception, whose message may contain keys. */

@@ -227,9 +227,9 @@ class TracesTest {
             SetOptions ifUnchanged = SetOptions.prevValue("expected-secret");
 
             assertThatThrownBy(() -> etcd.keys().set("/db", "new-secret", ifUnchanged))
-                    .hasMessageContaining("stored-secret");
+                    .hasMessageContaining("Compare failed");
             assertThatThrownBy(etcd.async().keys().set("/db", "new-secret", ifUnchanged)::join)
-                    .hasMessageContaining("stored-secret");
+                    .hasMessageContaining("Compare failed");
 
             assertThat(spans.getFinishedSpanItems())
                     .hasSize(2)

@@ -9,6 +9,7 @@ import dev.pinwheel.etcd.internal.v2.json.ErrorBody;
 import dev.pinwheel.etcd.spi.Headers;
 import dev.pinwheel.etcd.spi.ServerText;
 import dev.pinwheel.etcd.v2.keys.Action;
+import dev.pinwheel.etcd.v2.keys.ErrorCode;
 import dev.pinwheel.etcd.v2.keys.KeysException;
 import dev.pinwheel.etcd.v2.keys.KeysResponse;
 import dev.pinwheel.etcd.v2.keys.Node;
@@ -47,12 +48,12 @@ public record KeysDecoder(JsonFactory json, KeySpace space, RequestedKey asked) 
     }
 
     /** Returns the result in a call's response, or throws if the response is an error. */
-    public KeysResponse read(Request request, Response response, NodeExpected expected)
+    public KeysResponse read(Request request, Response response, NodeExpected expected, Comparison comparison)
             throws UnreadableResponseException {
         if (response.status() == 200 || response.status() == 201) {
             return decode(response, expected);
         }
-        KeysException refused = exception(request, refusal(response), response.endpoint());
+        KeysException refused = exception(request, comparison, refusal(response), response.endpoint());
         throw response.isRepeated() ? inDoubt(request, refused) : refused;
     }
 
@@ -69,8 +70,14 @@ public record KeysDecoder(JsonFactory json, KeySpace space, RequestedKey asked) 
 
     /** Returns the exception for a refusal. */
     public static KeysException exception(Request request, ErrorBody refusal, URI endpoint) {
+        return exception(request, Comparison.NONE, refusal, endpoint);
+    }
+
+    private static KeysException exception(Request request, Comparison comparison, ErrorBody refusal, URI endpoint) {
+        String detail = refusal.cause();
+        String shown = refusal.code() == ErrorCode.COMPARE_FAILED.number() ? comparison.indexesIn(detail) : detail;
         return new KeysException(
-                request.toString(), refusal.code(), refusal.message(), refusal.cause(), refusal.index(), endpoint);
+                request.toString(), refusal.code(), refusal.message(), detail, shown, refusal.index(), endpoint);
     }
 
     /** Parses an error response. */
