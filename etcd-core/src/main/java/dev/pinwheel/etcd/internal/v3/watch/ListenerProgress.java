@@ -1,10 +1,8 @@
 package dev.pinwheel.etcd.internal.v3.watch;
 
-import dev.pinwheel.etcd.internal.runtime.Futures;
-import dev.pinwheel.etcd.internal.runtime.OrderedSet;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
@@ -13,7 +11,7 @@ import java.util.function.Supplier;
 final class ListenerProgress {
     private final Supplier<Optional<Supplier<RuntimeException>>> end;
     private final List<Tracked> listeners = new CopyOnWriteArrayList<>();
-    private final Set<Waiter> waiters = new OrderedSet<>();
+    private final OrderedWaiters<Goal> waiters = new OrderedWaiters<>(Goal.ORDER);
 
     /** The threads that are in a listener. A thread appears twice if its listener is adding another one. */
     private final List<Thread> callers = new CopyOnWriteArrayList<>();
@@ -24,7 +22,12 @@ final class ListenerProgress {
         MirrorVersion handled();
     }
 
-    private record Waiter(MirrorVersion version, long revision, CompletableFuture<Void> future) {}
+    /** The changes that a version has up to a revision. */
+    private record Goal(MirrorVersion version, long revision) {
+        /** The order in which listeners handle changes. After a snapshot, the revisions may start lower. */
+        static final Comparator<Goal> ORDER = Comparator.comparingLong((Goal goal) -> goal.version.snapshot())
+                .thenComparingLong(goal -> Math.min(goal.revision, goal.version.revision()));
+    }
 
     /** Creates a tracker whose waiters fail once {@code end} supplies the reason why the mirror has ended. */
     ListenerProgress(Supplier<Optional<Supplier<RuntimeException>>> end) {
@@ -64,28 +67,19 @@ final class ListenerProgress {
 
     /** Returns a future that completes when all listeners have handled the version's changes up to a revision. */
     CompletableFuture<Void> whenHandled(MirrorVersion version, long revision) {
-        Waiter waiter = new Waiter(version, revision, new CompletableFuture<>());
-        waiters.add(waiter);
-        Futures.whenDone(waiter.future(), (_, _) -> waiters.remove(waiter));
+        CompletableFuture<Void> waiter = waiters.add(new Goal(version, revision));
         completeWaiters();
-        return waiter.future();
+        return waiter;
     }
 
     /** Must be called after a listener has made progress, and when the mirror ends. */
     void completeWaiters() {
-        waiters.forEach(this::completeIfDue);
+        // Check for the end last, because it removes listeners that have not handled their changes.
+        waiters.completeWhile(goal -> isHandled(goal) && end.get().isEmpty());
+        end.get().ifPresent(waiters::failAll);
     }
 
-    @SuppressWarnings("NullAway") // null is the only value of Void.
-    private void completeIfDue(Waiter waiter) {
-        boolean isHandled = listeners.stream()
-                .allMatch(listener -> listener.handled().includes(waiter.version(), waiter.revision()));
-        // Check for the end last, because it removes listeners that have not handled their changes.
-        Optional<Supplier<RuntimeException>> reason = end.get();
-        if (reason.isPresent()) {
-            waiter.future().completeExceptionally(reason.get().get());
-        } else if (isHandled) {
-            waiter.future().complete(null);
-        }
+    private boolean isHandled(Goal goal) {
+        return listeners.stream().allMatch(listener -> listener.handled().includes(goal.version(), goal.revision()));
     }
 }

@@ -13,6 +13,7 @@ final class MirrorVersion {
     private final ClientRuntime runtime;
     private final WatchLag outdated;
     private final long number;
+    private final long revision;
 
     /** The number of the latest version that came from a snapshot. Revisions only increase until the next snapshot. */
     private final long snapshot;
@@ -21,13 +22,14 @@ final class MirrorVersion {
 
     /** Creates the version of a mirror that has not loaded its entries yet. */
     MirrorVersion(ClientRuntime runtime) {
-        this(runtime, 0, NO_SNAPSHOT);
+        this(runtime, 0, 0, NO_SNAPSHOT);
     }
 
-    private MirrorVersion(ClientRuntime runtime, long number, long snapshot) {
+    private MirrorVersion(ClientRuntime runtime, long number, long revision, long snapshot) {
         this.runtime = runtime;
         this.outdated = new WatchLag(runtime);
         this.number = number;
+        this.revision = revision;
         this.snapshot = snapshot;
     }
 
@@ -35,12 +37,12 @@ final class MirrorVersion {
     MirrorVersion next(long revision, boolean isSnapshot) {
         nextRevision = revision;
         outdated.behind();
-        return new MirrorVersion(runtime, number + 1, isSnapshot ? number + 1 : snapshot);
+        return new MirrorVersion(runtime, number + 1, revision, isSnapshot ? number + 1 : snapshot);
     }
 
     /** Returns the version to report for a listener until its first call, which delivers this version, has ended. */
     MirrorVersion beforeFirstCall() {
-        MirrorVersion before = new MirrorVersion(runtime, number - 1, NO_SNAPSHOT);
+        MirrorVersion before = new MirrorVersion(runtime, number - 1, 0, NO_SNAPSHOT);
         before.outdated.behind();
         return before;
     }
@@ -48,6 +50,15 @@ final class MirrorVersion {
     /** Returns the time since the next version replaced this one, or zero if this one is current. */
     long nanosOutdated() {
         return outdated.nanos();
+    }
+
+    /** Returns the revision of the change that created this version. */
+    long revision() {
+        return revision;
+    }
+
+    long snapshot() {
+        return snapshot;
     }
 
     boolean isBefore(MirrorVersion other) {

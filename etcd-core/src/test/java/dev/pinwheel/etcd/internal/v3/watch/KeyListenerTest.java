@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
@@ -269,6 +270,51 @@ class KeyListenerTest {
         assertThat(handled).isNotDone();
         runCallbacks();
         assertThat(handled).isCompleted();
+    }
+
+    @Test // V5.12
+    void whenHandled_afterRestore_completesInTheOrderOfTheChanges() {
+        var _ = listen(heard::add);
+        revision = 100;
+        put("a", "1");
+        CompletableFuture<Integer> beforeRestore =
+                store.progress().whenHandled(store.version(), revision).thenApply(_ -> heard.size());
+        revision = 10;
+        snapshot(KeyValue.of("b", "2"));
+        CompletableFuture<Integer> withOldPosition =
+                store.progress().whenHandled(store.version(), 101).thenApply(_ -> heard.size());
+        put("a", "2");
+        CompletableFuture<Integer> afterRestore =
+                store.progress().whenHandled(store.version(), revision).thenApply(_ -> heard.size());
+
+        runCallbacks();
+
+        assertThat(beforeRestore).isCompletedWithValue(2);
+        assertThat(withOldPosition).isCompletedWithValue(3);
+        assertThat(afterRestore).isCompletedWithValue(4);
+    }
+
+    @Test // V5.12
+    void whenHandled_withAWaiterForEachChange_costsLinearWork() {
+        int count = 500;
+        AtomicInteger checks = new AtomicInteger();
+        store.progress().add(() -> {
+            checks.incrementAndGet();
+            return store.version();
+        });
+        var _ = listen(heard::add);
+        List<CompletableFuture<Integer>> waiters = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            put("a", "v" + i);
+            waiters.add(store.progress().whenHandled(store.version(), revision).thenApply(_ -> heard.size()));
+        }
+
+        runCallbacks();
+
+        for (int i = 0; i < count; i++) {
+            assertThat(waiters.get(i)).as("after the call for its change").isCompletedWithValue(i + 2);
+        }
+        assertThat(checks).hasValueBetween(count, 10 * count);
     }
 
     @Test // V5.12
