@@ -79,7 +79,7 @@ final class EndpointUpdates {
     @GuardedBy("this")
     private void replaceBootstrap(List<URI> endpoints) {
         bootstrap = endpoints;
-        ringHolder.dropBootstrap(); // replace() would keep the old fallback if the endpoints are unchanged.
+        ringHolder.configure(endpoints); // replace() would keep the old fallback if the endpoints are unchanged.
     }
 
     /** Uses the members that a sync has found, unless the sync is outdated. */

@@ -17,11 +17,15 @@ public final class RingHolder {
     private final AtomicReference<EndpointRing> current;
     private volatile Optional<RingHolder> follower = Optional.empty();
 
+    /** The endpoints from the builder, {@code setEndpoints} or SRV records, as opposed to those from a sync. */
+    private volatile List<URI> configured;
+
     private volatile Map<String, Addresses> addresses = Map.of();
     private volatile Runnable whenAddressesChanged = () -> {};
 
     public RingHolder(EndpointRing first) {
         current = new AtomicReference<>(first);
+        configured = Targets.endpointsOf(first.all());
     }
 
     /** Returns the current ring. A running call keeps using the snapshot that it started from (F3). */
@@ -68,9 +72,24 @@ public final class RingHolder {
         });
     }
 
-    /** Removes the bootstrap endpoints, so that calls and streams no longer fall back to them (C3). */
-    public void dropBootstrap() {
+    /** Records newly configured endpoints, so that calls and streams no longer fall back to the old ones (C3). */
+    public void configure(List<URI> endpoints) {
+        configured = endpoints;
+        follower.ifPresent(other -> other.configured = endpoints);
         changeAll(same -> same, now -> now.fallingBackTo(List.of()));
+    }
+
+    /** Returns whether these targets are more than half of the configured servers, or of the synced ones (C10.3). */
+    public boolean areMajority(Set<URI> targets) {
+        EndpointRing ring = current();
+        List<URI> ofConfigured = ring.all().stream()
+                .filter(target -> configured.contains(Targets.endpointOf(target)))
+                .toList();
+        return areMostOf(ofConfigured, targets) || areMostOf(ring.endpoints(), targets);
+    }
+
+    private static boolean areMostOf(List<URI> all, Set<URI> some) {
+        return 2 * Targets.serverCount(all.stream().filter(some::contains).toList()) > Targets.serverCount(all);
     }
 
     /** Returns the addresses that {@link #useAddresses} last set for a hostname. */

@@ -114,7 +114,7 @@ final class ForeignMembers implements Health.Membership {
 
     private static String describe(Mark mark) {
         return "belongs to cluster " + Long.toHexString(mark.cluster()) + ", but this client uses cluster "
-                + Long.toHexString(mark.known().id());
+                + Long.toHexString(mark.known().id()) + ". If you meant to switch clusters, call setEndpoints";
     }
 
     private void report(URI target, String why) {

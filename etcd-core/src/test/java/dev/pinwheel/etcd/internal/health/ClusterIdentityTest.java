@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.pinwheel.etcd.ClusterException;
 import dev.pinwheel.etcd.EndpointHealth;
+import dev.pinwheel.etcd.EtcdException;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.internal.client.FakeMember;
 import dev.pinwheel.etcd.internal.client.FakeNetwork;
@@ -49,7 +50,10 @@ class ClusterIdentityTest {
             assertThat(client.health().endpoints())
                     .filteredOn(one -> !one.isHealthy())
                     .singleElement()
-                    .returns("belongs to cluster f, but this client uses cluster a", EndpointHealth::description);
+                    .returns(
+                            "belongs to cluster f, but this client uses cluster a."
+                                    + " If you meant to switch clusters, call setEndpoints",
+                            EndpointHealth::description);
 
             b.refusal = "etcdserver: no leader";
             c.refusal = "etcdserver: no leader";
@@ -244,6 +248,60 @@ class ClusterIdentityTest {
                     .until(() -> clusterOf(client).equals("f"));
             assertThat(client.health().isWhole()).isTrue();
         }
+    }
+
+    @Test // C10.3
+    void reusedAddress_inALongOutage_getsNoWrite() {
+        try (EtcdClient client = network.client(ABC).build()) {
+            client.kv().get("k");
+            replaceClusterBy(client, List.of(a));
+
+            assertThatThrownBy(() -> client.kv().put("k", "v")).hasMessageContaining("call setEndpoints");
+            assertThat(a.count("Put")).isZero();
+
+            List.of(b, c).forEach(member -> member.hangs = false);
+            assertThat(clusterOf(client)).isEqualTo("a");
+        }
+    }
+
+    @Test // C10.3
+    void otherCluster_atOneOfTwoAddresses_isNotFollowed() {
+        try (EtcdClient client = network.client("http://a:1", "http://b:1").build()) {
+            client.kv().get("k");
+            replaceClusterBy(client, List.of(a));
+
+            assertThatThrownBy(() -> clusterOf(client)).hasStackTraceContaining("call setEndpoints");
+        }
+    }
+
+    @Test // C10.3
+    void otherCluster_atTwoOfThreeAddresses_isFollowed() {
+        try (EtcdClient client = network.client(ABC).build()) {
+            client.kv().get("k");
+            replaceClusterBy(client, List.of(a, b));
+
+            assertThat(clusterOf(client)).isEqualTo("f");
+        }
+    }
+
+    @Test // C10.3
+    void otherCluster_atOneOfThreeAddresses_isFollowedAfterSetEndpoints() {
+        try (EtcdClient client = network.client(ABC).build()) {
+            client.kv().get("k");
+            replaceClusterBy(client, List.of(a));
+
+            client.setEndpoints("http://a:1");
+
+            assertThat(clusterOf(client)).isEqualTo("f");
+        }
+    }
+
+    /** Moves some members to another cluster, lets the others hang, and gives the client time to notice. */
+    private void replaceClusterBy(EtcdClient client, List<FakeMember> others) {
+        List.of(a, b, c).forEach(member -> member.hangs = !others.contains(member));
+        others.forEach(member -> member.cluster = FakeMember.FOREIGN);
+        assertThatThrownBy(() -> clusterOf(client)).isInstanceOf(EtcdException.class);
+        VirtualTime.pass(Duration.ofMinutes(3));
     }
 
     @Test
