@@ -164,7 +164,10 @@ class ErrorCodesTest {
                 assertThat(refused.number()).isEqualTo(number);
                 assertThat(refused.index()).isEqualTo(7);
                 assertThat(refused.outcome()).isEqualTo(Outcome.NOT_APPLIED);
-                assertThat(refused).hasMessageContaining("Some words: /foo");
+                assertThat(refused.detail()).isEqualTo("/foo");
+                assertThat(refused)
+                        .hasMessageContaining(
+                                code == ErrorCode.COMPARE_FAILED ? "Some words (code" : "Some words: /foo");
             }
         }
     }
