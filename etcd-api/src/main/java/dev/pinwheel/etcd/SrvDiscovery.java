@@ -69,6 +69,7 @@ public record SrvDiscovery(
      * @param name such as "orders", for {@code _etcd-client-orders._tcp}
      * @throws IllegalArgumentException if the name is invalid
      */
+    @CheckReturnValue
     public SrvDiscovery withServiceName(String name) {
         return new SrvDiscovery(domain, name, isInsecureAllowed, nameServer, timeout);
     }
@@ -77,6 +78,7 @@ public record SrvDiscovery(
      * Uses http endpoints even if there are https endpoints, or the client was built with {@link ClientBuilder#tls}. By
      * default, the client skips them in both cases.
      */
+    @CheckReturnValue
     public SrvDiscovery withInsecure() {
         return new SrvDiscovery(domain, serviceName, true, nameServer, timeout);
     }
@@ -86,6 +88,7 @@ public record SrvDiscovery(
      *
      * @param server an IP address and a port
      */
+    @CheckReturnValue
     public SrvDiscovery withNameServer(InetSocketAddress server) {
         return new SrvDiscovery(domain, serviceName, isInsecureAllowed, Optional.of(server), timeout);
     }
@@ -95,6 +98,7 @@ public record SrvDiscovery(
      *
      * @throws IllegalArgumentException if the timeout is not positive
      */
+    @CheckReturnValue
     public SrvDiscovery withTimeout(Duration most) {
         return new SrvDiscovery(domain, serviceName, isInsecureAllowed, nameServer, most);
     }

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.v2;
 
+import dev.pinwheel.etcd.CheckReturnValue;
 import dev.pinwheel.etcd.ClusterHealth;
 import dev.pinwheel.etcd.EndpointHealth;
 import dev.pinwheel.etcd.v2.auth.AsyncAuthApi;
@@ -49,5 +50,6 @@ public interface AsyncEtcdV2Client {
     CompletableFuture<EndpointHealth> health(URI endpoint);
 
     /** See {@link EtcdV2Client#withDeadline}. */
+    @CheckReturnValue
     AsyncEtcdV2Client withDeadline(Duration deadline);
 }

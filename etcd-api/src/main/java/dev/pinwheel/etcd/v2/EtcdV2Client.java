@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.v2;
 
+import dev.pinwheel.etcd.CheckReturnValue;
 import dev.pinwheel.etcd.ClientBuilder;
 import dev.pinwheel.etcd.ClusterClient;
 import dev.pinwheel.etcd.provider.ClientProvider;
@@ -83,6 +84,7 @@ public interface EtcdV2Client extends ClusterClient {
      *
      * @throws IllegalArgumentException if the deadline is not positive
      */
+    @CheckReturnValue
     EtcdV2Client withDeadline(Duration deadline);
 
     /** Builds a client for the v2 API. */

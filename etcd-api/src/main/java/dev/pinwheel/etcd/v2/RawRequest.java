@@ -3,6 +3,7 @@ package dev.pinwheel.etcd.v2;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import dev.pinwheel.etcd.CheckReturnValue;
 import dev.pinwheel.etcd.spi.ServerText;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -112,6 +113,7 @@ public final class RawRequest {
      * @param contentType such as "application/json"
      * @throws IllegalArgumentException if the content type is blank or has a control character
      */
+    @CheckReturnValue
     public RawRequest withBody(String contentType, String text) {
         return withBody(contentType, text.getBytes(UTF_8));
     }
@@ -122,6 +124,7 @@ public final class RawRequest {
      * @param bytes not copied: do not change them during the call
      * @throws IllegalArgumentException if the content type is blank or has a control character
      */
+    @CheckReturnValue
     public RawRequest withBody(String contentType, byte[] bytes) {
         return new RawRequest(method, target, Optional.of(new Body(contentType, bytes)));
     }

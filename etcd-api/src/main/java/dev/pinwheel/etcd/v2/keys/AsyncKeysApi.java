@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.v2.keys;
 
+import dev.pinwheel.etcd.CheckReturnValue;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
@@ -97,5 +98,6 @@ public interface AsyncKeysApi {
     Flow.Publisher<WatchEvent> watch(String key, WatchOptions options);
 
     /** See {@link KeysApi#namespace}. */
+    @CheckReturnValue
     AsyncKeysApi namespace(String dir);
 }

@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.v2.keys;
 
+import dev.pinwheel.etcd.CheckReturnValue;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -40,11 +41,13 @@ public record CreateInOrderOptions(Optional<Duration> ttl, boolean isNoValueOnSu
      *
      * @throws IllegalArgumentException if the TTL is not positive, or longer than 200 years
      */
+    @CheckReturnValue
     public CreateInOrderOptions withTtl(Duration ttl) {
         return new CreateInOrderOptions(Optional.of(ttl), isNoValueOnSuccess);
     }
 
     /** Omits the node from the response. Requires etcd 3.1 or later. By default, the response contains the node. */
+    @CheckReturnValue
     public CreateInOrderOptions withNoValueOnSuccess() {
         return new CreateInOrderOptions(ttl, true);
     }

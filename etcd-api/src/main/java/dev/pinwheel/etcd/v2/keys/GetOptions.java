@@ -1,5 +1,7 @@
 package dev.pinwheel.etcd.v2.keys;
 
+import dev.pinwheel.etcd.CheckReturnValue;
+
 /**
  * Options for {@link KeysApi#get}. Immutable. Start with a static factory method and chain other options:
  * {@code GetOptions.recursive().withQuorum()}.
@@ -33,11 +35,13 @@ public record GetOptions(boolean isRecursive, boolean isSorted, boolean isQuorum
     }
 
     /** Lists everything under a directory, except hidden nodes. By default, only its direct children are listed. */
+    @CheckReturnValue
     public GetOptions withRecursive() {
         return new GetOptions(true, isSorted, isQuorum);
     }
 
     /** Sorts listings by key. By default, their order is random. */
+    @CheckReturnValue
     public GetOptions withSorted() {
         return new GetOptions(isRecursive, true, isQuorum);
     }
@@ -46,6 +50,7 @@ public record GetOptions(boolean isRecursive, boolean isSorted, boolean isQuorum
      * Performs a quorum read, which sees every previously acknowledged write. By default, one member responds from its
      * local data, which may be stale.
      */
+    @CheckReturnValue
     public GetOptions withQuorum() {
         return new GetOptions(isRecursive, isSorted, true);
     }

@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.v2.keys;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.pinwheel.etcd.CheckReturnValue;
 import dev.pinwheel.etcd.WatchPosition;
 import dev.pinwheel.etcd.WatchPosition.ApiVersion;
 import java.util.Optional;
@@ -64,6 +65,7 @@ public record WatchOptions(boolean isRecursive, Optional<WatchPosition> start, O
     }
 
     /** Also watches everything under the key, except hidden nodes. By default, a watch covers only the key. */
+    @CheckReturnValue
     public WatchOptions withRecursive() {
         return new WatchOptions(true, start, onGap);
     }
@@ -77,6 +79,7 @@ public record WatchOptions(boolean isRecursive, Optional<WatchPosition> start, O
      * @param index the last index that the watch skips, such as {@link KeysResponse#index()} of an earlier read
      * @throws IllegalArgumentException if the index is negative
      */
+    @CheckReturnValue
     public WatchOptions withAfter(long index) {
         return withFrom(new WatchPosition(ApiVersion.V2, "", index));
     }
@@ -88,11 +91,13 @@ public record WatchOptions(boolean isRecursive, Optional<WatchPosition> start, O
      * @param position such as {@link WatchEvent#position()} of the last event that you have processed
      * @throws IllegalArgumentException if the position comes from the v3 API
      */
+    @CheckReturnValue
     public WatchOptions withFrom(WatchPosition position) {
         return new WatchOptions(isRecursive, Optional.of(position), onGap);
     }
 
     /** Sets what to do if changes may be missing. The default is {@link OnGap#FAIL}. */
+    @CheckReturnValue
     public WatchOptions withOnGap(OnGap choice) {
         return new WatchOptions(isRecursive, start, choice);
     }
