@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.spi;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.pinwheel.etcd.CheckReturnValue;
 import java.io.IOException;
 import java.io.Serial;
 import java.util.Optional;
@@ -114,6 +115,7 @@ public final class TransportException extends IOException {
      * Returns a copy that names the proxy through which the transport tried to connect, so that error messages can show
      * it. Returns this exception unless its kind is CONNECT_FAILED or CONNECT_TIMEOUT.
      */
+    @CheckReturnValue
     public TransportException viaProxy(String host, int port) {
         if (kind != Kind.CONNECT_FAILED && kind != Kind.CONNECT_TIMEOUT) {
             return this;

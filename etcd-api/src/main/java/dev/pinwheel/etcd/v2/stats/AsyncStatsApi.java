@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.v2.stats;
 
+import dev.pinwheel.etcd.CheckReturnValue;
 import java.net.URI;
 import java.util.concurrent.CompletableFuture;
 
@@ -16,5 +17,6 @@ public interface AsyncStatsApi {
     CompletableFuture<StoreStats> store();
 
     /** See {@link StatsApi#at}. */
+    @CheckReturnValue
     AsyncStatsApi at(URI endpoint);
 }

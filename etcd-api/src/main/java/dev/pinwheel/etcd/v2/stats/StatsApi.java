@@ -1,5 +1,6 @@
 package dev.pinwheel.etcd.v2.stats;
 
+import dev.pinwheel.etcd.CheckReturnValue;
 import java.net.URI;
 
 /**
@@ -28,5 +29,6 @@ public interface StatsApi {
      *
      * @throws IllegalArgumentException if the endpoint is invalid
      */
+    @CheckReturnValue
     StatsApi at(URI endpoint);
 }
