@@ -1,5 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.kv;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.pinwheel.etcd.Bytes;
 import dev.pinwheel.etcd.RefusedException;
 import dev.pinwheel.etcd.RefusedException.Reason;
@@ -15,14 +17,22 @@ import dev.pinwheel.etcd.v3.kv.Operation;
 import dev.pinwheel.etcd.v3.kv.Put;
 import dev.pinwheel.etcd.v3.kv.Txn;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** A transaction that reads at a single revision and buffers its writes until the commit. Not thread-safe. */
 final class BufferedTransaction implements Transaction {
     private final Function<Get, Get.Result> reader;
+    private final Function<KeyRange, List<KeyRange>> withoutGuards;
     private final Map<Bytes, Optional<KeyValue>> reads = new LinkedHashMap<>();
+
+    /** The ranges that were read. Their entries are in {@link #reads}. */
+    private final Set<KeyRange> ranges = new LinkedHashSet<>();
 
     /** The last write of each key; empty for a deletion. */
     private final Map<Bytes, Optional<Put>> writes = new LinkedHashMap<>();
@@ -32,8 +42,9 @@ final class BufferedTransaction implements Transaction {
 
     private volatile boolean isOver;
 
-    BufferedTransaction(Function<Get, Get.Result> reader) {
+    BufferedTransaction(Function<Get, Get.Result> reader, Function<KeyRange, List<KeyRange>> withoutGuards) {
         this.reader = reader;
+        this.withoutGuards = withoutGuards;
     }
 
     @Override
@@ -48,6 +59,28 @@ final class BufferedTransaction implements Transaction {
             return written.map(put -> new KeyValue(key, put.valueBytes(), 0, 0, 0, leaseAfter(put)));
         }
         return stored(key);
+    }
+
+    @Override
+    public List<KeyValue> get(KeyRange range) {
+        return withoutGuards.apply(requireNonNull(range, "range")).stream()
+                .flatMap(part -> entriesOf(part).stream())
+                .toList();
+    }
+
+    private List<KeyValue> entriesOf(KeyRange range) {
+        if (!ranges.contains(range)) {
+            Get.Result result = reader.apply(Get.range(range).atRevision(position.revision()));
+            position = result.position();
+            result.entries().forEach(entry -> reads.put(entry.keyBytes(), Optional.of(entry)));
+            ranges.add(range);
+        }
+        return Stream.concat(reads.keySet().stream(), writes.keySet().stream())
+                .filter(range::contains)
+                .distinct()
+                .sorted()
+                .flatMap(key -> get(key).stream())
+                .toList();
     }
 
     private long leaseAfter(Put put) {
@@ -120,7 +153,12 @@ final class BufferedTransaction implements Transaction {
 
     @Override
     public Transaction delete(String key) {
-        Bytes deleted = KeyRange.key(key).start();
+        return delete(KeyRange.key(key).start());
+    }
+
+    @Override
+    public Transaction delete(Bytes key) {
+        Bytes deleted = KeyRange.key(key).start(); // Rejects an empty key.
         requireRunning(deleted);
         return write(deleted, Optional.empty());
     }
@@ -150,9 +188,17 @@ final class BufferedTransaction implements Transaction {
         return reads.getOrDefault(key, Optional.empty()).isPresent();
     }
 
-    /** Returns the first key that was read. A transaction without reads cannot conflict. */
+    /**
+     * Returns the start of the first range that was read, or else the first key. Rivals wait their turn under this key,
+     * so it must not depend on a range's entries. A transaction without reads cannot conflict.
+     */
     Optional<Bytes> firstRead() {
-        return reads.keySet().stream().findFirst();
+        return Stream.concat(ranges.stream().map(KeyRange::start), reads.keySet().stream())
+                .findFirst();
+    }
+
+    boolean hasReadRange() {
+        return !ranges.isEmpty();
     }
 
     /** Returns the position of all reads. */
@@ -169,13 +215,16 @@ final class BufferedTransaction implements Transaction {
         writes.replaceAll((_, put) -> put.map(timed::lease));
     }
 
-    /** Returns a transaction that applies the buffered writes if none of the keys that were read has changed. */
+    /** Returns a transaction that applies the buffered writes if nothing that was read has changed (K3.13). */
     Txn txn() {
-        Condition[] conditions = reads.entrySet().stream()
+        Stream<Condition> ofKeys = reads.entrySet().stream()
                 .map(read -> read.getValue()
                         .map(Condition::unchanged)
-                        .orElseGet(() -> Condition.missing(KeyRange.key(read.getKey()))))
-                .toArray(Condition[]::new);
+                        .orElseGet(() -> Condition.missing(KeyRange.key(read.getKey()))));
+        // A condition on a range detects new keys, but only a key's own condition detects its deletion.
+        Stream<Condition> ofRanges =
+                ranges.stream().map(range -> Condition.modRevision(range).lessThan(position.revision() + 1));
+        Condition[] conditions = Stream.concat(ofKeys, ofRanges).toArray(Condition[]::new);
         Operation[] operations = writes.entrySet().stream()
                 .map(write -> write.getValue()
                         .<Operation>map(put -> put)
@@ -186,10 +235,10 @@ final class BufferedTransaction implements Transaction {
 
     /**
      * Returns the transaction as a write that can be repeated. Empty if it does not change any key that it has read.
-     * Also empty if it has read a missing key, because that condition can fail and become true again (K3.8).
+     * Also empty if it has read a missing key or a range, whose condition can fail and become true again (K3.8).
      */
     Optional<ConditionalWrite> retrySafeWrite() {
-        if (reads.containsValue(Optional.empty())) {
+        if (reads.containsValue(Optional.empty()) || hasReadRange()) {
             return Optional.empty();
         }
         return writes.entrySet().stream()

@@ -65,6 +65,7 @@ class KvTest {
         assertThatIllegalStateException().isThrownBy(() -> ended.put("b", "2"));
         assertThatIllegalStateException().isThrownBy(() -> ended.put(Put.keepValue("missing")));
         assertThatIllegalStateException().isThrownBy(() -> ended.delete("old"));
+        assertThatIllegalStateException().isThrownBy(() -> ended.delete(Bytes.utf8("old")));
         assertThat(ended.get("old")).isPresent();
     }
 
@@ -137,13 +138,12 @@ class KvTest {
     @Test
     void transact_afterAConflict_runsAgain() {
         kv.put(Put.of("visits", "1").withLease(7));
-        Kv other = client.kv();
         int[] runs = {0};
 
         String visits = kv.transact(tx -> {
             String next = tx.get("visits").orElseThrow().value() + "+";
             if (runs[0]++ == 0) {
-                other.put(Put.of("visits", "2").withLease(7));
+                kv.transact(rival -> rival.put(Put.of("visits", "2").withLease(7)));
             }
             tx.put("visits", next).put("last", next).delete("none");
             return tx.get("visits").orElseThrow().value();
@@ -203,7 +203,7 @@ class KvTest {
         kv.put("b", "1");
         String read = kv.transact(tx -> {
             String a = tx.get("a").orElseThrow().value();
-            client.kv().put("b", "2");
+            kv.transact(rival -> rival.put("b", "2"));
             return a + tx.get("b").orElseThrow().value();
         });
         assertThat(read).isEqualTo("11");

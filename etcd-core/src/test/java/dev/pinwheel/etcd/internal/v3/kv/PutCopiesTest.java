@@ -6,6 +6,7 @@ import dev.pinwheel.etcd.internal.engine.Steps;
 import dev.pinwheel.etcd.testing.Options;
 import dev.pinwheel.etcd.v3.kv.Put;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -35,9 +36,11 @@ class PutCopiesTest {
     @ParameterizedTest
     @MethodSource("puts")
     void putThatKeepsItsLeaseInTransact_keepsEveryOption(Put put) {
-        BufferedTransaction transaction = new BufferedTransaction(get -> {
-            throw new AssertionError("unexpected read: " + get);
-        });
+        BufferedTransaction transaction = new BufferedTransaction(
+                get -> {
+                    throw new AssertionError("unexpected read: " + get);
+                },
+                List::of);
 
         transaction.put(put.keepLease());
 

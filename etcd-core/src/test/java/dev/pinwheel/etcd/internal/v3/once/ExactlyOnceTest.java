@@ -318,7 +318,7 @@ class ExactlyOnceTest {
                 DeadlineExceededException.class,
                 () -> hasty.transact(tx -> {
                     boolean isRepeated = tx.get("before").orElseThrow().value().equals("changed");
-                    kv.put("before", "changed");
+                    kv.transact(rival -> rival.put("before", "changed"));
                     isSilent.set(isRepeated);
                     return tx.put("a", "1");
                 }));

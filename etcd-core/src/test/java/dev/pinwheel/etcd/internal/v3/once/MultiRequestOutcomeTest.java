@@ -226,7 +226,7 @@ class MultiRequestOutcomeTest {
             tx.get("total");
             String price = tx.get("price").orElseThrow().value();
             if (isFirst.next()) {
-                kv.put("price", "2");
+                kv.transact(rival -> rival.put("price", "2"));
                 etcd.thenLoseResponse();
             }
             return tx.put("total", price);
@@ -253,7 +253,7 @@ class MultiRequestOutcomeTest {
                     tx.get("a");
                     tx.put(Put.of("b", "1"));
                     return isFirst.next()
-                            ? kv.put("a", "conflict")
+                            ? kv.transact(rival -> rival.put("a", "conflict"))
                             : MultiRequestOutcomeTest.<RuntimeException>raise(checked);
                 }))
                 .isSameAs(checked);

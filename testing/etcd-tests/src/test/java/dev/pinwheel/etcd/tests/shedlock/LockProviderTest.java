@@ -174,7 +174,7 @@ class LockProviderTest {
     @Test
     void lockExpiresDuringTheWrite_isNotAcquired() {
         InstantSource jumpsAtTheWrite =
-                () -> etcd.kv().get("jobs/report").isEmpty() ? START : START.plus(ofMinutes(10));
+                () -> etcd.async().kv().get("jobs/report").join().isEmpty() ? START : START.plus(ofMinutes(10));
         ClockProvider.setClock(jumpsAtTheWrite.withZone(ZoneOffset.UTC));
 
         assertThat(lock(first, ZERO)).isEmpty();

@@ -118,6 +118,23 @@ final class TransactionTest {
     }
 
     @Test
+    void rangeComparison_detectsANewKeyButNoDeletion() throws RequestException {
+        store.execute(transaction(put("a", "1"), put("b", "1")));
+        long next = store.store().revision() + 1;
+        Comparison isOld = new Comparison(
+                key("a"), key("d"), Comparison.Target.MOD_REVISION, Comparison.Relation.LESS, next, Bytes.EMPTY);
+        Transaction check = new Transaction(List.of(isOld), List.of(put("x", "old")), List.of(put("x", "new")));
+
+        store.execute(transaction(delete("b"), put("d", "outside")));
+        store.execute(check);
+        assertThat(store.contents(0)).contains("x=old");
+
+        store.execute(put("c", "1"));
+        store.execute(check);
+        assertThat(store.contents(0)).contains("x=new");
+    }
+
+    @Test
     void nestedComparison_seesTheStoreBeforeTheTransaction() throws RequestException {
         Comparison isMissing = new Comparison(
                 key("a"), Bytes.EMPTY, Comparison.Target.VERSION, Comparison.Relation.EQUAL, 0, Bytes.EMPTY);

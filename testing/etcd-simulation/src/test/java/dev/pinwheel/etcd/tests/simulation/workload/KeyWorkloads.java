@@ -25,6 +25,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -55,7 +56,8 @@ final class KeyWorkloads {
                 Workload.write("deleteRange", KeyWorkloads::deleteRange),
                 Workload.write("deleteIfUnchanged", KeyWorkloads::deleteIfUnchanged),
                 Workload.write("commit", KeyWorkloads::commit),
-                Workload.write("transact", KeyWorkloads::transact));
+                Workload.write("transact", KeyWorkloads::transact),
+                Workload.write("transactOnRange", KeyWorkloads::transactOnRange));
     }
 
     /**
@@ -340,5 +342,71 @@ final class KeyWorkloads {
                     .position()
                     .revision());
         }
+    }
+
+    /**
+     * Reads all data keys as a range in {@code transact}, then writes one and may delete another. In most runs, a key
+     * is created, changed or deleted between the first read and its commit. The model has a condition for each possible
+     * key, so it doesn't depend on how the client compares a range.
+     */
+    private static void transactOnRange(Actor actor) {
+        actor.tryRun(() -> put(actor, newPut(actor, actor.dataKey())));
+        Put put = Put.of(actor.dataKey(), actor.run.newValue());
+        boolean deletes = actor.random.nextBoolean();
+        int rival = actor.random.nextInt(3);
+        AtomicBoolean isFirstRun = new AtomicBoolean(true);
+        Call call = actor.begin("transact", 3);
+        actor.make(
+                call,
+                () -> actor.kv().transact(tx -> {
+                    List<KeyValue> entries = tx.get(actor.dataRange());
+                    Txn txn = Txn.when(exactly(actor, entries)).then(put);
+                    tx.put(put);
+                    if (deletes
+                            && !entries.isEmpty()
+                            && !entries.getLast().keyBytes().equals(put.keyBytes())) {
+                        txn = txn.then(Delete.key(entries.getLast().key()));
+                        tx.delete(entries.getLast().keyBytes());
+                    }
+                    call.parts = List.of(txn);
+                    call.fits = TxnModel::succeeded;
+                    if (isFirstRun.getAndSet(false)) {
+                        if (rival == 1) {
+                            putInNestedTransaction(actor, actor.dataKey());
+                        } else if (rival == 2 && !entries.isEmpty()) {
+                            String key = entries.getFirst().key();
+                            inNestedTransaction(actor, Delete.key(key), nested -> nested.delete(key));
+                        }
+                    }
+                    return tx;
+                }));
+    }
+
+    /** Returns conditions that hold only while these entries are the only data keys, and are unchanged. */
+    private static List<Condition> exactly(Actor actor, List<KeyValue> entries) {
+        return IntStream.range(0, 3)
+                .mapToObj(i -> actor.view.key(Keys.data(i)))
+                .map(key -> entries.stream()
+                        .filter(entry -> entry.key().equals(key))
+                        .findFirst()
+                        .map(Condition::unchanged)
+                        .orElse(Condition.missing(key)))
+                .toList();
+    }
+
+    /** Writes a key from inside a transaction's function, where a plain put is rejected. Ignores a failure. */
+    static void putInNestedTransaction(Actor actor, String key) {
+        Put put = Put.of(key, actor.run.newValue());
+        inNestedTransaction(actor, put, nested -> nested.put(put));
+    }
+
+    private static void inNestedTransaction(
+            Actor actor, Operation write, Function<Kv.Transaction, Kv.Transaction> work) {
+        actor.tryRun(() -> call(
+                actor,
+                actor.begin("transact", 1),
+                Txn.when().then(write),
+                () -> actor.kv().transact(work),
+                (_, _) -> true));
     }
 }
