@@ -29,6 +29,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Reads and writes keys. Each workload describes its call's documented behavior as an equivalent transaction, which the
@@ -353,7 +354,6 @@ final class KeyWorkloads {
         actor.tryRun(() -> put(actor, newPut(actor, actor.dataKey())));
         Put put = Put.of(actor.dataKey(), actor.run.newValue());
         boolean deletes = actor.random.nextBoolean();
-        int rival = actor.random.nextInt(3);
         AtomicBoolean isFirstRun = new AtomicBoolean(true);
         Call call = actor.begin("transact", 3);
         actor.make(
@@ -371,21 +371,35 @@ final class KeyWorkloads {
                     call.parts = List.of(txn);
                     call.fits = TxnModel::succeeded;
                     if (isFirstRun.getAndSet(false)) {
-                        if (rival == 1) {
-                            putInNestedTransaction(actor, actor.dataKey());
-                        } else if (rival == 2 && !entries.isEmpty()) {
-                            String key = entries.getFirst().key();
-                            inNestedTransaction(actor, Delete.key(key), nested -> nested.delete(key));
-                        }
+                        changeRange(actor, entries);
                     }
                     return tx;
                 }));
     }
 
+    /** Creates, changes or deletes a data key, or does nothing. */
+    private static void changeRange(Actor actor, List<KeyValue> entries) {
+        List<String> existing = entries.stream().map(KeyValue::key).toList();
+        Optional<String> first = existing.stream().findFirst();
+        switch (actor.random.nextInt(4)) {
+            case 0 ->
+                dataKeys(actor)
+                        .filter(key -> !existing.contains(key))
+                        .findFirst()
+                        .ifPresent(key -> putInNestedTransaction(actor, key));
+            case 1 -> first.ifPresent(key -> putInNestedTransaction(actor, key));
+            case 2 -> first.ifPresent(key -> inNestedTransaction(actor, Delete.key(key), nested -> nested.delete(key)));
+            default -> {}
+        }
+    }
+
+    private static Stream<String> dataKeys(Actor actor) {
+        return IntStream.range(0, 3).mapToObj(i -> actor.view.key(Keys.data(i)));
+    }
+
     /** Returns conditions that hold only while these entries are the only data keys, and are unchanged. */
     private static List<Condition> exactly(Actor actor, List<KeyValue> entries) {
-        return IntStream.range(0, 3)
-                .mapToObj(i -> actor.view.key(Keys.data(i)))
+        return dataKeys(actor)
                 .map(key -> entries.stream()
                         .filter(entry -> entry.key().equals(key))
                         .findFirst()
