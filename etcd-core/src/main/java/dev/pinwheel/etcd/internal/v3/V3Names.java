@@ -50,6 +50,7 @@ public final class V3Names {
     public static final String MAINTENANCE_ALARM = "Maintenance/Alarm";
     public static final String MAINTENANCE_COMPACT = "Maintenance/Compact";
     public static final String MAINTENANCE_DEFRAGMENT = "Maintenance/Defragment";
+    public static final String MAINTENANCE_DOWNGRADE = "Maintenance/Downgrade";
     public static final String MAINTENANCE_HASH_KV = "Maintenance/HashKV";
     public static final String MAINTENANCE_MOVE_LEADER = "Maintenance/MoveLeader";
     public static final String MAINTENANCE_SNAPSHOT = "Maintenance/Snapshot";

@@ -47,7 +47,7 @@ public final class Faults {
 
     /**
      * Plans a fault for the next {@code count} matching requests. The fault skips the Pinwheel client's background
-     * probes, unless it is {@link Fault#resetOnConnect()}.
+     * probes and its version checks before auth calls, unless it is {@link Fault#resetOnConnect()}.
      *
      * @param count at least 1
      * @throws IllegalArgumentException if {@code count} is less than 1

@@ -7,8 +7,11 @@ import static dev.pinwheel.etcd.internal.v3.admin.Arguments.role;
 import static dev.pinwheel.etcd.internal.v3.admin.Arguments.user;
 import static dev.pinwheel.etcd.internal.v3.wire.AuthMessages.texts;
 
+import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.engine.Calls;
 import dev.pinwheel.etcd.internal.engine.ViewText;
+import dev.pinwheel.etcd.internal.failover.CallKind;
+import dev.pinwheel.etcd.internal.v3.GrpcCalls;
 import dev.pinwheel.etcd.internal.v3.wire.AuthMessages;
 import dev.pinwheel.etcd.v3.admin.Auth;
 import java.util.List;
@@ -29,7 +32,7 @@ record BlockingUsers(Calls calls) implements Auth.Users {
 
     @Override
     public void add(String name, String password) {
-        change(calls, ADD, "add " + user(name), texts(newName(name), Arguments.password(password)));
+        setPassword(ADD, "add " + user(name), texts(newName(name), Arguments.password(password)));
     }
 
     @Override
@@ -55,7 +58,12 @@ record BlockingUsers(Calls calls) implements Auth.Users {
     @Override
     public void changePassword(String name, String password) {
         String subject = "change the password of " + user(name);
-        change(calls, "Auth/UserChangePassword", subject, texts(name, Arguments.password(password)));
+        setPassword("Auth/UserChangePassword", subject, texts(name, Arguments.password(password)));
+    }
+
+    private void setPassword(String method, String subject, byte[] message) {
+        ApiCall<Boolean> write = GrpcCalls.of(method, message, CallKind.WRITE, subject, _ -> true);
+        calls.observe(method, write.request(), on -> UpgradeGuard.setPassword(on.withSharedDeadline(), write));
     }
 
     @Override

@@ -100,6 +100,11 @@ public final class MaintenanceMessages {
         return status.errors(errors).build();
     }
 
+    /** Encodes a {@code Downgrade} request with the default action, which only validates the target version. */
+    public static byte[] validateDowngrade(String version) {
+        return new ProtoWriter().text(2, version).toGrpcMessage();
+    }
+
     /** Encodes a {@code HashKV} request. */
     public static byte[] hashKv(long revision) {
         return new ProtoWriter().number(1, revision).toGrpcMessage();

@@ -74,6 +74,10 @@ class AdminMessagesTest {
                 arguments("MemberRemoveRequest", "ID: 7", ClusterMessages.member(7)),
                 arguments("MemberPromoteRequest", "ID: 7", ClusterMessages.member(7)),
                 arguments("MoveLeaderRequest", "targetID: 7", ClusterMessages.member(7)),
+                arguments(
+                        "DowngradeRequest",
+                        "action: VALIDATE version: '3.3.0'",
+                        MaintenanceMessages.validateDowngrade("3.3.0")),
                 arguments("AlarmRequest", "", MaintenanceMessages.empty()),
                 arguments(
                         "AlarmRequest",

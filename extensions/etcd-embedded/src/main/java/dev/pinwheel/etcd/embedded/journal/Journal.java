@@ -13,8 +13,8 @@ import java.util.List;
  *
  * <p>A request is recorded once it has been fully received, before the member handles it. Its effect is recorded before
  * the client receives the response. In v3, each client message has its own entry. The journal omits malformed v2
- * requests, requests waiting at a paused member, and the Pinwheel client's background probes. It keeps the last 100,000
- * requests, or fewer if they take more than about 64 MiB.
+ * requests, requests waiting at a paused member, and the Pinwheel client's background probes and version checks. It
+ * keeps the last 100,000 requests, or fewer if they take more than about 64 MiB.
  *
  * <p>Thread-safe. You can still read it after the cluster is closed. Not for implementation by users.
  */
