@@ -6,12 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.pinwheel.etcd.ClusterException;
 import dev.pinwheel.etcd.internal.client.FakeMember;
 import dev.pinwheel.etcd.internal.client.FakeNetwork;
+import dev.pinwheel.etcd.internal.client.ScriptedTransport;
 import dev.pinwheel.etcd.internal.client.ScriptedTransport.Reaction;
 import dev.pinwheel.etcd.spi.HttpRequest;
+import dev.pinwheel.etcd.spi.Route;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.IntFunction;
@@ -58,10 +61,10 @@ class OutdatedSnapshotTest {
     }
 
     @Test
-    void snapshotIsNewerThanTheCheck_isSaved() {
+    void revisionIsCompactedAfterTheCheck_oneDownloadIsEnough() {
         checked.revision = 2;
 
-        backUp(_ -> REVISION_3);
+        backUp(_ -> Snapshots.real("3.6", "compacted"));
 
         assertThat(downloads).hasSize(1);
     }
@@ -77,6 +80,34 @@ class OutdatedSnapshotTest {
         });
 
         assertThat(dir.resolve("db")).hasBinaryContent(REVISION_3);
+    }
+
+    @Test
+    void connectionIsReplacedDuringAnOutdatedDownload_itsSuccessorIsChecked() {
+        checked.revision = 3;
+        List<Route> checks = new CopyOnWriteArrayList<>();
+        FakeNetwork network = new FakeNetwork(_ -> request -> {
+            if (FakeMember.is(request, "Snapshot")) {
+                downloads.add(request);
+                byte[] file = downloads.size() < 3 ? REVISION_1 : REVISION_3;
+                return new Reaction.Late(Duration.ofSeconds(10), Snapshots.download(file));
+            }
+            if (downloads.size() == 2
+                    && request.route().equals(downloads.getLast().route())) {
+                return ScriptedTransport.grpcError(14, "etcdserver: no leader");
+            }
+            checks.add(request.route());
+            return checked.apply(request);
+        });
+        try (EtcdClient client = network.client("http://proxy:1").build()) {
+            client.maintenance().snapshot(dir.resolve("db"));
+        }
+
+        assertThat(downloads)
+                .map(HttpRequest::route)
+                .hasSize(3)
+                .doesNotHaveDuplicates()
+                .isSubsetOf(checks);
     }
 
     /** Takes a backup. {@code files} gets the number of each download, starting at 1. */
