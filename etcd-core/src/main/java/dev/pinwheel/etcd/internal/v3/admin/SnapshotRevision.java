@@ -154,8 +154,9 @@ final class SnapshotRevision {
     }
 
     private byte[] key(Entry entry) throws IOException {
-        return read(entry.keyPosition(), Math.clamp(entry.keyLength(), 0, MAX_KEY_BYTES))
-                .array();
+        byte[] key = new byte[Math.clamp(entry.keyLength(), 0, MAX_KEY_BYTES)];
+        read(entry.keyPosition(), key.length).get(0, key);
+        return key;
     }
 
     private ByteBuffer read(long position, int length) throws IOException {
