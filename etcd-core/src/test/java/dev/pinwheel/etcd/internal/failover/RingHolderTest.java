@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.URI;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
@@ -120,5 +121,41 @@ class RingHolderTest {
         assertThat(abc().pinnedTo(gone)).isEqualTo(abc());
         assertThat(abc().movedOnFrom(gone)).isEqualTo(abc());
         assertThat(abc().suspecting(Set.of(gone))).isEqualTo(abc());
+    }
+
+    @Test // C10.3
+    void areMajority_afterSync_countsConfiguredAndSyncedEndpointsSeparately() {
+        URI balancer = URI.create("http://balancer:2379");
+        RingHolder ringHolder = new RingHolder(EndpointRing.of(balancer));
+        ringHolder.replace(abc().fallingBackTo(List.of(balancer)));
+
+        assertThat(ringHolder.areMajority(Set.of(balancer))).isTrue();
+        assertThat(ringHolder.areMajority(Set.of(A, B))).isTrue();
+        assertThat(ringHolder.areMajority(Set.of(A))).isFalse();
+    }
+
+    @Test // C10.3
+    void areMajority_afterNewEndpoints_ignoresTheOldOnesForStreamsToo() {
+        RingHolder ofCalls = new RingHolder(EndpointRing.of(A));
+        RingHolder ofStreams = ofCalls.newFollower();
+        ofCalls.configure(List.of(A, B, C));
+        ofCalls.replace(abc());
+
+        assertThat(ofCalls.areMajority(Set.of(A))).isFalse();
+        assertThat(ofStreams.areMajority(Set.of(A))).isFalse();
+    }
+
+    @Test // C10.3, C10.6
+    void areMajority_ofAHostname_countsItsServers() {
+        URI name = URI.create("http://etcd:2379");
+        RingHolder ringHolder = new RingHolder(EndpointRing.of(name));
+        List<String> addresses = List.of("10.0.0.1", "10.0.0.2", "10.0.0.3", "fd00::1", "fd00::2", "fd00::3");
+        ringHolder.useAddresses(Map.of("etcd", new Addresses(addresses)));
+        URI first = Targets.of(name, "10.0.0.1");
+
+        assertThat(ringHolder.areMajority(Set.of(first, Targets.of(name, "10.0.0.2"))))
+                .isTrue();
+        assertThat(ringHolder.areMajority(Set.of(first, Targets.of(name, "fd00::1"))))
+                .isFalse();
     }
 }
