@@ -4,6 +4,7 @@ import dev.pinwheel.etcd.internal.engine.ApiCall;
 import dev.pinwheel.etcd.internal.failover.CallKind;
 import dev.pinwheel.etcd.internal.protocol.Request;
 import dev.pinwheel.etcd.internal.v3.wire.MaintenanceMessages;
+import java.net.URI;
 import java.util.Optional;
 
 /**
@@ -27,7 +28,7 @@ public final class Prechecks {
         RUNS_3_4,
         /** The member runs 3.5, and another one runs 3.4. */
         AHEAD_OF_3_4,
-        /** The user lacks the root role, which the check needs. */
+        /** The user does not exist, or lacks the root role that the check needs. */
         DENIES_USER,
         /** The cluster is past 3.4, or a proxy denies the check. */
         OTHER
@@ -65,10 +66,10 @@ public final class Prechecks {
         });
     }
 
-    /** Moves the client on to a member that has a quorum. A rejection does that too, so it is ignored. */
-    public static ApiCall<Boolean> findQuorum(Object call) {
+    /** Returns the endpoint of a member that has a quorum. A rejection shows that too, so it is ignored. */
+    public static ApiCall<URI> findQuorum(Object call) {
         return new ApiCall<>(
                 GrpcCalls.request(V3Names.KV_RANGE, V3Protocol.HEALTH, CallKind.READ, new Subject(call)),
-                (_, _) -> true);
+                (_, response) -> response.endpoint());
     }
 }

@@ -9,6 +9,7 @@ import dev.pinwheel.etcd.internal.engine.Purpose;
 import dev.pinwheel.etcd.internal.protocol.Request;
 import dev.pinwheel.etcd.internal.v3.Prechecks;
 import dev.pinwheel.etcd.internal.v3.Prechecks.Member;
+import java.net.URI;
 
 /**
  * Sends the requests that would harm a cluster's 3.4 members if a 3.5 member received them (C15.1). The {@link Calls}
@@ -24,8 +25,10 @@ final class UpgradeGuard {
         if (member == Member.RUNS_3_4) {
             // A 3.4 member cannot tell whether others run 3.5, so the write must not fail over. That member responds
             // to the check even without a quorum, so fail over now, and check the member that will get the write.
-            calls.await(Prechecks.findQuorum(write.request()));
-            checked = calls.only(calls.context().ringHolder().current().first(), Purpose.CLUSTER);
+            URI endpoint = calls.await(Prechecks.findQuorum(write.request()));
+            URI target =
+                    calls.context().ringHolder().current().targetsOf(endpoint).getFirst();
+            checked = calls.only(target, Purpose.CLUSTER);
             member = check(checked, write.request());
         }
         return switch (member) {
@@ -55,7 +58,7 @@ final class UpgradeGuard {
         } catch (RefusedException refused) {
             return switch (refused.reason()) {
                 case WRONG_PASSWORD -> throw refused;
-                case PERMISSION_DENIED -> Member.DENIES_USER;
+                case PERMISSION_DENIED, NOT_FOUND -> Member.DENIES_USER;
                 default -> Member.OTHER;
             };
         } catch (InvalidResponseException _) {

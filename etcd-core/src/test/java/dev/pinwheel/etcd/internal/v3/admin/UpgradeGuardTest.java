@@ -1,6 +1,7 @@
 package dev.pinwheel.etcd.internal.v3.admin;
 
 import static dev.pinwheel.etcd.internal.client.ScriptedTransport.grpcError;
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,8 +13,10 @@ import dev.pinwheel.etcd.internal.client.FakeMember;
 import dev.pinwheel.etcd.internal.client.ScriptedEtcd;
 import dev.pinwheel.etcd.internal.client.ScriptedTransport;
 import dev.pinwheel.etcd.internal.client.ScriptedTransport.Reaction;
+import dev.pinwheel.etcd.spi.Headers;
 import dev.pinwheel.etcd.spi.HttpRequest;
 import dev.pinwheel.etcd.v3.EtcdClient;
+import java.net.URI;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -82,6 +85,20 @@ class UpgradeGuardTest {
         assertThat(sent()).containsOnlyOnce("b UserChangePassword");
     }
 
+    @Test // C3
+    void onlyAFallbackEndpointWorks_itsOldMemberGetsThePassword() {
+        // A member with the ID 1, the name "b" and a client URL.
+        byte[] list = new FakeMember().message("\022\021\010\001\022\001b\042\012http://b:1".getBytes(US_ASCII));
+        responses.put("a MemberList", new Reaction.Grpc(list, Headers.of("grpc-status", "0")));
+        assertThat(client.sync()).containsExactly(URI.create("http://b:1"));
+        Reaction reset = ScriptedTransport.reset();
+        responses.putAll(Map.of("a Downgrade", UNKNOWN_METHOD, "b Downgrade", reset, "b Range", reset));
+
+        changePassword();
+
+        assertThat(sent()).containsOnlyOnce("a UserChangePassword");
+    }
+
     @Test
     void oldMemberFailsAfterItsCheck_passwordDoesNotFailOver() {
         responses.put("a Downgrade", UNKNOWN_METHOD);
@@ -124,6 +141,17 @@ class UpgradeGuardTest {
         responses.put("a HashKV", grpcError(2, "auth: permission denied"));
 
         assertRefused(client.auth()::revision, Reason.PERMISSION_DENIED, "get the auth revision");
+
+        assertThat(sent()).doesNotContain("a AuthStatus");
+    }
+
+    /** etcd takes the user's name from a client certificate, even if there is no such user. */
+    @Test
+    void userDoesNotExist_revisionIsNotRequestedBefore36() {
+        responses.put("a Downgrade", grpcError(9, "etcdserver: user name not found"));
+        responses.put("a HashKV", grpcError(2, "auth: user not found"));
+
+        assertRefused(client.auth()::revision, Reason.NOT_FOUND, "get the auth revision");
 
         assertThat(sent()).doesNotContain("a AuthStatus");
     }
