@@ -2,6 +2,7 @@ package dev.pinwheel.etcd.internal.v3.kv;
 
 import java.lang.StackWalker.StackFrame;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ForkJoinTask;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -32,18 +33,28 @@ final class TransactionScope {
     }
 
     private static List<KvServices> enclosingClients() {
-        return CLIENTS.isBound() && !isThreadBorrowed() ? CLIENTS.get() : List.of();
+        return CLIENTS.isBound() && isCalledByFunction() ? CLIENTS.get() : List.of();
     }
 
     /**
-     * Returns whether unrelated code is running on top of the innermost function. A pool's thread runs other tasks
-     * while it waits in {@code join()}, and a class is initialized by whichever thread uses it first.
+     * Returns whether the innermost function is on this thread's stack, with no unrelated code on top of it. It is not
+     * on the stack of a {@code StructuredTaskScope}'s subtask, which inherits scoped values.
      */
-    private static boolean isThreadBorrowed() {
+    private static boolean isCalledByFunction() {
         return StackWalker.getInstance()
-                .walk(frames -> frames.takeWhile(frame -> !isIn(frame, BufferedTransaction.class))
-                        .anyMatch(frame -> isIn(frame, ForkJoinTask.class)
-                                || frame.getMethodName().equals("<clinit>")));
+                .walk(frames -> frames.takeWhile(frame -> !borrowsThread(frame))
+                        .anyMatch(frame -> isIn(frame, BufferedTransaction.class)));
+    }
+
+    /**
+     * Returns whether a frame can run unrelated code. A pool's thread runs other tasks while it waits in
+     * {@code join()}, any thread that completes or joins a future can run its dependent stages, and a class is
+     * initialized by whichever thread uses it first.
+     */
+    private static boolean borrowsThread(StackFrame frame) {
+        return isIn(frame, ForkJoinTask.class)
+                || isIn(frame, CompletableFuture.class)
+                || frame.getMethodName().equals("<clinit>");
     }
 
     private static boolean isIn(StackFrame frame, Class<?> type) {

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ForkJoinTask;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -129,6 +130,26 @@ class TransactionScopeTest {
     }
 
     @Test
+    void dependentStageThatBorrowsTheThread_isAllowed() {
+        CompletableFuture<String> shared = new CompletableFuture<>();
+        CompletableFuture<Optional<KeyValue>> unrelated = shared.thenApply(kv::get);
+
+        assertThat(inTransaction(() -> shared.complete("a"))).isTrue();
+
+        assertThat(unrelated.join()).isPresent();
+    }
+
+    @Test
+    void subtaskThatInheritsScopedValues_isAllowed() {
+        Callable<String> putNothing = () -> {
+            kv.putAll(List.of()); // Sends no request, because the subtask's thread is not in virtual time.
+            return "allowed";
+        };
+
+        assertThat(inTransaction(() -> inSubtask(putNothing))).isEqualTo("allowed");
+    }
+
+    @Test
     void classInitializer_isAllowed() {
         assertThat(ScopedValue.where(SETTINGS_SOURCE, kv).call(() -> inTransaction(() -> Settings.ENTRY)))
                 .isPresent();
@@ -142,5 +163,19 @@ class TransactionScopeTest {
     private static <T> T inPoolTask(Supplier<T> code) {
         Callable<T> task = code::get;
         return ForkJoinTask.adapt(task).invoke();
+    }
+
+    /** Forks a subtask of a {@code StructuredTaskScope}. Uses reflection, because that is a preview API. */
+    private static Object inSubtask(Callable<?> task) {
+        try {
+            Class<?> type = Class.forName("java.util.concurrent.StructuredTaskScope");
+            try (AutoCloseable scope = (AutoCloseable) type.getMethod("open").invoke(null)) {
+                Object subtask = type.getMethod("fork", Callable.class).invoke(scope, task);
+                type.getMethod("join").invoke(scope);
+                return ((Supplier<?>) subtask).get();
+            }
+        } catch (Exception failure) {
+            throw new AssertionError(failure);
+        }
     }
 }
