@@ -75,7 +75,7 @@ class OutdatedSnapshotTest {
         checked.revision = 2;
 
         backUp(download -> {
-            checked.revision = 2 + download;
+            checked.revision = 2L + download;
             return download < 3 ? REVISION_1 : REVISION_3;
         });
 
