@@ -74,8 +74,8 @@ class HealthyBackupsTest {
             backUp(etcd, "one put");
 
             kv.delete("missing");
-            kv.commit(Txn.when(Condition.missing("a")).then(Put.of("b", "")));
-            etcd.leases().grant(Duration.ofMinutes(5));
+            var _ = kv.commit(Txn.when(Condition.missing("a")).then(Put.of("b", "")));
+            var _ = etcd.leases().grant(Duration.ofMinutes(5));
             etcd.auth().roles().add("reader");
             backUp(etcd, "a lease, a role and writes that change nothing");
 
