@@ -31,7 +31,9 @@ final class Exchanges {
      */
     void send(HttpRequest request) {
         Optional<Caller> caller = context.caller();
-        if (caller.isPresent() && caller.get().accepts(() -> runOnThisThread(request))) {
+        if (caller.isPresent()
+                && !attempt.needsSocketOfProbes()
+                && caller.get().accepts(() -> runOnThisThread(request))) {
             return;
         }
         // Clear the interrupt flag for a moment, because some HTTP stacks refuse to connect on an interrupted thread.

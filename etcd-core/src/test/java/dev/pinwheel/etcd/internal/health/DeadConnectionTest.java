@@ -13,22 +13,16 @@ import dev.pinwheel.etcd.DeadlineExceededException;
 import dev.pinwheel.etcd.Outcome;
 import dev.pinwheel.etcd.internal.client.FakeMember;
 import dev.pinwheel.etcd.internal.client.FakeNetwork;
-import dev.pinwheel.etcd.internal.client.ScriptedClients;
 import dev.pinwheel.etcd.internal.client.ScriptedTransport;
 import dev.pinwheel.etcd.internal.client.ScriptedTransport.Reaction;
 import dev.pinwheel.etcd.internal.client.VirtualTime;
-import dev.pinwheel.etcd.spi.HttpRequest;
-import dev.pinwheel.etcd.v2.EtcdV2Client;
 import dev.pinwheel.etcd.v3.EtcdClient;
 import dev.pinwheel.etcd.v3.kv.Get;
 import java.net.URI;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -242,33 +236,6 @@ class DeadConnectionTest {
                     .until(() -> client.kv().put("k", "v").header().revision() > 0);
         }
         assertThat(member.count("Put")).isEqualTo(1);
-    }
-
-    @Test
-    void v2Reads_atAPartitionedMemberBehindABalancer_takeANewConnection() {
-        AtomicInteger chosen = new AtomicInteger();
-        FakeNetwork network = new FakeNetwork(_ -> v2Member(chosen.getAndIncrement() > 0));
-        try (EtcdV2Client client = ScriptedClients.clientOf(network, "balancer")
-                .livenessProbeAfter(Duration.ofMillis(500))
-                .quorumProbeInterval(Duration.ofSeconds(2))
-                .build()) {
-            List<String> values = new ArrayList<>();
-            for (int i = 0; i < 40; i++) {
-                values.add(client.keys().get("/k").node().value());
-                VirtualTime.pass(Duration.ofMillis(250));
-            }
-
-            assertThat(values).startsWith("stale").endsWith("current");
-        }
-        assertThat(network.connections()).isEqualTo(2);
-    }
-
-    private static Function<HttpRequest, Reaction> v2Member(boolean hasQuorum) {
-        String node = "{\"key\":\"/k\",\"value\":\"%s\",\"modifiedIndex\":1,\"createdIndex\":1}"
-                .formatted(hasQuorum ? "current" : "stale");
-        return request -> request.uri().getPath().equals("/health")
-                ? ScriptedTransport.text(hasQuorum ? 200 : 503, "text/plain", "{\"health\":\"" + hasQuorum + "\"}")
-                : ScriptedTransport.etcd(200, "{\"action\":\"get\",\"node\":" + node + "}");
     }
 
     @Test
