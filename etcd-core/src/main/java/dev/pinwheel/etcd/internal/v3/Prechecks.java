@@ -66,12 +66,6 @@ public final class Prechecks {
         });
     }
 
-    /** Succeeds once etcd responds to a request for its auth service, even with a rejection. */
-    public static ApiCall<Boolean> reachAuth(Object call) {
-        return new ApiCall<>(
-                GrpcCalls.request("Auth/RoleList", new byte[0], CallKind.READ, new Subject(call)), (_, _) -> true);
-    }
-
     /** Returns the endpoint of a member that has a quorum. A rejection shows that too, so it is ignored. */
     public static ApiCall<URI> findQuorum(Object call) {
         return new ApiCall<>(

@@ -54,24 +54,6 @@ final class UpgradeGuard {
 
     private static Member check(Calls calls, Request request) {
         try {
-            return validate(calls, request);
-        } catch (InvalidResponseException _) {
-            return checkAgain(calls, request);
-        }
-    }
-
-    /** HAProxy responds with 503 if it has no route for the method, but also while its members are down. */
-    private static Member checkAgain(Calls calls, Request request) {
-        try {
-            calls.await(Prechecks.reachAuth(request));
-            return validate(calls, request);
-        } catch (InvalidResponseException _) {
-            return Member.OTHER; // A proxy denies the method. If it denies the request too, that call reports it.
-        }
-    }
-
-    private static Member validate(Calls calls, Request request) {
-        try {
             return calls.await(Prechecks.validateDowngrade(request));
         } catch (RefusedException refused) {
             return switch (refused.reason()) {
@@ -79,6 +61,8 @@ final class UpgradeGuard {
                 case PERMISSION_DENIED, NOT_FOUND -> Member.DENIES_USER;
                 default -> Member.OTHER;
             };
+        } catch (InvalidResponseException _) {
+            return Member.OTHER; // A proxy denies the method. If it denies the request too, that call reports it.
         }
     }
 

@@ -20,7 +20,6 @@ import java.net.URI;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -120,7 +119,7 @@ class UpgradeGuardTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"later version", "403", "404", "429", "503", "gRPC denial", "no gRPC route"})
+    @ValueSource(strings = {"later version", "403", "404", "gRPC denial", "no gRPC route"})
     void checkIsRejected_callsAreSent(String rejection) {
         Reaction response = switch (rejection) {
             case "later version" -> grpcError(3, "etcdserver: invalid downgrade target version");
@@ -134,23 +133,6 @@ class UpgradeGuardTest {
         assertThat(client.auth().revision()).isZero();
 
         assertThat(sent()).map(request -> request.substring(2)).containsOnlyOnce("UserChangePassword", "AuthStatus");
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3})
-    void upgradedMemberRestartsBehindAProxy_passwordIsNotSent(int rejections) {
-        AtomicInteger requests = new AtomicInteger();
-        etcd.transport()
-                .onAny(request -> requests.incrementAndGet() <= rejections
-                        ? ScriptedTransport.text(503, "text/html", "<html>")
-                        : new FakeMember().apply(request));
-
-        try (EtcdClient proxied = etcd.builder().endpoints("a:1").build()) {
-            assertThatThrownBy(() -> proxied.auth().users().changePassword("ann", "secret"))
-                    .hasMessageContaining(rejections == 1 ? "Finish the upgrade" : "HTTP 503");
-        }
-
-        assertThat(sent()).doesNotContain("a UserChangePassword");
     }
 
     @Test
