@@ -17,4 +17,4 @@ jobs:
     uses: ./.github/workflows/stages.yml
     with:
       script: .ci/run
-      stages: '["scripts", "readme", "more_etcd", "real_time", "races", "longer", "applications", "checks"]'
+      stages: '["scripts", "readme", "more_etcd", "real_time", "races", "longer", "stress", "applications", "checks"]'

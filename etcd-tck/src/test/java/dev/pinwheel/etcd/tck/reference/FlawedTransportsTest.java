@@ -41,6 +41,7 @@ import org.junit.platform.testkit.engine.Event;
  * flaw would make most of its tests time out. {@link FlawedMatrixTest} covers the matrix instead.
  */
 @Tag("slow")
+@Tag("nightly")
 class FlawedTransportsTest {
     private static final int SUITES_AT_ONCE = 16;
     // Timeouts are scaled down, because most of the run is spent waiting for events that never come.

@@ -6,6 +6,7 @@ import org.junit.jupiter.api.Tag;
 
 /** Runs the TCK on the reference transport, which must pass every rule. */
 @Tag("slow")
+@Tag("nightly")
 @net.jqwik.api.Tag("slow") // jqwik ignores JUnit's tags.
 class ReferenceTransportTest extends TransportTck {
     @Override

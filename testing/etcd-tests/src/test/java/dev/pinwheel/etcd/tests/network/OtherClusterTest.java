@@ -25,6 +25,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 
 /**
@@ -85,6 +87,7 @@ class OtherClusterTest {
 
     @ParameterizedTest
     @EachTransport
+    @Execution(ExecutionMode.CONCURRENT) // The client waits for a minute before it follows.
     void clusterIsReplaced_watchHasGapAndLockIsLost(String transport) {
         try (EtcdClient client = Timeouts.lengthen(client(transport)).build()) {
             Application application = startOnFirstMember(client);

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Timeout;
  * Runs all recipes continuously in three simulated applications, while pausing and killing the applications and
  * injecting request faults.
  */
+@Tag("stress")
 class ManyHoldsTest {
     private static final int HOLDS_OF_A_WORLD = 1000;
 
