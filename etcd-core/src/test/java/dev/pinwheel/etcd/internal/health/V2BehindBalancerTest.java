@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class V2BehindBalancerTest {
     private final ScriptedTransport ofCallers = new ScriptedTransport();
     private final ScriptedTransport ofOthers = new ScriptedTransport();
+    private boolean hasInterceptors;
 
     @ParameterizedTest
     @CsvSource({"250, true", "250, false", "5000, true", "5000, false"})
@@ -52,6 +53,17 @@ class V2BehindBalancerTest {
 
         assertThat(generations()).containsOnly(0L);
         assertThat(ofCallers.sent()).hasSizeGreaterThan(ofOthers.sent().size());
+    }
+
+    @Test
+    void transportHasInterceptors_everyReadRunsOnTheCaller() {
+        hasInterceptors = true;
+        ofCallers.onAny(request -> respond(request, false));
+        ofOthers.onAny(request -> respond(request, false));
+
+        List<String> values = read(Duration.ofSeconds(5));
+
+        assertThat(ofCallers.sent()).hasSameSizeAs(values);
     }
 
     private List<String> read(Duration pause) {
@@ -99,6 +111,11 @@ class V2BehindBalancerTest {
         @Override
         public void executeOnCaller(HttpRequest request, ResponseListener listener) {
             new CallerRunsTransport(ofCallers).executeOnCaller(request, listener);
+        }
+
+        @Override
+        public boolean runsApplicationCode() {
+            return hasInterceptors;
         }
 
         @Override
