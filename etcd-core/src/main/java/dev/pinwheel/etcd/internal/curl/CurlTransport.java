@@ -49,6 +49,12 @@ public final class CurlTransport implements Transport {
         }
     }
 
+    /** Ignores the listener, which runs before the request leaves the calling thread. */
+    @Override
+    public boolean runsApplicationCode() {
+        return transport.runsApplicationCode();
+    }
+
     @Override
     public void close() {
         transport.close();

@@ -29,6 +29,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 class V2BehindBalancerTest {
     private final ScriptedTransport ofCallers = new ScriptedTransport();
     private final ScriptedTransport ofOthers = new ScriptedTransport();
+    private final EtcdV2Client.Builder builder = ScriptedClients.clientOf(new TwoPools(), "balancer")
+            .livenessProbeAfter(Duration.ofMillis(250))
+            .quorumProbeInterval(Duration.ofSeconds(2));
     private boolean hasInterceptors;
 
     @ParameterizedTest
@@ -66,12 +69,30 @@ class V2BehindBalancerTest {
         assertThat(ofCallers.sent()).hasSameSizeAs(values);
     }
 
+    @Test
+    void curlListener_blockingReadsStillCatchUp() {
+        ofCallers.onAny(request -> respond(request, isFirstConnection(request)));
+        ofOthers.onAny(request -> respond(request, false));
+        builder.curlListener(_ -> {});
+
+        assertThat(read(Duration.ofMillis(250))).startsWith("5").endsWith("6");
+    }
+
+    @Test
+    void proxyHasNoRouteForHealth_connectionStays() {
+        ofCallers.onAny(request -> respond(request, false));
+        ofOthers.onAny(request -> request.uri().getPath().equals("/health")
+                ? ScriptedTransport.text(503, "text/html", "No server is available to handle this request.")
+                : respond(request, false));
+
+        assertThat(read(Duration.ofMillis(250))).containsOnly("6");
+
+        assertThat(generations()).containsOnly(0L);
+    }
+
     private List<String> read(Duration pause) {
         List<String> values = new ArrayList<>();
-        try (EtcdV2Client client = ScriptedClients.clientOf(new TwoPools(), "balancer")
-                .livenessProbeAfter(Duration.ofMillis(250))
-                .quorumProbeInterval(Duration.ofSeconds(2))
-                .build()) {
+        try (EtcdV2Client client = builder.build()) {
             for (int i = 0; i < 40; i++) {
                 values.add(client.keys().get("/k").node().value());
                 VirtualTime.pass(pause);
