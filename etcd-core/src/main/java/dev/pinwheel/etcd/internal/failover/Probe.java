@@ -12,8 +12,6 @@ public enum Probe {
         HEALTHY,
         /** The member itself says that it is not healthy. */
         UNHEALTHY,
-        /** A proxy has failed the probe, perhaps only because it has no route for it. */
-        UNROUTED,
         /** No response. */
         SILENT,
         /** The probe proves nothing, for example because the client was closed, or because a proxy responded. */

@@ -18,7 +18,6 @@ public final class ProbeLog {
     private long passedAt;
     private long drainedAt;
     private boolean wasQueued;
-    private boolean wasUnrouted;
 
     /** Creates a log without probes. */
     public ProbeLog(Probe probe, ConnectionStats stats, long now) {
@@ -73,7 +72,6 @@ public final class ProbeLog {
         if (whenSent == sentAt) {
             isOpen = false;
             endedAt = now;
-            wasUnrouted = result == Probe.Result.UNROUTED;
         }
         if (result == Probe.Result.HEALTHY || result == Probe.Result.INCONCLUSIVE) {
             isAsked = false;
@@ -149,11 +147,6 @@ public final class ProbeLog {
     /** Returns whether the last successful probe was sent on a busy connection, and other data arrived ahead of it. */
     boolean wasQueued() {
         return wasQueued;
-    }
-
-    /** Returns whether a proxy has failed the last probe. */
-    boolean wasUnrouted() {
-        return wasUnrouted;
     }
 
     long answeredAt() {

@@ -47,6 +47,16 @@ class V2BehindBalancerTest {
     }
 
     @Test
+    void proxyReplacesErrorPages_readsStillCatchUp() {
+        ofCallers.onAny(request -> respond(request, isFirstConnection(request)));
+        ofOthers.onAny(request -> request.uri().getPath().equals("/health") && isFirstConnection(request)
+                ? ScriptedTransport.text(503, "text/html", "Please try again later.")
+                : respond(request, isFirstConnection(request)));
+
+        assertThat(read(Duration.ofMillis(250))).startsWith("5").endsWith("6");
+    }
+
+    @Test
     void memberLagsNowAndThen_connectionStays() {
         AtomicInteger reads = new AtomicInteger();
         ofCallers.onAny(request -> respond(request, reads.incrementAndGet() % 3 == 0));
@@ -76,18 +86,6 @@ class V2BehindBalancerTest {
         builder.curlListener(_ -> {});
 
         assertThat(read(Duration.ofMillis(250))).startsWith("5").endsWith("6");
-    }
-
-    @Test
-    void proxyHasNoRouteForHealth_connectionStays() {
-        ofCallers.onAny(request -> respond(request, false));
-        ofOthers.onAny(request -> request.uri().getPath().equals("/health")
-                ? ScriptedTransport.text(503, "text/html", "No server is available to handle this request.")
-                : respond(request, false));
-
-        assertThat(read(Duration.ofMillis(250))).containsOnly("6");
-
-        assertThat(generations()).containsOnly(0L);
     }
 
     private List<String> read(Duration pause) {
