@@ -35,8 +35,9 @@ public interface Transport extends AutoCloseable {
 
     /**
      * Returns whether the transport runs application code, such as an interceptor, that may read the caller's
-     * thread-locals. If so, the client batches gets only for a joined view, because a batch has many callers. The
-     * default is true, so a wrapper that doesn't need the caller's thread should delegate this method.
+     * thread-locals. If so, the client batches gets only for a joined view, because a batch has many callers. If not,
+     * it may also use {@link #execute} for a blocking call. The default is true, so a wrapper that doesn't need the
+     * caller's thread should delegate this method.
      */
     default boolean runsApplicationCode() {
         return true;
