@@ -15,13 +15,14 @@ done
 (cd "$here/../peers/clientv3" && go build -o "$build/clientv3" .)
 
 jetcd=$here/../peers/jetcd
-if [ ! -x "$build/jetcd" ] || [ -n "$(find "$jetcd" "$here/../src/main" -newer "$build/jetcd" -print -quit)" ]; then
+if [ ! -x "$build/jetcd" ] || [ -n "$(find "$jetcd" "$here/build.sh" "$here/../src/main" -newer "$build/jetcd" -print -quit)" ]; then
     rm -rf "$build/jetcd-lib" # Maven would keep the jars of earlier versions.
     mvn -q -B -ntp -f "$jetcd/pom.xml" dependency:copy-dependencies -DincludeScope=runtime -DoutputDirectory="$build/jetcd-lib" >&2
     javac --release 25 -sourcepath "$here/../src/main/java" -cp "$build/jetcd-lib/*" -d "$build/jetcd-classes" "$jetcd"/*.java
+    jar --create --file "$build/jetcd-lib/driver.jar" -C "$build/jetcd-classes" . # The AOT cache needs jars.
     cat >"$build/jetcd" <<SCRIPT
 #!/bin/sh
-exec "\${JAVA_HOME:+\$JAVA_HOME/bin/}java" -cp "$build/jetcd-classes:$build/jetcd-lib/*" dev.pinwheel.etcd.benchmarks.driver.JetcdDriver "\$@"
+exec "\${JAVA_HOME:+\$JAVA_HOME/bin/}java" -cp "$build/jetcd-lib/*" dev.pinwheel.etcd.benchmarks.driver.JetcdDriver "\$@"
 SCRIPT
     chmod +x "$build/jetcd"
 fi
