@@ -8,7 +8,7 @@ public enum Capability {
     /**
      * Uses one thread for each open exchange. Without this capability, 1,000 waiting exchanges use at most 256 threads.
      *
-     * <p>A virtual thread's v3 calls then use {@link Transport#execute}, unless the transport
+     * <p>With this capability, a virtual thread's v3 calls use {@link Transport#execute}, unless the transport
      * {@linkplain Transport#runsApplicationCode runs application code}.
      */
     THREAD_PER_EXCHANGE,
